@@ -65,7 +65,7 @@ impl Coding {
     fn best(headers: &HeaderMap, only: Option<Self>) -> Option<Self> {
         let lines = headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
         let mut best = None;
-        let mut most = 0.0;
+        let mut best_weight = 0.0;
         for part in lines.flat_map(|line| line.split(',')) {
             let mut words = part.split(';').map(str::trim);
             let coding = match words.next().unwrap_or_default().to_ascii_lowercase().as_str() {
@@ -76,11 +76,13 @@ impl Coding {
             if only.is_some_and(|only| only != coding) {
                 continue;
             }
+
             let weight = words.find_map(|word| word.strip_prefix("q=")).map_or(Ok(1.0), str::parse::<f32>);
             let weight = weight.unwrap_or(0.0);
-            if weight > most || (weight >= most && weight > 0.0 && coding == Self::Zstd) {
+            let wins_tie = weight >= best_weight && weight > 0.0 && coding == Self::Zstd;
+            if weight > best_weight || wins_tie {
                 best = Some(coding);
-                most = weight;
+                best_weight = weight;
             }
         }
         best
@@ -95,9 +97,9 @@ impl Coding {
 
     /// Compresses a whole text.
     fn compress(self, text: &[u8]) -> io::Result<Bytes> {
-        let mut all = Compressor::new(self)?;
-        let begin = all.write(text)?;
-        Ok([begin, all.finish()?].concat().into())
+        let mut compressor = Compressor::new(self)?;
+        let begin = compressor.write(text)?;
+        Ok([begin, compressor.finish()?].concat().into())
     }
 }
 
@@ -143,12 +145,14 @@ pub(crate) async fn whole(response: Response, coding: Option<Coding>) -> Respons
     if response.extensions().get::<Compressible>().is_none() {
         return response;
     }
+
     let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
     let (mut parts, body) = response.into_parts();
     let (Some(coding), Some(bytes)) = (coding, bytes.filter(|bytes| *bytes >= BYTES_MIN)) else {
         mark(&mut parts.headers, None);
         return Response::from_parts(parts, body);
     };
+
     // The body is already in memory.
     let Ok(plain) = to_bytes(body, bytes).await else { return Response::from_parts(parts, Body::empty()) };
     let compressed = if bytes <= INLINE_BYTES_MAX {
@@ -160,6 +164,7 @@ pub(crate) async fn whole(response: Response, coding: Option<Coding>) -> Respons
     } else {
         None
     };
+
     mark(&mut parts.headers, compressed.is_some().then_some(coding));
     Response::from_parts(parts, Body::from(compressed.unwrap_or(plain)))
 }
@@ -179,11 +184,13 @@ pub(crate) fn stream(
             Some(compressor) => compressor,
             None => Compressor::new(coding)?,
         };
+
         loop {
             let Some(chunk) = chunks.next().await.transpose()? else {
                 return Ok(Some((compressor.finish()?, (chunks, None, true))));
             };
             let text = compressor.write(&chunk)?;
+            // The compressor buffers its input, so a chunk may give no output yet.
             if !text.is_empty() {
                 return Ok(Some((text, (chunks, Some(compressor), false))));
             }

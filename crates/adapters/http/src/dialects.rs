@@ -34,6 +34,8 @@ async fn serve(State(api): State<Api>, request: Request) -> Result<Response, Pro
     let Caller(ctx) = Caller::from_request_parts(&mut parts, &api).await?;
     let info = RequestInfo::of(&parts.extensions)?;
     let route = info.drop_in.as_ref().ok_or_else(|| Problem::internal("the route has no dialect"))?;
+
+    // `Caller` takes no slot for a drop-in endpoint, because the pool depends on the plan of the dialect.
     let pool = SlotPool::of(Freshness { consistency: route.plan.consistency, min_revision: None });
     if let Some(slot) = api.request_slots.take(info.tenant(), pool).await? {
         info.keep_slot(slot);
@@ -42,6 +44,7 @@ async fn serve(State(api): State<Api>, request: Request) -> Result<Response, Pro
         Method::POST => any_body(Request::new(body), &api, BODY_BYTES_MAX).await?,
         _ => Bytes::new(),
     };
+
     let host = RequestHost { api: &api, info, actor: &ctx.actor, reserved: Mutex::default() };
     let head = DropInHead { method: &parts.method, uri: &parts.uri, headers: &parts.headers };
     let reads = &*api.app.drop_in;
@@ -56,6 +59,7 @@ async fn serve(State(api): State<Api>, request: Request) -> Result<Response, Pro
         }
         Err(refusal) => return Err(refusal),
     };
+
     let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
     // Without a sufficient reservation, the middleware makes one.
     if let (Some((reserved, room)), Some(bytes)) = (host.take_reserved(), bytes)
@@ -104,6 +108,7 @@ impl fmt::Debug for RequestHost<'_> {
 #[async_trait]
 impl DropInHost for RequestHost<'_> {
     async fn reserve(&self, bytes: usize) -> Result<(), DropInError> {
+        // Release the earlier reservation first, or the request could wait for bytes that it holds itself.
         drop(self.take_reserved());
         if ResponseBudget::counts(bytes) {
             let reserving = self.api.response_budget.reserve(self.actor, self.info.tenant(), bytes);
@@ -116,6 +121,7 @@ impl DropInHost for RequestHost<'_> {
     async fn watcher(&self, project: &ProjectName) -> Result<Box<dyn DropInWatcher>, DropInError> {
         let quota = self.api.app.watches.watchers_max(project).await?;
         let slot = self.api.watchers.enter(self.actor, project, quota).map_err(of_host)?;
+        // While the request waits, the watcher limit applies instead of the limit of requests in progress.
         self.info.release_slot();
         Ok(Box::new(HostedWatcher { slot, heartbeat: self.api.watchers.heartbeat }))
     }

@@ -31,7 +31,8 @@ pub(crate) fn matched(tag: &str) -> Option<Match> {
         .or_else(|| layer_tag(tag).or_else(|| candidate_tag(tag)).map(Match::Tag))
 }
 
-/// Parses the tag of a candidate, such as `"7-c1042"`, as one that no stable config has.
+/// Parses the tag of a candidate, such as `"7-c1042"`, as a tag that matches no stable config. A write that is based on
+/// a candidate thus fails its precondition.
 fn candidate_tag(tag: &str) -> Option<LayerTag> {
     let found = layer_tag(&tag.replacen("-c", ".", 1))?;
     Some(LayerTag { revision: Revision(u64::MAX), ..found })

@@ -45,6 +45,7 @@ impl Reply {
         // Domain types are a stored format. The name of a type includes its parameters.
         #[cfg(feature = "testing")]
         assert!(!std::any::type_name_of_val(body).contains("domain::"), "convert the domain type to a body");
+
         let mut text = Vec::with_capacity(BODY_BYTES_EXPECTED);
         serde_json::to_writer(&mut text, body).map_err(Problem::internal)?;
         Ok(Self::body(status, JSON, Body::from(text)))
@@ -197,6 +198,7 @@ impl Reply {
 
     /// Sets the revision and the consistency of a read.
     pub(crate) fn seen(self, revision: Revision, asked: Freshness, stale_for_ms: Option<u64>) -> Self {
+        // `linearizable-or-stale` has a staleness only if it fell back to the local state.
         let stale = asked.consistency == Consistency::Stale || stale_for_ms.is_some();
         let name = HeaderValue::from_static(if stale { "stale" } else { "linearizable" });
         let reply = self.revision(revision).header::<()>(CONSISTENCY, Ok(name));

@@ -37,9 +37,11 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
             json: PrecompressedText::new(openapi_json().into()),
         })
     });
+
     let cors = cors(&ports.edge.cors_origins);
     let site = ports.edge.site.clone();
     let api: Api = Arc::new(ApiState::new(app, ports, operations, description));
+
     let service = routes
         .clone()
         .merge(docs::assets())
@@ -78,6 +80,7 @@ fn cors(origins: &[String]) -> Option<CorsLayer> {
     if origins.is_empty() {
         return None;
     }
+
     let exposed = [
         "etag",
         "location",
@@ -103,6 +106,7 @@ fn cors(origins: &[String]) -> Option<CorsLayer> {
         "x-request-id",
     ];
     let methods = [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
+
     Some(
         CorsLayer::new()
             .allow_origin(origins)

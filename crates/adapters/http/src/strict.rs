@@ -71,6 +71,7 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Strict<D> {
         _: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, D::Error> {
+        // The inner `deserialize_enum` would hide whether a variant came as a string or as an object.
         self.inner.deserialize_any(Word(visitor))
     }
 

@@ -29,6 +29,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
     };
     let key_name =
         summary.author_key.iter().map(|name| (request.author.to_string(), name.as_str().to_owned()));
+
     ChangeRequestBody {
         id: request.id.number,
         project: request.id.project.to_string(),
@@ -90,6 +91,7 @@ fn reason(summary: &ChangeSummary) -> Option<String> {
 pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result<ChangeRequestBody, Problem> {
     let ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now } = detail;
     let settings = settings_effect(&command, before.as_deref())?;
+
     let comment = |comment: &domain::ChangeComment| CommentBody {
         text: comment.text.as_str().to_owned(),
         created_by: comment.by.to_string(),
@@ -108,6 +110,7 @@ pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result
         ChangeOffer::Undo => "undo",
         ChangeOffer::Retry => "retry",
     };
+
     Ok(ChangeRequestBody {
         effects: Some(settings.iter().chain(&effects).map(effect_body).collect()),
         comments: Some(summary.request.comments.iter().map(comment).collect()),
@@ -136,6 +139,7 @@ fn checks(
     };
     let impact = &summary.impact;
     let request = &summary.request;
+
     let changed = match stale_cause {
         Some(ChangeSubject::Config(id)) => format!("The config {} in {}", id.key, id.environment),
         Some(ChangeSubject::Environment(id)) => format!("The environment {}", id.name),
@@ -148,6 +152,7 @@ fn checks(
         Some(step) => format!("It follows change request {step}, which cannot be applied. Submit it again."),
         None => format!("{changed} was changed after the submission. The author must submit it again."),
     });
+
     let valid = validation.map(|result| {
         let problem = result.err().map(Problem::from);
         let failure =
@@ -158,29 +163,35 @@ fn checks(
             ..check("valid", failure, "It passes validation against the present schemas.")
         }
     });
+
     let missing = match impact.approvals_needed {
         0 => None,
         1 => Some("1 more approval is needed.".to_owned()),
         more => Some(format!("{more} more approvals are needed.")),
     };
+
     let when = if request.window.not_before > Some(now) { " at the scheduled time" } else { "" };
     let frozen = impact.demands.iter().find_map(|demand| {
         let name = &demand.environment.name;
         let freeze = demand.freeze.as_ref()?;
         Some(format!("{name} is frozen{when} until {}: {}", freeze.until, freeze.reason.as_str()))
     });
+
     let early = request
         .window
         .not_before
         .filter(|start| now < *start)
         .map(|start| format!("It is scheduled for {start}."))
         .or_else(|| request.awaited().next().map(|step| format!("It waits for change request {step}.")));
+
     let loose = impact.demands.iter().find(|demand| demand.lacks_plan).map(|demand| {
         format!(
             "{} now demands a more careful plan. The author must submit it again.",
             demand.environment.name
         )
     });
+    let has_min_plan = impact.demands.iter().any(|demand| demand.min_plan.is_some());
+
     let all = [
         Some(check("current", stale, "Nothing that it changes was changed since the submission.")),
         valid,
@@ -190,11 +201,7 @@ fn checks(
             .rollout
             .is_none()
             .then(|| check("window", early, &format!("It can be applied until {}.", request.expires_at()))),
-        impact
-            .demands
-            .iter()
-            .any(|demand| demand.min_plan.is_some())
-            .then(|| check("plan", loose, "It meets the minimum plans of the policies.")),
+        has_min_plan.then(|| check("plan", loose, "It meets the minimum plans of the policies.")),
     ];
     all.into_iter().flatten().collect()
 }

@@ -31,6 +31,7 @@ pub(crate) fn layer_content(
 ) -> Result<Content, Problem> {
     let places =
         text.map(|text| secret_places(text.secrets(), text.unseal())).transpose()?.unwrap_or_default();
+
     if mode == Some(LayerMode::Hide) {
         if !places.is_empty() {
             return Err(invalid("secrets", "and unseal cannot be combined with the mode hide"));
@@ -42,6 +43,7 @@ pub(crate) fn layer_content(
             Err(invalid(field, "must be null to hide a config"))
         };
     }
+
     let text = text.ok_or_else(|| invalid(field, "is missing"))?;
     Ok(compact("content", text.as_str(), DOCUMENT_BYTES_MAX)?.with_secrets(places))
 }
@@ -87,12 +89,14 @@ pub(crate) fn bindings(body: BindingsBody) -> Result<(KeyFilter, Option<Binding>
         let rule = format!("and prefixes must have 1 to {SELECTORS_MAX} items together");
         return Err(invalid("keys", &rule).with("limit", SELECTORS_MAX));
     }
+
     let keys = body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?;
     if let Some(at) = body.prefixes.iter().position(|prefix| !ConfigKey::is_prefix(prefix)) {
         let rule = format!("must match {}", ConfigKey::PREFIX_PATTERN);
         return Err(invalid(format!("prefixes[{at}]"), &rule));
     }
     let filter = KeyFilter::new(keys, body.prefixes.into_iter().collect());
+
     match binding_change(body.schema, false)? {
         BindingChange::Set(binding) => Ok((filter, binding)),
         BindingChange::Keep | BindingChange::Inherit => Err(invalid("schema", "is missing")),
@@ -128,9 +132,8 @@ fn config_meta(config: &ResolvedConfig) -> ConfigMeta {
         updated_by: config.by.to_string(),
         layers: config.layers.as_ref().map(|layers| layers.iter().map(layer_body).collect()),
         inherited: config.is_inherited().then_some(true),
-        mode: Some(config.mode)
-            .filter(|mode| config.layers.is_none() && *mode != LayerMode::Replace)
-            .map(layer_mode_body),
+        mode: (config.layers.is_none() && config.mode != LayerMode::Replace)
+            .then(|| layer_mode_body(config.mode)),
     }
 }
 

@@ -18,6 +18,7 @@ pub(crate) fn history_item(config: &ConfigRevision) -> HistoryItem {
         ChangeKind::Import => ("import", None),
         ChangeKind::Promote { from, .. } => ("promote", Some(from.0)),
     };
+
     HistoryItem {
         version: config.version.0,
         revision: config.revision.0,

@@ -23,6 +23,7 @@ pub(super) fn days_ms(field: &'static str, days: u64) -> Result<i64, Problem> {
 pub(crate) fn quotas(body: &QuotasChange) -> Result<Quotas, Problem> {
     let QuotasChange { documents, bytes, api_keys, watchers, .. } = *body;
     let QuotasChange { history_bytes, history_versions, schema_versions, schema_bytes, .. } = *body;
+
     let all = [
         ("documents", documents),
         ("bytes", bytes),
@@ -39,6 +40,7 @@ pub(crate) fn quotas(body: &QuotasChange) -> Result<Quotas, Problem> {
             return Err(invalid(format!("quotas.{name}"), &format!("must be at most {QUOTA_MAX}")));
         }
     }
+
     Ok(Quotas {
         documents,
         bytes,
@@ -60,6 +62,7 @@ pub(crate) fn change_project_request(
     if body.display_name.is_none() && body.quotas.is_none() && body.retention.is_none() {
         return Err(invalid("display_name", "or quotas or retention is required"));
     }
+
     let quotas = body.quotas.as_ref().map(quotas);
     let retention = body.retention.map(|retention| {
         let RetentionChange { versions, age_days } = retention;
@@ -72,6 +75,7 @@ pub(crate) fn change_project_request(
             age_ms: age_days.map(|days| days_ms("retention.age_days", days)).transpose()?,
         })
     });
+
     Ok(ChangeProject {
         name,
         display_name: body.display_name.as_deref().map(DisplayName::parse).transpose()?,

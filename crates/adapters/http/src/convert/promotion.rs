@@ -66,7 +66,9 @@ pub(crate) fn promotion(
     let environment = |name: &str| -> Result<EnvironmentId, Problem> {
         Ok(EnvironmentId { project: project.clone(), name: EnvironmentName::parse(name)? })
     };
-    if body.keys.is_empty() == body.prefix.is_none() || body.keys.len() > TRANSACTION_OPERATIONS_MAX {
+
+    let has_both_or_neither = body.keys.is_empty() == body.prefix.is_none();
+    if has_both_or_neither || body.keys.len() > TRANSACTION_OPERATIONS_MAX {
         let rule = format!("must have 1 to {TRANSACTION_OPERATIONS_MAX} items; or send only prefix");
         return Err(invalid("keys", &rule).with("limit", TRANSACTION_OPERATIONS_MAX));
     }
@@ -79,11 +81,13 @@ pub(crate) fn promotion(
         let rule = format!("must have at most {TRANSACTION_OPERATIONS_MAX} items");
         return Err(invalid("keep", &rule).with("limit", TRANSACTION_OPERATIONS_MAX));
     }
+
     let mut keep: BTreeMap<ConfigKey, BTreeSet<String>> = BTreeMap::new();
     for kept in body.keep {
         keep.entry(ConfigKey::parse(&kept.key)?).or_default().insert(kept.pointer);
     }
     let keys = body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?;
+
     Ok(Promote {
         from: environment(&body.from)?,
         to: environment(&body.to)?,

@@ -51,6 +51,7 @@ pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<Roll
             selector: stage.selector.iter().map(label).collect::<Result<_, _>>()?,
         })
     };
+
     // JSON has no numbers that are not finite.
     let check = |check: &MetricCheckBody| {
         Ok(MetricCheck {
@@ -62,9 +63,11 @@ pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<Roll
             server: MetricServerName::parse(&check.server)?,
         })
     };
+
     let stages: Result<_, NameError> = body.stages.iter().map(stage).collect();
     let checks: Result<_, NameError> = body.checks.iter().map(check).collect();
     let plain = RolloutPlan::new(stages.map_err(|error| refused(&error))?);
+
     Ok(RolloutPlan {
         abort_after_failures: body.abort_after_failures.unwrap_or(plain.abort_after_failures),
         checks: checks.map_err(|error| refused(&error))?,
@@ -106,6 +109,7 @@ pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
         body.interval_seconds = Some(check.interval_seconds);
         body
     };
+
     let mut body = RolloutPlanBody::new(plan.stages.iter().map(stage).collect::<Vec<_>>());
     body.checks = plan.checks.iter().map(check).collect();
     body.enrolled_only = plan.enrolled_only.then_some(true);

@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use application::{ComparedDocument, Effect, EffectAction, ResourceKind, difference_between};
 use domain::{
     Binding, BindingChange, Command, ConfigWrite, Content, Description, EnvironmentName, LayerMode,
-    Operation, Project, Quotas, Retention, State, Version,
+    Operation, Project, Quotas, Retention, State,
 };
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -20,11 +20,12 @@ type SettingsChange = (ResourceKind, String, Option<Value>, Option<Value>);
 
 /// `state` is the state that the command would change; without it, only the proposed settings are shown.
 pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Result<Option<Effect>, Problem> {
-    let Some((kind, name, before, after)) =
-        settings(command, state).filter(|(.., old, new)| old != new || new.is_none())
-    else {
+    let Some((kind, name, before, after)) = settings(command, state) else { return Ok(None) };
+    // A deletion is an effect even if there are no earlier settings to show.
+    if before == after && after.is_some() {
         return Ok(None);
-    };
+    }
+
     let content =
         |value: Option<Value>| value.map(|value| Content::from_compact(&value.to_string())).transpose();
     let before = content(before).map_err(Problem::internal)?;
@@ -34,23 +35,21 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
         side(if state.is_some() { "present" } else { "not recorded" }, before.as_ref()),
         side("proposed", after.as_ref()),
     )?;
+
     let action = match (&before, &after) {
         (_, None) => EffectAction::Delete,
         (None, _) if state.is_some() => EffectAction::Create,
         _ => EffectAction::Update,
     };
-    let from_version: Option<Version> = None;
-    let to_version = None;
-    let difference = Some(difference);
     Ok(Some(Effect {
         action,
         kind,
         name,
-        from_version,
-        to_version,
+        from_version: None,
+        to_version: None,
         before,
         after,
-        difference,
+        difference: Some(difference),
         is_too_large: false,
         unbound: false,
         unreadable: 0,
@@ -63,6 +62,7 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
         Some(environment_settings(found.is_abstract(), found.base(), &found.description))
     };
     let project = |name| state?.project(name);
+
     Some(match command {
         Command::Policy(new) => {
             let old =
@@ -128,12 +128,10 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
         }
         Command::PutConfig { write, .. } => return forms([write], state),
         Command::Transact { operations, .. } => {
-            return forms(
-                operations.iter().filter_map(|operation| {
-                    if let Operation::Put(write) = operation { Some(write) } else { None }
-                }),
-                state,
-            );
+            let writes = operations.iter().filter_map(|operation| {
+                if let Operation::Put(write) = operation { Some(write) } else { None }
+            });
+            return forms(writes, state);
         }
         _ => return None,
     })
@@ -194,6 +192,7 @@ fn forms<'a>(
             binding.pinned.map_or_else(|| binding.schema.to_string(), |at| format!("{}@{at}", binding.schema))
         }))
     };
+
     let mut before = Map::new();
     let mut after = Map::new();
     let mut project = None;
@@ -208,6 +207,7 @@ fn forms<'a>(
             BindingChange::Set(binding) => named(binding.as_ref()),
             BindingChange::Inherit => Value::from("(inherited)"),
         };
+
         // A new layer that unbinds an inherited config differs from none, although both have no binding of their own.
         let inherited = state.filter(|_| old.is_none()).and_then(|state| state.stack(&write.id).binding());
         let was = if inherited.is_some() && write.binding != BindingChange::Keep {
@@ -215,6 +215,7 @@ fn forms<'a>(
         } else {
             was
         };
+
         let mode = old.map_or(LayerMode::Replace, |old| old.mode);
         if was != schema || (old.is_some() && mode != write.mode) {
             let shown = |mode| body_value(&layer_mode_body(mode));
@@ -226,6 +227,7 @@ fn forms<'a>(
             project = Some(&write.id.project);
         }
     }
+
     Some((
         ResourceKind::Project,
         format!("{} (bindings and modes)", project?),

@@ -38,6 +38,7 @@ fn step(body: TransactionOperationBody, number: usize, project: &ProjectName) ->
         environment: EnvironmentName::parse(&body.environment).map_err(|error| at(error.into()))?,
         key: ConfigKey::parse(&body.key).map_err(|error| at(error.into()))?,
     };
+
     let tag = body.expected_etag.as_deref().map(|text| {
         let rule = "must be an ETag of a config, such as \"7.1042\"";
         entity_tag(text).ok_or_else(|| at(invalid(field("expected_etag"), rule)))
@@ -54,6 +55,7 @@ fn step(body: TransactionOperationBody, number: usize, project: &ProjectName) ->
             return Err(at(invalid(field("expected_version"), "must be a version for op check")));
         }
     };
+
     if body.op != TransactionOperationKind::Put {
         if body.content.is_some() {
             return Err(at(invalid(field("content"), "is allowed only for op put")));
@@ -65,8 +67,10 @@ fn step(body: TransactionOperationBody, number: usize, project: &ProjectName) ->
             return Err(at(invalid(field("mode"), "is allowed only for op put")));
         }
     }
+
     Ok(match body.op {
         TransactionOperationKind::Check => Step::Check { id, expected },
+        // Version 0 means that the config does not exist, so this deletion could never succeed.
         TransactionOperationKind::Delete if expected == Precondition::Version(Version(0)) => {
             return Err(at(invalid(field("expected_version"), "must be at least 1 for op delete")));
         }

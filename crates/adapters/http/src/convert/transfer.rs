@@ -91,6 +91,7 @@ pub(crate) fn read_line(text: &[u8]) -> Result<LineContent, Problem> {
         let code = if error.is_data() { Code::InvalidBody } else { Code::InvalidJson };
         Problem::new(code, error.to_string())
     })?;
+
     Ok(match line {
         ExportLineBody::Export(header) if header.format != FORMAT => {
             return Err(invalid("export.format", &format!("must be {FORMAT}")));

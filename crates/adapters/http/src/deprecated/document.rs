@@ -23,6 +23,7 @@ pub(crate) fn add_operations(document: &mut Document) {
         copy.deprecated = Some(Deprecated::True);
         document.paths.add_path_operation(route, vec![method], copy);
     }
+
     for (id, names) in PARAMETERS {
         let parameters = find(document, id).1.parameters.get_or_insert_default();
         for (old, new) in names {
@@ -54,6 +55,7 @@ pub(crate) fn add_schema_members(schemas: &mut Value) {
             members.retain(|key, value| key != "required" || value.get(0).is_some());
         }
     }
+
     for (name, names) in RESPONSE_MEMBERS {
         let schema = &mut schemas[name];
         // A composed schema gets the members from its part.
@@ -68,10 +70,12 @@ pub(crate) fn add_schema_members(schemas: &mut Value) {
             }
         }
     }
+
     for name in CONFLICT_NULLS {
         let kind = &mut schemas["Problem"]["properties"][name]["type"];
         *kind = vec![kind.clone(), "null".into()].into();
     }
+
     for name in reduced::SCHEMAS {
         schemas[name]["properties"]["withheld"] = value(&json!({
             "type": "array", "items": { "type": "string" }, "description": reduced::DESCRIPTION,

@@ -36,11 +36,13 @@ pub(crate) fn reduced_project(project: ProjectBody, change: &ProjectChange) -> R
         schema_bytes: 0,
         effective_documents: None,
     };
+
     let mut withheld = vec!["created_at"];
     let mut is_set = |member, is_set: bool| {
         withheld.extend((!is_set).then_some(member));
         is_set
     };
+
     let body = ProjectBody {
         name,
         display_name: if is_set("display_name", change.display_name.is_some()) {

@@ -29,7 +29,7 @@ impl AuditedRequest {
 
     /// Records a 401, a 403 or the refusal by a policy, except failed sign-ins and the like: their use cases record them.
     pub(super) fn refused(&self, api: &Api, info: &RequestInfo, code: Code) {
-        let noted = matches!(
+        let is_audited_by_use_case = matches!(
             code,
             Code::SignInFailed
                 | Code::SecondFactorFailed
@@ -38,13 +38,14 @@ impl AuditedRequest {
                 | Code::RegistrationClosed
                 | Code::UserLocked
         );
-        let denied = matches!(code.status(), 401 | 403)
+        let is_denied = matches!(code.status(), 401 | 403)
             || matches!(code, Code::ApprovalRequired | Code::Frozen | Code::ProjectSuspended);
         let Ok(identity) = api.app.identity() else { return };
-        if !self.audited || noted || !denied || code == Code::QuotaExceeded {
+        if !self.audited || is_audited_by_use_case || !is_denied || code == Code::QuotaExceeded {
             return;
         }
-        let operation = info.operation.map(|known| known.id.clone());
+
+        let operation = info.operation.map(|operation| operation.id.clone());
         let path = self.uri.path();
         let refusal = RefusedRequest {
             operation: operation.unwrap_or_else(|| self.method.to_string()),

@@ -75,11 +75,12 @@ where
             Err(problem) => return Box::pin(async move { Ok(problem.into_response()) }),
         };
         let handling = info.handling();
-        let old_forms = info.operation.map(|known| known.old_forms).unwrap_or_default();
+        let old_forms = info.operation.map(|operation| operation.old_forms).unwrap_or_default();
         let api = self.api.clone();
+
         let admitted = admit(&request, handling)
             .and_then(|()| count(&api, &request, &info))
-            .and_then(|()| own_page(&request, &info))
+            .and_then(|()| refuse_insecure_page(&request, &info))
             .and_then(|()| accept(&request, &info))
             .and_then(|()| old_forms.rename_parameters(request.uri_mut()))
             .and_then(|()| match info.operation {
@@ -88,15 +89,19 @@ where
                 _ => Ok(()),
             });
         if let Err(problem) = admitted {
+            // `count` skips requests with a token, because they count only if they fail, as this one has.
             let counted =
                 if handling.takes_token() { count_address(&api, &info, Class::SignIn) } else { Ok(()) };
             let problem = counted.err().unwrap_or(problem);
             return Box::pin(async move { Ok(problem.into_response()) });
         }
+
         let read_only = request.method().is_safe() || info.drop_in.is_some();
         let import = handling == Handling::Import;
+        // The time that a read asks to wait for a change does not count against its timeout.
         let wait = || info.wait(|| asked_wait(request.uri()));
         let limit = handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + wait());
+
         let answering = self.inner.call(request);
         let progress = InProgress(info.clone());
         // A change continues after a disconnect or a timeout. Release its slot only when it has really ended.
@@ -105,8 +110,9 @@ where
             drop(progress);
             answer
         };
+
         Box::pin(async move {
-            let operation = info.operation.map(|known| known.id.as_str());
+            let operation = info.operation.map(|operation| operation.id.as_str());
             // Create the span only for a traced request, to save an allocation on all other requests.
             let span = if Span::current().is_none() {
                 Span::none()
@@ -115,6 +121,7 @@ where
             };
             let answering = answering.instrument(span);
             let answering = AssertUnwindSafe(answering).catch_unwind().map(Result::ok);
+
             // Unlike other changes, an import stops when its client disconnects.
             let answer = if read_only || import {
                 timeout(limit, answering).await
@@ -129,18 +136,11 @@ where
                 Ok(None) => Problem::internal("a handler panicked").into_response(),
                 Err(_elapsed) => too_slow(read_only).into_response(),
             };
-            let redirected = response.extensions().get::<RedirectedRefusal>();
-            let counted = match handling {
-                _ if !redirected
-                    .map_or(response.status(), |refusal| refusal.0.status())
-                    .is_client_error() =>
-                {
-                    Ok(())
-                }
-                handling if handling.takes_token() => count_address(&api, &info, Class::SignIn),
-                _ => info.over_limit.get().cloned().map_or(Ok(()), Err),
-            };
-            Ok(counted.map_or_else(IntoResponse::into_response, |()| response))
+
+            match count_failure(&api, &info, &response) {
+                Ok(()) => Ok(response),
+                Err(rate_limited) => Ok(rate_limited.into_response()),
+            }
         })
     }
 }
@@ -198,6 +198,7 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
         return Err(Problem::new(Code::Overloaded, detail).with("limit", "connections"));
     }
     negotiate::host(request)?;
+
     let uri_bytes = request.uri().path_and_query().map_or(0, |target| target.as_str().len());
     // The limit belongs to the route, so that a wrong method is refused as such.
     let is_callback =
@@ -208,6 +209,7 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
         let detail = format!("the URL has {uri_bytes} bytes, at most {uri_bytes_max} are allowed");
         return Err(Problem::new(Code::UriTooLong, detail).with("limit_bytes", uri_bytes_max));
     }
+
     let headers = request.headers();
     let header_bytes: usize = headers.iter().map(|(name, value)| name.as_str().len() + value.len() + 4).sum();
     if header_bytes > HEADER_BYTES_MAX {
@@ -220,13 +222,14 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
 /// Applies the rate limit of the client address. Skips requests that `Caller` will authenticate: it applies their
 /// limit.
 fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem> {
-    let checked = || info.operation.is_some_and(|known| known.identifies);
+    let authenticates = || info.operation.is_some_and(|operation| operation.identifies);
     let class = match info.handling() {
         Handling::Token | Handling::Callback | Handling::Probe => return Ok(()),
         Handling::SignIn | Handling::Login => Class::SignIn,
-        _ if has_credential(request.headers(), request.extensions()) && checked() => return Ok(()),
+        _ if has_credential(request.headers(), request.extensions()) && authenticates() => return Ok(()),
         _ => Class::Anonymous,
     };
+
     match count_address(api, info, class) {
         Err(problem) if info.handling() == Handling::Login => {
             // Only store the refusal. The handler returns it, unless the user recently signed in from this address.
@@ -235,6 +238,21 @@ fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem
         }
         counted => counted,
     }
+}
+
+/// Applies the rate limits that [`count`] leaves until a request has failed: those of tokens and of password sign-ins.
+fn count_failure(api: &Api, info: &RequestInfo, response: &Response) -> Result<(), Problem> {
+    // A failed sign-in can be answered with a redirect to the console, and is still a failure.
+    let redirected = response.extensions().get::<RedirectedRefusal>();
+    let status = redirected.map_or(response.status(), |refusal| refusal.0.status());
+    if !status.is_client_error() {
+        return Ok(());
+    }
+
+    if info.handling().takes_token() {
+        return count_address(api, info, Class::SignIn);
+    }
+    info.over_limit.get().cloned().map_or(Ok(()), Err)
 }
 
 fn count_address(api: &Api, info: &RequestInfo, class: Class) -> Result<(), Problem> {
@@ -248,7 +266,7 @@ fn count_address(api: &Api, info: &RequestInfo, class: Class) -> Result<(), Prob
 
 /// Refuses HTTPS requests that a browser sends from a plain-HTTP page. Sign-ins and requests with cookies
 /// count as browser requests.
-fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
+fn refuse_insecure_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let headers = request.headers();
     let by_browser = info.class == Class::SignIn || headers.contains_key(COOKIE);
     if by_browser && cookie::is_of_unsafe_page(headers, request.uri(), info.client.https) {
@@ -260,17 +278,18 @@ fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
 /// Refuses a request early if its `Accept` header rules out the response.
 fn accept(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     match info.operation {
-        Some(known)
+        Some(operation)
             if info.drop_in.is_none()
-                && known.handling != Handling::Probe
-                && !known.old_forms.ignores_accept =>
+                && operation.handling != Handling::Probe
+                && !operation.old_forms.ignores_accept =>
         {
-            negotiate::accept(request.headers(), &known.produces)
+            negotiate::accept(request.headers(), &operation.produces)
         }
         _ => Ok(()),
     }
 }
 
+/// The response after the timeout. A change goes on and may still be committed, so it must not be reported as failed.
 fn too_slow(read_only: bool) -> Problem {
     if read_only {
         Problem::new(Code::Unavailable, "the response was not ready in time; try again")

@@ -77,6 +77,8 @@ where
         if ports.edge.trusted_proxies == 0 && is_forwarded(request.headers()) {
             ports.observer.forwarded_for_ignored();
         }
+
+        // Only a route without a native operation can be a drop-in endpoint.
         let mut observer = RequestObserver::new(ports.observer.clone(), self.api.operations, &request);
         let mut drop_in = None;
         if observer.operation().is_none() {
@@ -87,6 +89,7 @@ where
         }
         let read_only = request.method().is_safe() || drop_in.is_some();
         let is_private = observer.route().starts_with("/api/") || drop_in.is_some();
+
         let has_plain_cookies =
             self.api.ports.edge.site.is_plain_loopback && plain_cookies::accept(request.headers_mut());
         let info = Arc::new(RequestInfo::new(
@@ -97,6 +100,8 @@ where
             request.headers(),
             drop_in,
         ));
+
+        // The inner service consumes the request, so everything that the response needs from it is taken now.
         let coding = Coding::of(request.headers());
         let audited = AuditedRequest::new(&self.api, &request, is_private);
         let access = AccessRecord::of(&request);
@@ -107,17 +112,22 @@ where
         request.extensions_mut().insert(info.clone());
         let deadline = limiter_deadline(&api, &info, request.uri());
         let is_strict = is_strict_client(request.headers());
+
         let answering = self.inner.call(request);
         let serving = Box::pin(share::with_deadline(deadline, async move {
             let Ok(response) = answering.await;
+            // Compression comes first, so that the budget is charged for the bytes that stay in memory.
             let response = compress::whole(response, coding).await;
             let response = bounded(&api, &info, read_only, response).await;
-            let problem = response.extensions().get::<Problem>().map(Problem::code);
-            if let Some(code) = problem {
+
+            // The budget can turn a response into a refusal, and `finish` removes the problem from the extensions. So
+            // refusals are recorded between the two.
+            let code = response.extensions().get::<Problem>().map(Problem::code);
+            if let Some(code) = code {
                 audited.refused(&api, &info, code);
                 count_limited(&api, &info, &response);
             }
-            let code = response.extensions().get::<Problem>().map(|problem| problem.code().as_str());
+
             let mut response = finish(response, &info, observer, is_private);
             if has_plain_cookies {
                 plain_cookies::add(response.headers_mut());
@@ -126,16 +136,18 @@ where
                 response.headers_mut().insert(CLUSTER_ID, id);
             }
             if let Some(access) = &access {
-                access.set_response(response.status(), code);
+                access.set_response(response.status(), code.map(Code::as_str));
             }
             Ok(response)
         }));
+
         if is_strict { serve_strict_client(serving) } else { serving }
     }
 }
 
-/// When all waits of the request for limiters end. That is before its timeout, so the client of a refused change learns
-/// that nothing was changed. `None` for a request with a timeout of its own, such as an import.
+/// The deadline for all waits of the request at limiters. It comes before the timeout, so that a change that waits too
+/// long is refused, and its client learns that nothing was changed. `None` for a request with a timeout of its own,
+/// such as an import.
 fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<RequestTimes> {
     let wait = || info.wait(|| asked_wait(uri)) + api.ports.request_timeout * 3 / 4;
     info.handling().timeout().is_none().then(|| RequestTimes::new(wait(), api.ports.request_timeout / 4))
@@ -161,8 +173,8 @@ async fn cluster_id(api: &Api, headers: &HeaderMap) -> Option<HeaderValue> {
     if let Some(known) = api.cluster_id.get() {
         return Some(known.clone());
     }
-    let found = api.app.cluster.id().await?;
-    let value = HeaderValue::from_str(found.as_str()).ok()?;
+    let id = api.app.cluster.id().await?;
+    let value = HeaderValue::from_str(id.as_str()).ok()?;
     // The id never changes, so the first value stays valid.
     Some(api.cluster_id.get_or_init(|| value).clone())
 }
@@ -176,11 +188,13 @@ fn request_id(api: &Api, headers: &HeaderMap) -> RequestId {
 /// Charges the response to the response budget until the client has read it. If the budget is exhausted, a read is
 /// refused. A change still gets its response, because it was already applied.
 async fn bounded(api: &Api, info: &RequestInfo, read_only: bool, mut response: Response) -> Response {
+    // A stream has no exact size, and is not charged here. A list with documents brings its own reservation.
     let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
     let (Some(actor), Some(bytes)) = (info.actor.get(), bytes) else { return response };
     if !ResponseBudget::counts(bytes) || response.extensions().get::<ResponseReservation>().is_some() {
         return response;
     }
+
     let held = if read_only {
         api.response_budget.reserve(actor, info.tenant(), bytes).await
     } else {
@@ -211,6 +225,7 @@ fn finish(
             response = dialect::refused(route, problem, id.as_str(), &response);
         }
     }
+
     let headers = response.headers_mut();
     if let Ok(value) = HeaderValue::from_str(id.as_str()) {
         headers.insert(REQUEST_ID, value);
@@ -219,6 +234,7 @@ fn finish(
     if let Some(limit_state) = info.limit_state.get() {
         limit_state.write(headers);
     }
+
     observer.finished(response.status(), problem);
     response
 }

@@ -39,12 +39,14 @@ pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Pro
     if lines.iter().all(|line| line == "*/*" || produces.iter().any(|kind| line == kind)) {
         return Ok(());
     }
+
     let lines = lines.iter().filter_map(|value| value.to_str().ok());
     let ranges: Vec<MediaRange<'_>> =
         lines.flat_map(|line| line.split(',')).filter_map(MediaRange::parse).collect();
     if ranges.is_empty() || produces.is_empty() || produces.iter().any(|kind| is_accepted(&ranges, kind)) {
         return Ok(());
     }
+
     let detail = format!("the response is available as {}", produces.join(" or "));
     let problem = Problem::new(Code::NotAcceptable, detail).with("header", "Accept");
     Err(problem.with("available", produces.to_vec()))

@@ -118,13 +118,17 @@ impl ReceivedBody {
         let bytes = self.bytes.clone();
         let info = self.info.clone();
         let depth_max = NESTING_MAX + self.envelope;
+
         let reading = self.threads.work(bytes.len(), move || {
             if is_nested_deeper(&bytes, depth_max) {
                 let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");
                 return Err(Problem::new(Code::NestingTooDeep, detail).with("limit", NESTING_MAX));
             }
-            Ok((read(&bytes)?, info.head.get().map(|head| Digest::of(&[head, &bytes]))))
+            let value = read(&bytes)?;
+            let digest = info.head.get().map(|head| Digest::of(&[head, &bytes]));
+            Ok((value, digest))
         });
+
         let (value, digest) = reading.await??;
         if let Some(digest) = digest {
             self.digest.get_or_init(|| digest);
@@ -140,6 +144,8 @@ fn refused(located: &serde_path_to_error::Error<serde_json::Error>) -> Problem {
     if error.classify() != Category::Data || message.starts_with("duplicate field") {
         return invalid_json(error);
     }
+
+    // Serde names an unknown or missing field only in the text of its error.
     if let Some(rest) = message.strip_prefix("unknown field `") {
         let name: String = rest.split('`').next().unwrap_or_default().chars().take(64).collect();
         return Problem::new(Code::UnknownField, message).with("field", name);
@@ -188,6 +194,7 @@ pub(super) async fn receive(
         refuse(&parts.headers, &mut body.into_data_stream()).await;
         return Err(problem);
     }
+
     // Wait only half of the request timeout for the body. A slow client then learns that nothing was changed, instead
     // of getting `outcome_unknown`.
     let deadline = Instant::now() + api.ports.request_timeout / 2;
@@ -196,6 +203,7 @@ pub(super) async fn receive(
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
     })??;
     no_mark(&body)?;
+
     let threads = api.document_threads.of(info.tenant());
     Ok(ReceivedBody { bytes: body, envelope: limits.envelope, info, threads, digest: OnceLock::new() })
 }
@@ -228,6 +236,8 @@ async fn read(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
     let length = request.headers().get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     let mut chunks = request.into_body().into_data_stream();
     let broken = |_| Problem::new(Code::InvalidJson, "the body ended early");
+
+    // A body that arrives in one chunk is returned without a copy.
     let Some(first) = chunks.next().await else { return Ok(Bytes::new()) };
     let first = first.map_err(broken)?;
     if first.len() > bytes_max {
@@ -235,6 +245,8 @@ async fn read(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
         return Err(too_large(bytes_max));
     }
     let Some(second) = chunks.next().await else { return Ok(first) };
+
+    // `Content-Length` is only a claim. Memory beyond a small reserve is allocated when the bytes arrive.
     let mut body = BytesMut::with_capacity(length.unwrap_or(0).min(BODY_RESERVE_MAX).max(first.len()));
     body.extend_from_slice(&first);
     let mut next = Some(second);

@@ -39,6 +39,8 @@ impl FromRequestParts<Api> for Caller {
             Err(problem) if !has_credential(&parts.headers, &parts.extensions) => return Err(problem),
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
+
+        // The rate limit comes before the slot, so that a caller over its limit takes no place in its tenant's queue.
         admit(api, info, &ctx)?;
         let tenant = info.tenant.get_or_init(|| match &info.drop_in {
             Some(route) => Tenant::in_project(&ctx, route.plan.project.as_ref()),
@@ -47,9 +49,12 @@ impl FromRequestParts<Api> for Caller {
         // A drop-in endpoint takes its own slot, and has its own rules for parameters.
         if info.drop_in.is_none() {
             occupy(api, info, &parts.uri).await?;
-            info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
-            info.operation.map_or(Ok(()), |operation| check_preconditions(operation, parts))?;
+            if let Some(operation) = info.operation {
+                check_parameters(operation, &parts.uri)?;
+                check_preconditions(operation, parts)?;
+            }
         }
+
         ctx.is_outside_admin_networks = info.client.is_outside_admin_networks(&api.ports.edge);
         ctx.threads = Some(Arc::new(api.document_threads.of(tenant)));
         Ok(Self(ctx))
@@ -69,7 +74,8 @@ impl FromRequestParts<Api> for Anonymous {
 
 /// Authenticates the caller. Applies no rate limit.
 async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<RequestContext, Problem> {
-    let found = match credential(&parts.headers)? {
+    // A credential in a header wins over the session cookie, and the cookie over a client certificate.
+    let identified = match credential(&parts.headers)? {
         Some(secret) if secret.starts_with(SHORT_LIVED_TOKEN_PREFIX) => {
             let unknown = |problem: Problem| Problem::new(Code::Unauthenticated, problem.detail());
             let pass = enrolments(api).map_err(unknown)?.open(secret)?;
@@ -79,28 +85,32 @@ async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<Reques
         Some(secret) => api_key_context(api, info, secret).await,
         None => {
             let Some(token) = cookie::get(&parts.headers, cookie::ACCESS) else {
+                // Prevent CSRF: a browser sends its client certificate even with requests from another site.
                 if let Some(pass) = certificate_pass(&parts.extensions) {
                     cookie::check_origin(&parts.headers, &parts.uri, true)?;
                     return Box::pin(pass_context(api, info, pass)).await;
                 }
                 if let Some(key) = certificate_key(&parts.extensions) {
-                    // Prevent CSRF: a browser sends its client certificate even with requests from another site.
                     cookie::check_origin(&parts.headers, &parts.uri, true)?;
-                    let found = api.app.access.identify_key(key, info.client.address).await;
-                    let actor = found.map_err(|error| info.credential_refused(error))?;
+                    let identified = api.app.access.identify_key(key, info.client.address).await;
+                    let actor = identified.map_err(|error| info.credential_refused(error))?;
                     return Ok(key_context(api, info, actor, None));
                 }
+
                 let detail = "send an API key or an access token as 'Authorization: Bearer <…>', or an API \
                               key as 'X-API-Key: <key>'";
                 return Err(Problem::new(Code::Unauthenticated, detail));
             };
+
+            // A browser also sends its cookie by itself, so a change must pass the CSRF check.
             if !parts.method.is_safe() {
                 cookie::check_change(&parts.headers, &parts.uri)?;
             }
             user_context(api, info, token).await
         }
     };
-    found.map_err(|error| info.credential_refused(error))
+
+    identified.map_err(|error| info.credential_refused(error))
 }
 
 fn is_token(api: &Api, secret: &str) -> bool {
@@ -141,15 +151,15 @@ pub(crate) fn enrolments(api: &Api) -> Result<&Enrolments, Problem> {
 
 /// The context of a short-lived credential, which acts as the API key of its join token or trust rule.
 async fn pass_context(api: &Api, info: &RequestInfo, pass: &Pass) -> Result<RequestContext, Problem> {
-    let found = enrolments(api)?.identify(pass, info.client.address).await;
-    let enrolled = Some(Arc::new(found.map_err(|error| info.credential_refused(error))?));
+    let identified = enrolments(api)?.identify(pass, info.client.address).await;
+    let enrolled = Some(Arc::new(identified.map_err(|error| info.credential_refused(error))?));
     let ctx = RequestContext::new(Actor::ApiKey(pass.key.clone()), info.id.clone());
     Ok(RequestContext { enrolled, expires_at: Some(pass.expires_at), origin: info.origin(), ..ctx })
 }
 
 async fn user_context(api: &Api, info: &RequestInfo, token: &str) -> Result<RequestContext, Error> {
-    let found = api.app.identity()?.sign_in.authenticate(token).await?;
-    Ok(found.context(info.id.clone(), info.origin()))
+    let identified = api.app.identity()?.sign_in.authenticate(token).await?;
+    Ok(identified.context(info.id.clone(), info.origin()))
 }
 
 /// Counts a failed authentication towards the anonymous rate limit. A 5xx does not count.

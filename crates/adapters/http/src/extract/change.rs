@@ -1,4 +1,4 @@
-//! The context of a change request: caller, dry run, idempotency key.
+//! The context of a request that makes a change: caller, dry run, idempotency key.
 
 use super::body::ReceivedBody;
 use super::{BoundedBody, Caller, DryRunQuery, MessageQuery, Query, RouteQuery};
@@ -69,12 +69,16 @@ impl FromRequestParts<Api> for ChangeContext {
         let Query(MessageQuery { message }) = Query::from_request_parts(parts, api).await?;
         let message = (!message.as_str().is_empty()).then_some(message);
         let key = idempotency_key(&parts.headers)?;
+
         let origin = Origin { message: message.clone(), ..ctx.origin };
         let route = match parts.uri.query() {
             Some(_) => Query::<RouteQuery>::from_request_parts(parts, api).await?.0.route()?,
             None => ChangeRoute::Direct,
         };
         let ctx = RequestContext { dry_run: trial.dry_run, route, origin, ..ctx };
+
+        // A digest of the head and the body tells a retry from another request with the same idempotency key. The head
+        // is stored now, so that a large body can be hashed on the thread that parses it.
         let info = RequestInfo::of(&parts.extensions)?.clone();
         if key.is_some() {
             info.head.get_or_init(|| head(parts));
@@ -90,6 +94,7 @@ fn head(parts: &Parts) -> Vec<u8> {
         target.push('?');
         target.push_str(query);
     }
+
     let mut head = Vec::new();
     let mut add = |text: &[u8]| {
         head.extend_from_slice(text);
@@ -109,11 +114,13 @@ fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, Problem> {
             .with("header", "Idempotency-Key")
             .with("limit_bytes", IDEMPOTENCY_KEY_BYTES_MAX)
     };
+
     let mut values = headers.get_all(IDEMPOTENCY_KEY).iter();
     let Some(first) = values.next() else { return Ok(None) };
     if values.next().is_some() {
         return Err(refused("must appear only once"));
     }
+
     let text = first.to_str().ok().map(str::trim).unwrap_or_default();
     let visible = text.bytes().all(|byte| byte.is_ascii_graphic());
     if text.is_empty() || text.len() > IDEMPOTENCY_KEY_BYTES_MAX || !visible {

@@ -32,6 +32,7 @@ impl FromRequestParts<Api> for ReadingCaller {
             if values.next().is_some() {
                 return Err(invalid("must appear only once"));
             }
+
             let (name, labels) = parse(value.to_str().unwrap_or_default()).map_err(|rule| invalid(&rule))?;
             let identity =
                 ctx.identity(name, labels).map_err(|error| invalid(&format!("is refused: {error}")))?;
@@ -44,6 +45,7 @@ impl FromRequestParts<Api> for ReadingCaller {
 fn parse(text: &str) -> Result<(InstanceName, Labels), String> {
     let refused = |error: domain::NameError| format!("is refused: {error}");
     let (name, mut rest) = string(text.trim()).ok_or(FORM)?;
+
     let mut labels = Labels::new();
     while !rest.is_empty() {
         let (label, after) =
@@ -52,6 +54,7 @@ fn parse(text: &str) -> Result<(InstanceName, Labels), String> {
         (value, rest) = string(after).or_else(|| token(after)).ok_or(FORM)?;
         labels.insert(LabelName::parse(label).map_err(refused)?, LabelValue::parse(&value).map_err(refused)?);
     }
+
     if labels.len() > LABELS_MAX {
         return Err(format!("may have at most {LABELS_MAX} labels"));
     }

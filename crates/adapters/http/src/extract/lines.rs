@@ -106,6 +106,7 @@ impl Lines {
             let problem = Problem::new(Code::BodyTooLarge, detail).with("limit_bytes", LINE_BYTES_MAX);
             return Err(problem.with("line", self.line + 1));
         }
+
         let now = Instant::now();
         if self.bytes >= self.period_start_bytes + PROGRESS_BYTES_MIN {
             self.period_start = now;
@@ -115,6 +116,7 @@ impl Lines {
         // so give it at least `PAUSE_MIN`.
         let waited = (self.period_start + PROGRESS_MAX).max(now + PAUSE_MIN);
         let limit = (now + PAUSE_MAX).min(waited).min(self.until);
+
         let chunk = timeout_at(limit, self.chunks.next()).await.map_err(|_elapsed| too_late())?;
         match chunk {
             None => self.ended = true,
@@ -151,6 +153,7 @@ impl FromRequest<Api> for Lines {
             refuse(&parts.headers, &mut chunks).await;
             return Err(problem);
         }
+
         Ok(Self {
             threads: api.document_threads.of(RequestInfo::of(&parts.extensions)?.tenant()),
             chunks,

@@ -89,15 +89,16 @@ pub(super) fn check_preconditions(operation: &OperationInfo, parts: &Parts) -> R
     if parts.method.is_safe() {
         return Ok(());
     }
+
+    // An ignored precondition would make the change unconditional, while its client believes it is protected.
     for (name, star_passes) in [
         ("If-Match", true),
         ("If-None-Match", operation.id.starts_with("create_")),
         ("If-Unmodified-Since", false),
     ] {
-        let is_ignored = |value: &HeaderValue| !(star_passes && value == "*");
-        if parts.headers.get_all(name).iter().any(is_ignored)
-            && !operation.headers.iter().any(|own| own == name)
-        {
+        let is_condition = |value: &HeaderValue| !(star_passes && value == "*");
+        let has_condition = parts.headers.get_all(name).iter().any(is_condition);
+        if has_condition && !operation.headers.iter().any(|documented| documented == name) {
             let advice = match operation.id.as_str() {
                 "rollback_environment" | "promote" | "copy_config" => "; send expected_revision in the body",
                 "transact" => "; send expected_version in each operation",
@@ -212,6 +213,7 @@ fn if_match(headers: &HeaderMap) -> Result<Option<Match>, Problem> {
     if text.starts_with("W/") {
         return Err(invalid("If-Match", "must be a strong entity tag; a weak one never matches"));
     }
+
     let invalid = || invalid("If-Match", ONE_VERSION);
     // Leading zeros are deprecated.
     let padded = || number(text.strip_prefix('"')?.strip_suffix('"')?).map(Match::Version);

@@ -221,6 +221,7 @@ impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Q
         if let Some(group) = plain_parameters::group(query) {
             return Ok(Self(group));
         }
+
         let deserializer = serde_html_form::Deserializer::from_bytes(query.as_bytes());
         serde_path_to_error::deserialize(deserializer).map(Self).map_err(|error| {
             let reason = error.inner().to_string();
@@ -240,6 +241,7 @@ pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(
     if matches!(operation.handling, Handling::Probe | Handling::Callback) {
         return Ok(());
     }
+
     if let Some(pairs) = plain_parameters::pairs(query) {
         return check_names(operation, pairs.map(|(name, _)| name));
     }

@@ -80,6 +80,7 @@ impl RateLimits {
         if !rules.cluster_wide {
             return limits;
         }
+
         let limiters = limits.limiters.clone();
         exchange.on_usage(move |bucket, requests| {
             if let Some(Some(limiter)) = limiters.get(usize::from(bucket.class)) {
@@ -95,9 +96,11 @@ impl RateLimits {
         let Some((members, limiter)) = members.zip(self.limiters[class as usize].as_ref()) else {
             return self.check(class, &(0_u8, who));
         };
+
         // Without a random key, so that all members compute the same number.
         let principal = BuildHasherDefault::<DefaultHasher>::default().hash_one(who);
         let limit_state = limiter.check(principal)?;
+        // A refused request has returned above, so the other members are charged only for admitted ones.
         let bucket = UsageBucket { class: class as u8, principal };
         members.share_usage(bucket, limiter.limit.requests / URGENT_DIVISOR);
         Ok(Some(limit_state))
@@ -139,29 +142,30 @@ struct Limiter {
     began: Duration,
     clock: TokioClock,
     /// Requests since the last removal of idle keys.
-    unseen: AtomicU32,
+    since_pruning: AtomicU32,
     /// Whether the number of keys was near the maximum at the last removal of idle keys.
     full: AtomicBool,
 }
 
 impl Limiter {
     fn new(class: Class, limit: RateLimit) -> Option<Self> {
-        let per_one = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
-        let quota = Quota::with_period(per_one)?.allow_burst(limit.requests.try_into().ok()?);
+        let period = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
+        let quota = Quota::with_period(period)?.allow_burst(limit.requests.try_into().ok()?);
         let clock = TokioClock::new();
         let buckets = Buckets::default();
         let began = clock.now();
         let keyed = KeyedLimiter::new(quota, buckets.clone(), clock.clone());
-        let unseen = AtomicU32::new(0);
+        let since_pruning = AtomicU32::new(0);
         let full = AtomicBool::new(false);
-        Some(Self { class, limit, keyed, buckets, began, clock, unseen, full })
+        Some(Self { class, limit, keyed, buckets, began, clock, since_pruning, full })
     }
 
     /// The bucket for a key. Removes idle keys from time to time.
     fn bucket(&self, key: u64) -> u64 {
-        if self.unseen.fetch_add(1, Ordering::Relaxed) >= PRUNE_EVERY {
-            self.unseen.store(0, Ordering::Relaxed);
+        if self.since_pruning.fetch_add(1, Ordering::Relaxed) >= PRUNE_EVERY {
+            self.since_pruning.store(0, Ordering::Relaxed);
             self.keyed.retain_recent();
+            // Each request until the next removal can add a key, so that much room must be left.
             self.full.store(self.keyed.len() >= KEYS_MAX - PRUNE_EVERY as usize, Ordering::Relaxed);
         }
         if self.full.load(Ordering::Relaxed) { key % SHARED_KEYS } else { key }
@@ -181,6 +185,7 @@ impl Limiter {
             Ok(state) => Ok(LimitState::left(self.class, self.limit, state.remaining_burst_capacity())),
             Err(refused) => {
                 let wait = refused.wait_time_from(self.clock.now());
+                // Round up: a client that retries too early is refused again.
                 let retry_after = wait.as_secs() + u64::from(wait.subsec_nanos() > 0);
                 let retry_after = retry_after.max(1);
                 Err(LimitExcess {

@@ -96,6 +96,8 @@ pub(crate) fn compact(document: &mut Document) {
     let mut headers = BTreeMap::new();
     let mut parameters = PartCounter::default();
     let mut responses = PartCounter::default();
+
+    // Whether a part is repeated is known only after all operations were counted, so replacing takes a second pass.
     for operation in operations(document) {
         list_refusals(operation);
         for response in operation.responses.responses.values_mut() {
@@ -110,6 +112,7 @@ pub(crate) fn compact(document: &mut Document) {
             responses.count(response, |response| response_name(status, response));
         }
     }
+
     for operation in operations(document) {
         for parameter in operation.parameters.iter_mut().flatten() {
             parameters.replace(parameter, "parameters");
@@ -118,15 +121,18 @@ pub(crate) fn compact(document: &mut Document) {
             responses.replace(response, "responses");
         }
     }
+
     let shared_security = most_common_security(document);
     for operation in operations(document) {
         if operation.security == shared_security {
             operation.security = None;
         } else if operation.security.is_none() {
+            // Without the empty list, an operation that needs no authentication would inherit the document's security.
             operation.security = Some(Vec::new());
         }
     }
     document.security = shared_security;
+
     describe(document.info.description.get_or_insert_default());
     let components = document.components.get_or_insert_default();
     components.headers.extend(headers);

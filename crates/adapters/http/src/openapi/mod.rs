@@ -98,7 +98,9 @@ pub(crate) fn base() -> Document {
 
 /// Adds the deprecated operations, and the common headers, parameters and security of every operation.
 pub(crate) fn complete(document: &mut Document) {
+    // The deprecated operations come first, so that they get the common parts too.
     deprecated::add_operations(document);
+
     let mut results = BTreeMap::new();
     for (path, item) in &mut document.paths.paths {
         let api = path.starts_with("/api/");
@@ -116,6 +118,7 @@ pub(crate) fn complete(document: &mut Document) {
             let is_delivery = is_report || matches!(id, Some("test_webhook" | "redeliver_webhook_event"));
             let changes = !is_get && replicated && !has_tag(&["cluster"]) && !is_delivery;
             let import = handling(operation) == Handling::Import;
+
             operation.security = security(operation);
             if changes {
                 let mut parameters = change_parameters();
@@ -131,6 +134,8 @@ pub(crate) fn complete(document: &mut Document) {
             }
             route::complete(operation);
             operation.parameters.iter_mut().flatten().for_each(never_null);
+
+            // Headers come last, so that the responses added above get them too.
             let patched = patches(operation);
             for (status, response) in &mut operation.responses.responses {
                 let RefOr::T(response) = response else { continue };
@@ -138,6 +143,7 @@ pub(crate) fn complete(document: &mut Document) {
                 let mut add = |name: &str, text: &str, kind: Type| {
                     response.headers.entry(name.to_owned()).or_insert_with(|| header(text, kind));
                 };
+
                 add("X-Request-ID", "The id of the request", Type::String);
                 let success = status.starts_with('2') || status == "304";
                 if api {
@@ -149,6 +155,7 @@ pub(crate) fn complete(document: &mut Document) {
                     add("RateLimit", "What remains of the rate limit: `\"read\";r=42;t=12`", Type::String);
                     add("traceresponse", "The id of the trace, if the request was traced", Type::String);
                 }
+
                 if success && replicated && !is_report {
                     add("Guardian-Revision", "The revision of the state in the response", Type::Integer);
                     add("Guardian-Cluster-Id", "The id of the cluster that made the revision", Type::String);
@@ -171,6 +178,7 @@ pub(crate) fn complete(document: &mut Document) {
                     let text = "For an instance: the change requests whose candidates the response has";
                     add("Guardian-Change-Requests", text, Type::String);
                 }
+
                 if status == "415" && patched {
                     add("Accept-Patch", "The supported patch formats", Type::String);
                 }
@@ -186,8 +194,10 @@ pub(crate) fn complete(document: &mut Document) {
             }
         }
     }
+
     let schemas = &mut document.components.get_or_insert_default().schemas;
     schemas.extend(results);
+    // The results include the members of a dry run, which a real change does not send.
     if let Some(RefOr::T(Schema::Object(dry_run))) = schemas.get_mut(DRY_RUN) {
         dry_run.required.clear();
     }

@@ -33,6 +33,7 @@ pub(super) fn rewrite(document: &mut Value) {
         add_review_members(schemas);
         super::secret_members::add(schemas);
         split_unions(schemas);
+
         for (name, schema) in schemas.iter_mut() {
             visit(schema, &mut allow_any_value);
             visit(schema, &mut remove_repeated_names);
@@ -44,6 +45,7 @@ pub(super) fn rewrite(document: &mut Value) {
             }
         }
     }
+
     visit(document, &mut super::patterns::expand);
     visit(document, &mut |content| {
         if let Some(file) = content.get_mut(OCTET_STREAM) {
@@ -55,6 +57,8 @@ pub(super) fn rewrite(document: &mut Value) {
             members.shift_remove("required");
         }
     });
+
+    // This comes last, because the steps above find schemas by their Rust names.
     rename(document);
 }
 
@@ -150,6 +154,7 @@ fn add_review_members(schemas: &mut Mapping) {
             body["properties"][member] = reference(schema);
         }
     }
+
     for body in ["ConfigMeta", "WatchMeta"] {
         let Some(body) = schemas.get_mut(body) else { continue };
         let member = &mut body["properties"]["change_request"];
@@ -157,6 +162,7 @@ fn add_review_members(schemas: &mut Mapping) {
         member["format"] = "int64".into();
         member["description"] = "For a candidate, which only an instance reads: its change request.".into();
     }
+
     for body in ["WatchBookmark", "WatchReset"] {
         let Some(body) = schemas.get_mut(body) else { continue };
         let member = &mut body["properties"]["change_requests"];
@@ -165,6 +171,7 @@ fn add_review_members(schemas: &mut Mapping) {
         member["description"] =
             "In the `reset` of an instance: the change requests whose candidates it has.".into();
     }
+
     let Some(problem) = schemas.get_mut("ProblemBody") else { return };
     for (member, kind, description) in [
         ("configured", "boolean", "False if the node has no such database (`identity_unavailable`)."),
@@ -200,6 +207,7 @@ fn split_unions(schemas: &mut Mapping) {
     for (name, schema) in schemas.iter_mut() {
         let (Some(name), Some(union)) = (name.as_str(), schema.as_mapping_mut()) else { continue };
         let Some(items) = union.get("oneOf").and_then(Value::as_sequence).cloned() else { continue };
+
         if let Some(properties) = single_members(&items) {
             union.remove("oneOf");
             union.insert("type".into(), "object".into());
@@ -215,6 +223,7 @@ fn split_unions(schemas: &mut Mapping) {
                 mapping.insert(tag.into(), format!("{SCHEMAS}{component}").into());
                 variants.push((Value::from(component), variant));
             }
+
             union.insert("oneOf".into(), references.into());
             let mut discriminator = Mapping::new();
             discriminator.insert("propertyName".into(), member.into());
@@ -222,6 +231,7 @@ fn split_unions(schemas: &mut Mapping) {
             union.insert("discriminator".into(), discriminator.into());
         }
     }
+
     schemas.extend(variants);
     sort(schemas);
 }

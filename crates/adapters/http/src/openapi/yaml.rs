@@ -32,6 +32,7 @@ fn append(text: &mut String, value: &Value, column: usize) -> Result<(), Error> 
         text.push_str(&line);
         return Ok(());
     }
+
     // The first part of a list item goes on the same line as the dash.
     let mut continues = is_item;
     let mut begin = |text: &mut String, column: usize| {
@@ -42,6 +43,7 @@ fn append(text: &mut String, value: &Value, column: usize) -> Result<(), Error> 
             text.push_str(&" ".repeat(column));
         }
     };
+
     match value {
         Value::Mapping(members) => {
             for (name, member) in members {
@@ -98,6 +100,7 @@ fn flow(value: &Value, room: usize) -> Option<String> {
             }
         }
     }
+
     (line.len() <= room).then_some(line)
 }
 

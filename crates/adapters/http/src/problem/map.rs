@@ -65,7 +65,7 @@ impl From<Error> for Problem {
             Error::Withheld(rejection) => withheld(&rejection),
             Error::ValidationFailed { violations, .. } => Self::new(Code::ValidationFailed, detail)
                 .with("errors", errors(&violation_bodies(&violations))),
-            Error::ContractViolated(found) => super::review::violated(&found),
+            Error::ContractViolated(violation) => super::review::violated(&violation),
             Error::CandidateAbsent { number, .. } => {
                 Self::new(Code::ConfigNotFound, detail).with("change_request", number)
             }
@@ -91,10 +91,10 @@ impl From<Error> for Problem {
                 .with_config(&config)
                 .with("bytes", bytes)
                 .with("limit_bytes", DOCUMENT_BYTES_MAX),
-            Error::PromotionConflicts(found) => {
-                Self::new(Code::PromotionConflicts, detail).with("total", found.total).with(
+            Error::PromotionConflicts(promotion) => {
+                Self::new(Code::PromotionConflicts, detail).with("total", promotion.total).with(
                     "conflicts",
-                    serde_json::to_value(conflict_bodies(&found.conflicts)).unwrap_or_default(),
+                    serde_json::to_value(conflict_bodies(&promotion.conflicts)).unwrap_or_default(),
                 )
             }
             Error::PlanOutdated { config, newest, expected } => Self::new(Code::VersionConflict, detail)
@@ -245,6 +245,7 @@ impl From<Rejection> for Problem {
                     .with("expected_version", expected.0)
                     .with("current_version", current.0);
             }
+            // These are races with other changes, and not faults of the request, which may succeed if it is repeated.
             Rejection::CheckOutdated(_)
             | Rejection::BoundDocumentsChanged(_)
             | Rejection::ReferencesOutdated(_)
@@ -298,6 +299,7 @@ impl From<Rejection> for Problem {
                 return Self::new(Code::QuotaExceeded, detail).with("limit", limit.name()).with("max", max);
             }
         };
+
         Self::new(code, detail)
     }
 }

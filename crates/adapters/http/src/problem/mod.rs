@@ -127,6 +127,8 @@ impl Problem {
 
     /// Whether and where the same request may succeed.
     pub(crate) fn retry(&self) -> &'static str {
+        // The quota of watchers counts on each node, so another node may have room. A read-only cluster or a full disk
+        // refuses the change on every node.
         let is_watcher_quota = self.code == Code::QuotaExceeded && self.limit() == "watchers";
         if matches!(self.code, Code::ReadOnly | Code::DiskFull | Code::RequestTimeout) {
             "later"
@@ -165,17 +167,19 @@ impl Problem {
         if let Some(cause) = &self.cause {
             tracing::error!(request_id = instance, code = self.code.as_str(), error = chain(&**cause));
         }
+
         let status = self.status();
         let document = self.document(instance);
         let mut response = Response::new(Body::from(serde_json::to_vec(&document).unwrap_or_default()));
         *response.status_mut() = status;
         *response.headers_mut() = headers;
+
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
         if status == StatusCode::UNAUTHORIZED {
             headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
-        // The absence of a config can be a candidate.
+        // A candidate can delete a config. The instance then learns from the 404 which change request it has read.
         if let Some(number) = self.members.get("change_request").filter(|_| self.code == Code::ConfigNotFound)
         {
             headers.insert(
@@ -215,6 +219,7 @@ impl IntoResponse for Problem {
     }
 }
 
+/// The error and all its causes, on one line.
 fn chain(error: &(dyn Error + 'static)) -> String {
     let causes = std::iter::successors(Some(error), |error: &&(dyn Error + 'static)| (*error).source());
     causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")

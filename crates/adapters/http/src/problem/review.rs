@@ -89,12 +89,12 @@ pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
     Problem::new(code, format!("{what}; the details need project:environment:read"))
 }
 
-pub(super) fn violated(found: &application::ContractViolation) -> Problem {
-    let violations = serde_json::to_value(violation_bodies(&found.violations));
-    Problem::new(Code::ContractViolated, found.to_string())
-        .with("consumer", found.consumer.as_str())
-        .with("change_request", found.candidate)
-        .with("environment", found.config.as_ref().map(|id| id.environment.as_str()))
-        .with("key", found.config.as_ref().map(|id| id.key.as_str()))
-        .with("errors", violations.ok().filter(|_| found.config.is_some()))
+pub(super) fn violated(violation: &application::ContractViolation) -> Problem {
+    let violations = serde_json::to_value(violation_bodies(&violation.violations));
+    Problem::new(Code::ContractViolated, violation.to_string())
+        .with("consumer", violation.consumer.as_str())
+        .with("change_request", violation.candidate)
+        .with("environment", violation.config.as_ref().map(|id| id.environment.as_str()))
+        .with("key", violation.config.as_ref().map(|id| id.key.as_str()))
+        .with("errors", violations.ok().filter(|_| violation.config.is_some()))
 }

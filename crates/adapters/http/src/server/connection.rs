@@ -84,6 +84,8 @@ impl ConnectionServer {
         let early_close = EarlyClose::of(&tcp);
         let rules = self.rules;
         let stop = self.stop;
+
+        // A connection in its handshake counts as idle, so it can be evicted here too.
         let (stream, tls) = tokio::select! {
             opened = secured(self.tls, tcp) => match opened {
                 Ok(opened) => opened,
@@ -94,10 +96,12 @@ impl ConnectionServer {
             },
             () = state.evicted.cancelled() => return,
         };
+
         let service =
             service(self.router, state.clone(), tls, early_close, backlogged, self.log, rules.spans);
         let socket = TokioIo::new(GroupedSocket::new(TimedSocket::new(stream, rules.write_timeout)));
         let mut connection = pin!(self.builder.serve_connection(socket, service));
+
         let age_max = spread(rules.age_max, &state);
         let every = check_interval(&rules);
         let mut retired = false;
@@ -110,10 +114,12 @@ impl ConnectionServer {
                     }
                     return;
                 }
+                // A cancelled token stays ready. Without the condition, the loop would spin until the last response.
                 () = stop.cancelled(), if !retired => Verdict::Retire,
                 () = state.evicted.cancelled() => Verdict::Drop,
                 () = tokio::time::sleep(pause) => check(&state, &rules, age_max),
             };
+
             match verdict {
                 Verdict::Drop => return,
                 Verdict::Close => {
@@ -159,10 +165,12 @@ fn service(
     Future = impl Future<Output = Result<Response<ChunkedBody<axum::body::Body>>, Infallible>> + Send + 'static,
 > {
     hyper::service::service_fn(move |mut request: Request<Incoming>| {
+        // This comes before `ResponseFlow::new`, which counts the request.
         if let Some(backlogged) = backlogged.filter(|_| !state.had_request()) {
             request.extensions_mut().insert(backlogged);
         }
         let flow = ResponseFlow::new(state.clone(), log.clone());
+
         request.extensions_mut().insert(flow.access());
         request.extensions_mut().insert(ConnectInfo(state.client()));
         if let Some(tls) = &tls {
@@ -174,9 +182,11 @@ fn service(
         if state.probes_only {
             request.extensions_mut().insert(ProbesOnly);
         }
+
         let span = spans.map_or_else(tracing::Span::none, |spans| spans.open(&mut request));
         let answering = router.clone().call(request).instrument(span.clone());
         async move {
+            // Only this future runs in the task of an HTTP/2 stream. The code above runs in that of the connection.
             flow.enter_stream();
             let mut response = answering.await?;
             if let Some(spans) = spans {
@@ -192,22 +202,24 @@ fn service(
 
 fn check(state: &ConnectionState, rules: &ConnectionRules, age_max: Duration) -> Verdict {
     let age = state.age();
-    if state.probes_only && age >= PROBES_ONLY_MAX
-        || state.stalled().is_some_and(|stalled| stalled >= rules.write_timeout * STALLED_TIMES)
-    {
+    let is_expired_probe = state.probes_only && age >= PROBES_ONLY_MAX;
+    let is_stalled = || state.stalled().is_some_and(|stalled| stalled >= rules.write_timeout * STALLED_TIMES);
+    if is_expired_probe || is_stalled() {
         return Verdict::Drop;
     }
+
     match state.idle() {
         Some(_) if !state.had_request() && age >= HEADER_READ_TIMEOUT.min(rules.idle_timeout) => {
             Verdict::Close
         }
-        Some(idle) if state.had_request() && idle >= rules.idle_timeout || age >= age_max => Verdict::Close,
+        Some(idle) if state.had_request() && idle >= rules.idle_timeout => Verdict::Close,
+        Some(_) if age >= age_max => Verdict::Close,
         None if age >= age_max => Verdict::Retire,
         _ => Verdict::Keep,
     }
 }
 
-/// The time in which [`check`] can only keep the connection, whatever its client does. A fleet has two connections for
+/// The shortest time until the connection can reach a limit, whatever its client does. A fleet has two connections for
 /// each instance, and waking them all every few seconds would be wasted work.
 fn time_to_limit(state: &ConnectionState, rules: &ConnectionRules, age_max: Duration) -> Duration {
     if state.probes_only || !state.had_request() {
@@ -224,6 +236,7 @@ fn check_interval(rules: &ConnectionRules) -> Duration {
     (shortest / 4).clamp(CHECK_INTERVAL_MIN, CHECK_INTERVAL_MAX)
 }
 
+/// The maximum age of this connection. The client's port stands in for a random number.
 fn spread(age_max: Duration, state: &ConnectionState) -> Duration {
     age_max.saturating_sub((age_max / AGE_SPREAD) * u32::from(state.client().port() % 16) / 16)
 }

@@ -117,6 +117,7 @@ impl ConnectionState {
     /// The priority for eviction. Connections with no or few requests are evicted first; on a tie, the connection that
     /// has been idle longest. `None` while a request is pending.
     fn eviction_priority(&self) -> Option<(u32, Duration)> {
+        // Only the binary magnitude of the count matters, so the idle time decides between connections of similar use.
         let used = usize::BITS - self.requests.load(Ordering::Acquire).leading_zeros();
         self.idle().map(|idle| (u32::MAX - used, idle))
     }
@@ -174,25 +175,30 @@ impl ConnectionTable {
         let key = client_key(client.ip());
         let mut inner = self.lock();
         let own = inner.clients.get(&key).map_or(0, Vec::len);
-        let crowded = self.slots.per_address.is_some_and(|max| own >= max);
-        let full = inner.total >= self.slots.total;
-        let room = if crowded {
+        let is_address_full = self.slots.per_address.is_some_and(|max| own >= max);
+        let is_node_full = inner.total >= self.slots.total;
+
+        // An address at its own limit evicts only its own connections, so it cannot push out other clients.
+        let has_room = if is_address_full {
             inner.warn("connection limit of a client address reached", client);
             if inner.exceeds_eviction_rate(key) {
                 return None;
             }
             inner.evict(key)
-        } else if full {
+        } else if is_node_full {
             inner.warn("connection limit of the node reached", client);
             inner.largest().is_some_and(|largest| inner.evict(largest))
         } else {
             true
         };
-        let state = ConnectionState::new(client, !room);
-        if room {
+
+        let state = ConnectionState::new(client, !has_room);
+        if has_room {
             inner.total += 1;
             inner.clients.entry(key).or_default().push(state.clone());
         } else {
+            // A node without room must still answer its health probes. The newest connection always gets a slot, so
+            // clients that hold theirs open cannot lock a probe out.
             if inner.probes.len() >= self.slots.probes
                 && let Some(oldest) = inner.probes.pop_front()
             {
@@ -201,6 +207,7 @@ impl ConnectionTable {
             inner.probes.push_back(state.clone());
         }
         drop(inner);
+
         Some(ConnectionSlot { table: self.clone(), state })
     }
 
@@ -212,11 +219,11 @@ impl ConnectionTable {
 impl TableState {
     /// Evicts the address's connection with the highest eviction priority; false if all have pending requests.
     fn evict(&mut self, key: IpAddr) -> bool {
-        let links = self.clients.get(&key).into_iter().flatten();
+        let connections = self.clients.get(&key).into_iter().flatten();
         // On a tie, the oldest connection comes first.
-        let spare = links
+        let spare = connections
             .filter_map(|state| Some((state.eviction_priority()?, state)))
-            .min_by_key(|(spare, _)| Reverse(*spare));
+            .min_by_key(|(priority, _)| Reverse(*priority));
         let Some(state) = spare.map(|(_, state)| state.clone()) else { return false };
         state.evicted.cancel();
         self.remove(&state);
@@ -238,9 +245,10 @@ impl TableState {
 
     /// The address with the most connections, among the addresses that have an idle connection.
     fn largest(&self) -> Option<IpAddr> {
-        let idle = |links: &Vec<Arc<ConnectionState>>| links.iter().any(|state| state.idle().is_some());
-        let clients = self.clients.iter().filter(|(_, links)| idle(links));
-        clients.max_by_key(|(_, links)| links.len()).map(|(key, _)| *key)
+        let idle =
+            |connections: &Vec<Arc<ConnectionState>>| connections.iter().any(|state| state.idle().is_some());
+        let clients = self.clients.iter().filter(|(_, connections)| idle(connections));
+        clients.max_by_key(|(_, connections)| connections.len()).map(|(key, _)| *key)
     }
 
     fn remove(&mut self, state: &Arc<ConnectionState>) {
@@ -248,12 +256,16 @@ impl TableState {
             self.probes.retain(|connection| !Arc::ptr_eq(connection, state));
             return;
         }
+
+        // An evicted connection is removed twice: at its eviction, and when its slot is dropped.
         let key = client_key(state.client.ip());
-        let Some(links) = self.clients.get_mut(&key) else { return };
-        let Some(at) = links.iter().position(|connection| Arc::ptr_eq(connection, state)) else { return };
-        links.remove(at);
+        let Some(connections) = self.clients.get_mut(&key) else { return };
+        let Some(at) = connections.iter().position(|connection| Arc::ptr_eq(connection, state)) else {
+            return;
+        };
+        connections.remove(at);
         self.total -= 1;
-        if links.is_empty() {
+        if connections.is_empty() {
             self.clients.remove(&key);
             self.evictions.remove(&key);
         }

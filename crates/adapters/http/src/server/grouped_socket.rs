@@ -20,7 +20,7 @@ pub(super) struct GroupedSocket<S> {
     yielding: Option<BoxFuture<'static, ()>>,
 }
 
-/// Tells the runtime's wake-up from other polls: hyper tries a write several times in one poll of its task.
+/// Distinguishes the runtime's wake-up from other polls: hyper tries a write several times in one poll of its task.
 #[derive(Default)]
 struct SendTurn {
     /// Stays set until the next flush.
@@ -41,11 +41,13 @@ impl<S> GroupedSocket<S> {
     }
 
     fn poll_turn(&mut self, cx: &Context<'_>) -> Poll<()> {
+        // Register before the check, so that a wake-up between the two is not lost.
         self.turn.task.register(cx.waker());
         if self.turn.has_come.load(Ordering::Acquire) {
             self.yielding = None;
             return Poll::Ready(());
         }
+
         if self.yielding.is_none() {
             let mut yielding = Box::pin(tokio::task::yield_now());
             let waker = Waker::from(self.turn.clone());

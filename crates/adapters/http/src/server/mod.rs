@@ -108,6 +108,7 @@ impl HttpServer {
         let stop = CancellationToken::new();
         let abort = CancellationToken::new();
         let tasks = TaskTracker::new();
+
         let slots = slots(&rules);
         let serve = ConnectionServer {
             router,
@@ -123,6 +124,9 @@ impl HttpServer {
             tasks: tasks.clone(),
             abort: abort.clone(),
         };
+
+        // An evicted connection leaves the table at once, but keeps its descriptor until its task ends. So the number
+        // of tasks has a bound too.
         let open_max = slots.total + slots.probes;
         let stopped = stop.clone();
         tasks.spawn(async move { stopped.run_until_cancelled(accepting.run(listener, open_max)).await });
@@ -184,6 +188,7 @@ impl AcceptLoop {
             while self.tasks.len() > open_max {
                 tokio::time::sleep(CLOSING_RETRY).await;
             }
+
             match arrivals.accept().await {
                 Ok((tcp, client)) => {
                     let Some(entry) = self.table.enter(client) else { continue };

@@ -22,11 +22,13 @@ fn redirect(request: &Request, port: u16) -> Response {
             "This port has no TLS and accepts no credentials. Use https, and rotate this credential.\n";
         return (StatusCode::FORBIDDEN, text).into_response();
     }
+
     let host = request.headers().get(HOST).and_then(|value| value.to_str().ok());
     let host = request.uri().authority().map(Authority::as_str).or(host);
     let Some(authority) = host.and_then(|host| host.parse::<Authority>().ok()) else {
         return (StatusCode::BAD_REQUEST, "The Host header is missing or invalid.\n").into_response();
     };
+
     let port = if port == 443 { String::new() } else { format!(":{port}") };
     let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
     let location = format!("https://{}{port}{path}", authority.host());

@@ -99,6 +99,7 @@ impl ResponseFlow {
     }
 
     fn poll_all_sent(&self, cx: &Context<'_>) -> Poll<()> {
+        // Store the waker before the check, so that the task is woken if the last part is sent between the two.
         *self.waker.lock().unwrap_or_else(PoisonError::into_inner) = Some(cx.waker().clone());
         if self.unsent.load(Ordering::Acquire) == 0 { Poll::Ready(()) } else { Poll::Pending }
     }
@@ -115,12 +116,15 @@ impl ResponseFlow {
                 *timer = None;
                 return Poll::Pending;
             }
+
             let since = Duration::from_millis(
                 self.state.now_ms().saturating_sub(self.progress_ms.load(Ordering::Acquire)),
             );
             let Some(left) = limit.checked_sub(since).filter(|left| !left.is_zero()) else {
                 return Poll::Ready(());
             };
+
+            // A running timer is not moved when a part is sent. So after it fires, the loop measures the stall again.
             let waiting = timer.get_or_insert_with(|| Box::pin(sleep(left)));
             ready!(waiting.as_mut().poll(cx));
             *timer = None;
@@ -193,6 +197,7 @@ impl<B: Body<Data = Bytes> + Unpin> Body for ChunkedBody<B> {
                 None => this.ended = true,
             }
         }
+
         let part = this.rest.split_to(this.rest.len().min(CHUNK_BYTES_MAX));
         this.handed_over += 1;
         Poll::Ready(Some(Ok(Frame::data(this.flow.part(part)))))
@@ -234,6 +239,8 @@ where
                 if stream.as_mut().poll(cx).is_ready() {
                     return Poll::Ready(());
                 }
+
+                // Ending this task drops the stream, which resets it. The other streams of the connection go on.
                 let flow = STREAM.with(|stream| stream.borrow().clone());
                 match flow {
                     Some(flow) => flow.poll_stalled(limit, &mut timer, cx).map(|()| {

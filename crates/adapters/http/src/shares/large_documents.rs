@@ -73,6 +73,8 @@ impl TenantThreads {
         task.spawn(share::with_deadline(RequestTimes::current(), async move {
             let turn =
                 share.take(&tenant, 1).await.map_err(|_| Error::Overloaded(Overload::LargeDocuments))?;
+            // The closure owns the turn. Blocking work cannot be aborted, so it must keep its turn even if the request
+            // is dropped.
             let charged_work = move || {
                 let (result, counts) = work();
                 turn.charge(if counts { bytes } else { 0 });
@@ -84,8 +86,12 @@ impl TenantThreads {
             }
             spawn_blocking(charged_work).await.map_err(|error| Error::Internal(error.into()))
         }));
+
         let ended = task.join_next().await.expect("the set has a task");
         let done = ended.map_err(|error| Error::Internal(error.into()))??;
+
+        // In an overload, the turn comes just before the deadline. Without more time, the request would be refused at
+        // its next limiter, and this work would be wasted.
         share::extend_deadline();
         Ok(done)
     }

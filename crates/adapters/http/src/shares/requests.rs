@@ -83,6 +83,7 @@ impl RequestSlots {
             let turns = ShareRules::new(name, max.div_ceil(SLOTS_PER_TURN), max);
             (list.add(Share::new(ShareRules::new(name, slots, slots))), list.add_queue(Share::new(turns)))
         };
+        // In the order of the variants of `SlotPool`, which index the pools.
         let sizes = [
             ("requests", max),
             ("stale_requests", max),
@@ -100,13 +101,17 @@ impl RequestSlots {
     /// has used up its share, or if its deadline passes.
     pub(crate) async fn take(&self, tenant: &Tenant, pool: SlotPool) -> Result<Option<RequestSlot>, Problem> {
         let Some((_, turns)) = self.pools.get(pool as usize) else { return Ok(None) };
+
         if let Some(slot) = self.slot(tenant, pool) {
             if let Ok(turn) = turns.take(tenant, 1).await {
                 return Ok(Some([slot, turn]));
             }
         } else if let Ok(delayed) = self.delayed_refusals.try_take(tenant, 1) {
+            // The delay slows down clients that retry at once. It ends by the deadline, so that the client gets this
+            // refusal and not a timeout.
             sleep_until(delayed.charge_within(1, DELAY_MAX).min(share::deadline())).await;
         }
+
         let pool = turns.load().name;
         let detail = format!(
             "this node has too many requests in progress, or your project has used its share of them (pool `{pool}`); \
@@ -116,7 +121,8 @@ impl RequestSlots {
     }
 
     fn slot(&self, tenant: &Tenant, pool: SlotPool) -> Option<SharePortion<Tenant>> {
-        self.pools.get(pool as usize)?.0.try_take_within(tenant, 1, |free| SHARE * free).ok()
+        let (slots, _) = self.pools.get(pool as usize)?;
+        slots.try_take_within(tenant, 1, |free| SHARE * free).ok()
     }
 }
 

@@ -71,11 +71,12 @@ impl ResponseBudget {
         tenant: &Tenant,
         bytes: usize,
     ) -> Result<ReservedBytes, Problem> {
+        // The principal's share comes first, so that a principal at its limit holds none of the tenant's bytes for a
+        // response that is still waiting.
         let own = self.principals.take(actor, bytes).await.map_err(|refusal| unread("you have", refusal))?;
-        Ok(ReservedBytes(
-            own,
-            self.tenants.take(tenant, bytes).await.map_err(|refusal| unread("the project has", refusal))?,
-        ))
+        let shared =
+            self.tenants.take(tenant, bytes).await.map_err(|refusal| unread("the project has", refusal))?;
+        Ok(ReservedBytes(own, shared))
     }
 
     /// Reserves without checking the limits.

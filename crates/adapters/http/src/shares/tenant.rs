@@ -19,7 +19,9 @@ pub(crate) enum Tenant {
 impl Tenant {
     /// The tenant of a request for this path.
     pub(crate) fn of(ctx: &RequestContext, path: &str) -> Self {
-        Self::in_project(ctx, ctx.user_rights.as_ref().and_then(|_| addressed(path)).as_ref())
+        // The path matters only for a user: an API key counts for its own project.
+        let project = ctx.user_rights.as_ref().and_then(|_| addressed(path));
+        Self::in_project(ctx, project.as_ref())
     }
 
     /// The tenant of a request that addresses a project. A caller without a role in it cannot use up its share.

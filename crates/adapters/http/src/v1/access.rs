@@ -64,6 +64,7 @@ fn grant_body(grant: AccessGrant) -> AccessGrantBody {
         environment: access.environment.to_string(),
         base: access.base.to_string(),
     });
+
     AccessGrantBody {
         principal: grant.source.actor().to_string(),
         kind: kind.to_owned(),

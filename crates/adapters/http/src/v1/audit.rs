@@ -187,27 +187,31 @@ async fn answer(
 ) -> Result<Response, Problem> {
     let audit = api.app.identity()?.audit.clone();
     let query = search.query(project);
+
     if form != AuditFormat::Json {
         let slot = api.transfer_slots.export(&ctx.actor, None)?;
+        // The first batch is read before the response begins, so that a refusal still gets its own status.
         let first = audit.search(&ctx, query.clone(), None, BATCH).await?;
         audit
             .record_bulk_read(&ctx, BulkRead::AuditFile(uri.query().unwrap_or_default().to_owned()), project)
             .await;
         return Ok(file(form, slot, AuditExport { audit, ctx, query, next: Some(first), sent: 0 }));
     }
+
     let list = Listing::new(uri.path(), &format!("{query:?}"));
     let (size, before) = list.plain(page, |text| text.parse::<AuditCursor>().ok())?;
     let first = before.is_none();
-    let found = audit.search(&ctx, query, before, size).await?;
+    let records = audit.search(&ctx, query, before, size).await?;
     // Only the first page is audited; later pages belong to the same read.
     if first {
         audit
             .record_bulk_read(&ctx, BulkRead::Audit(uri.query().unwrap_or_default().to_owned()), project)
             .await;
     }
-    let mut items: Vec<AuditRecordBody> = found.items.iter().map(audit_record_body).collect();
+
+    let mut items: Vec<AuditRecordBody> = records.items.iter().map(audit_record_body).collect();
     add_emails(api, &ctx, project, Freshness::LINEARIZABLE, &mut items).await;
-    list.plain_answer(items, found.next.map(|cursor| cursor.to_string()).as_deref())
+    list.plain_answer(items, records.next.map(|cursor| cursor.to_string()).as_deref())
 }
 
 /// The state of a file export.
@@ -224,6 +228,7 @@ struct AuditExport {
 fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
     let chunks = futures::stream::try_unfold(export, move |mut export| async move {
         let Some(batch) = export.next.take() else { return Ok::<_, io::Error>(None) };
+
         let mut text = String::new();
         if form == AuditFormat::Csv && export.sent == 0 {
             text.push_str(CSV_HEAD);
@@ -237,6 +242,7 @@ fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
                 writeln!(text, "{line}").map_err(io::Error::other)?;
             }
         }
+
         export.sent += batch.items.len();
         if let Some(before) = batch.next.filter(|_| export.sent < FILE_RECORDS_MAX) {
             let more = export.audit.search(&export.ctx, export.query.clone(), Some(before), BATCH).await;
@@ -244,6 +250,7 @@ fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
         }
         Ok(Some((Bytes::from(text), export)))
     });
+
     let (kind, name) = match form {
         AuditFormat::Csv => ("text/csv; charset=utf-8; header=present", "attachment; filename=\"audit.csv\""),
         _ => ("application/x-ndjson", "attachment; filename=\"audit.ndjson\""),

@@ -151,6 +151,7 @@ async fn submit_change(
         Ok((steps(body.operations, &path.project)?, body.message, terms))
     });
     let (steps, message, terms) = converted.await?;
+
     let transaction = Transact { steps, message: change.message(message.as_deref())? };
     let ctx = change.with(&bytes);
     let changed = api.app.changes.submit(&ctx, transaction, terms).await?;

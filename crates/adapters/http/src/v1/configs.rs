@@ -63,7 +63,8 @@ async fn get_config(
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
     let ctx = form.of(ctx);
-    let document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
+    let document = read_selected(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
+
     let reply = match unchanged(&document, &past, &if_none_match) {
         Some(reply) => reply,
         None => match (config_body(&document.item)?, document.item.candidate()) {
@@ -97,8 +98,9 @@ async fn get_config_content(
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
     let ctx = form.of(ctx);
-    let mut document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
+    let mut document = read_selected(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
     application::require_reveal_choice(&ctx, &document.item)?;
+
     let reply = match (unchanged(&document, &past, &if_none_match), document.item.config.content.take()) {
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
@@ -108,7 +110,8 @@ async fn get_config_content(
     Ok(tagged(reply, &document, &read, &ctx))
 }
 
-async fn found(
+/// Reads the config in the state that the query selects.
+async fn read_selected(
     api: &Api,
     ctx: &RequestContext,
     id: &ConfigId,
@@ -154,7 +157,8 @@ impl AsRef<[u8]> for Text {
     }
 }
 
-/// A scheduled version can be replaced by another with the same entity tag.
+/// The response 304, if the client has this version. A read of a scheduled version never gets it, because that version
+/// can be replaced by another with the same entity tag.
 fn unchanged(
     document: &AtRevision<ResolvedConfig>,
     state: &StateQuery,
@@ -201,6 +205,7 @@ async fn put_config(
     PutPrecondition(expected): PutPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    // Compacting the document is part of the conversion, so that a large one is compacted off the runtime's threads.
     let converted = bytes.convert(|body: ConfigPut| {
         let mode = body.mode.map(layer_mode);
         let content = layer_content("content", mode, Some(&body.content))?;
@@ -208,6 +213,7 @@ async fn put_config(
     });
     let (content, mode, binding, message) = converted.await?;
     let message = change.message(message.as_deref())?;
+
     let request = PutConfig { id: path.id(), content, mode, binding, expected, message };
     respond(api.app.configs.put(&change.with(&bytes), request).await?, written)
 }

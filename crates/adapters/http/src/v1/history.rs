@@ -46,6 +46,7 @@ async fn list_config_history(
 ) -> Result<Response, Problem> {
     let list = Listing::new(uri.path(), if which.layer { "effective" } else { "" });
     let id = path.id();
+
     if which.layer {
         let (request, freshness) =
             list.request(&page, read.freshness(), |text| text.parse().ok().map(Revision))?;
@@ -58,6 +59,7 @@ async fn list_config_history(
         let next = page.next.map(|revision| revision.to_string());
         return list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms);
     }
+
     let (request, freshness) =
         list.request(&page, read.freshness(), |text| text.parse().ok().map(Version))?;
     let page = api.app.configs.history(&ctx, &id, request, freshness).await?;

@@ -71,6 +71,7 @@ async fn import_project(
         change_bases: query.bases,
         message: why.message,
     };
+
     let begun = begin(&api, &ctx, asked, &mut lines).await;
     let (_slot, import) = match begun {
         Ok(begun) => begun,
@@ -79,6 +80,7 @@ async fn import_project(
             return Err(problem);
         }
     };
+
     let (report, refused, broken) = Box::pin(take(import, &mut lines)).await;
     if broken.is_some() || report.stopped.is_some() {
         lines.drain().await;
@@ -148,6 +150,7 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
         if import.is_stopped() {
             break None;
         }
+
         let (line, text) = match lines.next().await {
             Ok(Some(next)) => next,
             Ok(None) => break None,
@@ -157,6 +160,7 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
             Ok(read) => read,
             Err(error) => break Some(error.into()),
         };
+
         let misplaced = |what| Problem::new(Code::InvalidBody, format!("{what} is not expected here"));
         let fault = match read {
             _ if end.is_some() => Some(misplaced("a line after the end line")),
@@ -176,6 +180,7 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
             import.note_invalid_line();
         }
     };
+
     if broken.is_some() {
         import.note_invalid_line();
     }
@@ -196,6 +201,7 @@ fn answer(
     {
         return proposed(request);
     }
+
     let body = import_answer(project, mode, &report);
     if broken.is_none() && report.stopped.is_none() && report.failed == 0 {
         let mode = if ctx.dry_run {
@@ -208,6 +214,8 @@ fn answer(
         changed.warnings = report.warnings;
         return Ok(Reply::changed(StatusCode::OK, &body, &changed)?.done());
     }
+
+    // Lines are refused in two places: here if they cannot be parsed, and otherwise by the use case.
     let mut listed = refused.0;
     listed.extend(report.failures.into_iter().map(|failure| (failure.line, Problem::from(failure.error))));
     listed.sort_by_key(|(line, _)| *line);
@@ -218,6 +226,7 @@ fn answer(
         Value::Object(members)
     });
     let listed: Vec<Value> = listed.collect();
+
     let failed = report.failed;
     let problem = match (broken, report.stopped) {
         (Some(problem), _) => problem,

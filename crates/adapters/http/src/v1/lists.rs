@@ -83,6 +83,7 @@ async fn list_configs(
     let ctx = form.of(ctx);
     let moment = past.moment()?;
     check(&filter, moment, &page, &wait)?;
+
     let listing = Listing::new(uri.path(), &listed(&keys.text(), &filter, moment));
     let (page, freshness) = listing.request(&page, read.freshness(), |text| ConfigKey::parse(text).ok())?;
     let with_content = filter.include == Include::Content;
@@ -90,24 +91,28 @@ async fn list_configs(
     let list = ConfigList { filter: keys.filter()?, with_content, moment, deleted, own };
     let environment = path.id();
     let asked = ListRequest { ctx: &ctx, environment: &environment, list, page, freshness };
-    let ReadPage { found, candidates, reserved } = match read_or_wait(&api, &asked, &if_none_match, &wait)
-        .await?
-    {
+
+    let outcome = read_or_wait(&api, &asked, &if_none_match, &wait).await?;
+    let ReadPage { configs, candidates, reserved } = match outcome {
         ListOutcome::Page(read) => read,
         ListOutcome::Unchanged(same) => {
             let reply = Reply::empty(StatusCode::NOT_MODIFIED).weak_etag(&same.tag).staged(&same.candidates);
             return Ok(reply.seen(same.revision, freshness, same.stale_for_ms).stored_for(&ctx).done());
         }
     };
-    let items = found
+
+    let items = configs
         .items
         .iter()
         .map(|item| Staged { item: config_item(item, with_content), change_request: item.candidate() })
         .collect();
-    let tag = tag(&found, &candidates);
-    let next = found.next.as_ref().map(ConfigKey::as_str);
-    let response = listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
+    let tag = tag(&configs, &candidates);
+    let next = configs.next.as_ref().map(ConfigKey::as_str);
+    let response =
+        listing.tagged_answer(items, next, &tag, configs.revision, freshness, configs.stale_for_ms)?;
     let mut response = Reply::from(response).staged(&candidates).stored_for(&ctx).done();
+
+    // The reservation was for the largest possible page. The part that this page needs is held until it is sent.
     if let Some(reserved) = reserved {
         let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
         response.extensions_mut().insert(reserved.shrunk(bytes.unwrap_or(PAGE_BYTES_MAX)));
@@ -153,7 +158,7 @@ fn listed(keys: &str, filter: &ConfigListQuery, moment: Moment) -> String {
 
 /// A page, and the response bytes reserved for it.
 struct ReadPage {
-    found: ConfigPage,
+    configs: ConfigPage,
     /// The change requests whose candidates the list includes.
     candidates: Vec<u64>,
     reserved: Option<ReservedBytes>,
@@ -181,8 +186,10 @@ async fn read_or_wait(
 ) -> Result<ListOutcome, Problem> {
     let until = Instant::now() + wait.wait;
     let slot = first_read(api, asked.ctx, &asked.environment.project, asked.freshness, wait).await?;
+
+    // Subscribe, and take the fingerprint (a digest of keys and versions), before the read. A change right after the
+    // read would otherwise be missed.
     let mut signal = api.app.watches.follow(asked.environment);
-    // Take the fingerprint (a digest of keys and versions) before the read, so that no change is missed.
     let waits = !wait.wait.is_zero() && if_none_match.is_any();
     // Ignore an error: a lagging node may not have the environment yet. The read below waits until it does.
     let mut before = if waits { fingerprint(api, asked).await.ok() } else { None };
@@ -190,9 +197,13 @@ async fn read_or_wait(
         ListOutcome::Unchanged(same) if waits => same,
         answer => return Ok(answer),
     };
+
+    // From here on the request counts as a watcher. With its request slot, it would block other requests while idle.
     let mut watching = enter(api, &asked.ctx.actor, &asked.environment.project).await?;
     drop(slot);
+
     loop {
+        // The signal fires for any change in the environment. The fingerprint tells whether it concerns this page.
         let now = Some(fingerprint(api, asked).await?);
         if now != before {
             before = now;
@@ -217,30 +228,31 @@ async fn read(
     if_none_match: &IfNoneMatch,
 ) -> Result<ListOutcome, Problem> {
     let ListRequest { ctx, environment, list, page, .. } = asked;
-    // Reserve the maximum size of the documents before reading them.
+    // Reserve the maximum size of the documents before reading them, so that the budget also bounds the pages that are
+    // still being built.
     let reserved = if list.with_content {
-        Some(
-            api.response_budget
-                .reserve(&ctx.actor, &Tenant::in_project(ctx, &environment.project), PAGE_BYTES_MAX)
-                .await?,
-        )
+        let tenant = Tenant::in_project(ctx, &environment.project);
+        Some(api.response_budget.reserve(&ctx.actor, &tenant, PAGE_BYTES_MAX).await?)
     } else {
         None
     };
-    let is_cached = |found: &ConfigPage, candidates: &[u64]| if_none_match.has_tag(&tag(found, candidates));
-    let (mut found, candidates) =
+
+    let is_cached =
+        |configs: &ConfigPage, candidates: &[u64]| if_none_match.has_tag(&tag(configs, candidates));
+    let (mut configs, candidates) =
         api.app.configs.list_staged(ctx, environment, list, page.clone(), freshness, &is_cached).await?;
+    // A repeated local read is at least as new as the first read of this request, so it is still linearizable.
     if asked.freshness.consistency == Consistency::Linearizable {
-        found.stale_for_ms = None;
+        configs.stale_for_ms = None;
     }
-    let tag = tag(&found, &candidates);
+    let tag = tag(&configs, &candidates);
 
     Ok(if if_none_match.has_tag(&tag) {
-        let revision = found.revision;
-        let stale_for_ms = found.stale_for_ms;
+        let revision = configs.revision;
+        let stale_for_ms = configs.stale_for_ms;
         ListOutcome::Unchanged(UnchangedPage { tag, candidates, revision, stale_for_ms })
     } else {
-        ListOutcome::Page(ReadPage { found, candidates, reserved })
+        ListOutcome::Page(ReadPage { configs, candidates, reserved })
     })
 }
 
@@ -251,15 +263,16 @@ async fn fingerprint(api: &Api, asked: &ListRequest<'_>) -> Result<Digest, Probl
 
 /// The entity tag of a page, in quotes. It changes when a config on the page changes, appears or disappears,
 /// when the next page starts elsewhere, and when the candidates are others.
-fn tag(found: &ConfigPage, candidates: &[u64]) -> String {
+fn tag(configs: &ConfigPage, candidates: &[u64]) -> String {
     let mut text: Vec<u8> = candidates.iter().flat_map(|number| number.to_be_bytes()).collect();
-    for item in &found.items {
+    for item in &configs.items {
         text.extend_from_slice(item.id.key.as_str().as_bytes());
         text.push(0);
         text.extend_from_slice(&item.version.0.to_be_bytes());
         text.extend(item.tag().revision.iter().flat_map(|revision| revision.0.to_be_bytes()));
     }
-    let next = found.next.as_ref().map_or("", ConfigKey::as_str);
+
+    let next = configs.next.as_ref().map_or("", ConfigKey::as_str);
     let mut digest = Digest::of(&[&text, b"\0", next.as_bytes()]).to_string();
     digest.truncate(TAG_CHARS);
     format!("\"{digest}\"")

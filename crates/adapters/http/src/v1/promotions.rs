@@ -52,6 +52,7 @@ async fn compare_environments(
     let [from, to] = which.environments()?;
     let list = Listing::new(uri.path(), &format!("{}\0{from}\0{to}\0{}", keys.text(), which.layer));
     let (request, freshness) = list.request(&page, read.freshness(), |text| ConfigKey::parse(text).ok())?;
+
     let id = |name| EnvironmentId { project: path.project.clone(), name };
     let compared = CompareEnvironments {
         from: id(from.clone()),
@@ -60,17 +61,20 @@ async fn compare_environments(
         own: which.layer,
         moment: which.moment(),
     };
-    let found = api.app.configs.compare(&ctx, &compared, request, freshness).await?;
-    let revision = found.page.revision;
-    let stale_for_ms = found.page.stale_for_ms;
-    let next = found.page.next.as_ref().map(ConfigKey::as_str);
+    let comparison = api.app.configs.compare(&ctx, &compared, request, freshness).await?;
+
+    let revision = comparison.page.revision;
+    let stale_for_ms = comparison.page.stale_for_ms;
+    let next = comparison.page.next.as_ref().map(ConfigKey::as_str);
     let next_page_token = list.token(next, revision)?;
-    let bytes = found.page.items.iter().map(ComparedConfig::bytes).sum();
+
+    // Even small documents can be slow to compare, so this never runs on the runtime's threads.
+    let bytes = comparison.page.items.iter().map(ComparedConfig::bytes).sum();
     let threads = api.document_threads.of(&Tenant::in_project(&ctx, &path.project));
     let comparing = threads.detached(bytes, move || {
-        let items = found.page.items.iter().map(|config| difference_body(config, [&from, &to]));
+        let items = comparison.page.items.iter().map(|config| difference_body(config, [&from, &to]));
         let items = items.collect::<Result<_, Problem>>()?;
-        let equal = which.include.then_some(found.equal);
+        let equal = which.include.then_some(comparison.equal);
         Reply::json(StatusCode::OK, &DifferenceList { items, next_page_token, equal })
     });
     let reply = comparing.await??;

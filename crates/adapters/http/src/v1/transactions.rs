@@ -47,6 +47,7 @@ async fn transact(
     let converted = bytes
         .convert(move |body: TransactionBody| Ok((steps(body.operations, &path.project)?, body.message)));
     let (steps, message) = converted.await?;
+
     let request = Transact { steps, message: change.message(message.as_deref())? };
     respond(api.app.transactions.transact(&change.with(&bytes), request).await?, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
@@ -73,6 +74,7 @@ async fn rollback_environment(
 ) -> Result<Response, Problem> {
     let body: EnvironmentRollbackBody = bytes.parse().await?;
     check_prefix(body.prefix.as_deref())?;
+
     let request = RestoreEnvironment {
         id: path.id(),
         to_revision: Revision(body.to_revision),
@@ -81,6 +83,7 @@ async fn rollback_environment(
         portion: batch.portion()?,
         message: change.message(body.message.as_deref())?,
     };
+
     respond(api.app.transactions.restore(&change.with(&bytes), request).await?, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())

@@ -25,6 +25,7 @@ pub(super) async fn read(
     if wait.wait.is_zero() || !if_none_match.is_any() {
         return Ok(api.app.configs.get(ctx, id, Moment::Now, asked).await?);
     }
+
     // Secrets are revealed, and that is audited, only in the config that is sent.
     let sealed = RequestContext { reveal: Some(false), ..ctx.clone() };
     let first = api.app.configs.get(&sealed, id, Moment::Now, asked).await;
@@ -32,8 +33,12 @@ pub(super) async fn read(
         let first = first?;
         return if ctx.reveal == Some(true) { read_again(api, ctx, id, asked).await } else { Ok(first) };
     }
+
+    // From here on the request counts as a watcher. With its request slot, it would block other requests while idle.
     let mut watching = enter(api, &ctx.actor, &id.project).await?;
     drop(slot);
+
+    // Subscribe before the tag is read again. A change since the first read then shows in the tag or fires the signal.
     let mut signal = api.app.watches.follow(&id.environment_id());
     loop {
         // This node has reached the revision of the first read, so local reads suffice from here.
@@ -47,6 +52,7 @@ pub(super) async fn read(
             () = watching.stopped() => break,
         }
     }
+
     read_again(api, ctx, id, asked).await
 }
 
@@ -58,6 +64,7 @@ async fn read_again(
     asked: Freshness,
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
     let mut document = api.app.configs.get(ctx, id, Moment::Now, Freshness::STALE).await?;
+    // The local state is at least as new as the first read of this request, so the result is still linearizable.
     if asked.consistency == Consistency::Linearizable {
         document.stale_for_ms = None;
     }
@@ -79,6 +86,7 @@ pub(super) async fn first_read(
     api.request_slots.take(&Tenant::in_project(ctx, project), SlotPool::of(asked)).await
 }
 
+/// Whether the client already has the result of the first read, which may be that the config does not exist.
 fn is_known(first: &Result<AtRevision<ResolvedConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {
     match first {
         Ok(document) => knows(Some(document.item.tag()), if_none_match),

@@ -27,12 +27,15 @@ impl EncodedPuts {
         if content.is_revealed() {
             return Ok(encode()?.into());
         }
+
         let id = &config.id;
         let key = (config.revision, id.environment.clone(), id.key.clone());
         // The key only finds the entry. A candidate or an effective document can differ at the same revision.
         if let Some((_, text)) = self.0.get(&id.project, &key).filter(|(encoded, _)| encoded == config) {
             return Ok(text);
         }
+
+        // The size counts twice, because the entry keeps both the document and its encoded form.
         let text = Bytes::from(encode()?.into_boxed_slice());
         self.0.keep(&id.project, key, (config.clone(), text.clone()), ENTRY_BYTES + 2 * text.len());
         Ok(text)

@@ -1,8 +1,9 @@
-//! Orders the work for a fleet that starts at once: the heads of all its streams, and then their first states.
+//! Orders the work for a fleet that starts at once: the response headers of all its streams, then their first states.
 //!
-//! A client leaves a node whose head is late, and adds to the queue of the next node. Once it has the head, it stays. So
-//! first states pause while more streams of their project come out of the backlog. Afterwards only a few are made at a
-//! time, so that other requests run between them. A stream whose client leaves is dropped with its place in the queue.
+//! A client that waits too long for the headers tries the next node, and adds to the load there. Once it has them, it
+//! stays. So first states pause while more connections of their project are accepted from the listen backlog.
+//! Afterwards only a few are made at a time, so that other requests run between them. A stream whose client leaves is
+//! dropped with its place in the queue.
 
 use domain::ProjectName;
 use std::collections::BTreeMap;
@@ -37,10 +38,12 @@ impl FirstStates {
                 turns: Arc::new(Semaphore::new(TURNS_MAX)),
                 paused_until: Mutex::new(Instant::now()),
             });
+            // A queue ends with its last stream, but leaves its entry in the map.
             queues.retain(|_, other| other.strong_count() > 0);
             queues.insert(project.clone(), Arc::downgrade(&queue));
             queue
         });
+
         if is_backlogged {
             *queue.paused_until.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now() + PAUSE;
         }

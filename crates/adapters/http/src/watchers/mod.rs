@@ -100,31 +100,38 @@ impl Watchers {
         project: &ProjectName,
         quota: Option<u64>,
     ) -> Result<WatchSlot, Problem> {
+        // Whatever its quota, a project leaves a quarter of the slots to the other projects.
         let max = self.limits.node;
         let quota = quota.unwrap_or_else(|| self.default_quota());
-        let most = usize::try_from(quota).unwrap_or(usize::MAX).min(max - max / 4);
-        let used = |what: String, most: usize| {
-            Problem::new(Code::QuotaExceeded, what)
+        let project_max = usize::try_from(quota).unwrap_or(usize::MAX).min(max - max / 4);
+        let exceeded = |detail: String, slots: usize| {
+            Problem::new(Code::QuotaExceeded, detail)
                 .with("limit", "watchers")
-                .with("max", most)
-                .with("used", most)
+                .with("max", slots)
+                .with("used", slots)
         };
-        let of_project = self.projects.try_take_within(project, 1, |_| most).map_err(|refusal| {
+
+        let of_project = self.projects.try_take_within(project, 1, |_| project_max).map_err(|refusal| {
             if refusal.is_of_node {
                 let detail = format!("this node has reached its limit of {max} watchers; use another node");
                 return Problem::new(Code::TooManyWatchers, detail).with("limit", max).at_limit(refusal.name);
             }
-            used(format!("project {project} has reached its limit of {most} watchers on this node"), most)
+            exceeded(
+                format!("project {project} has reached its limit of {project_max} watchers on this node"),
+                project_max,
+            )
         })?;
+
         // If a project has few slots, one principal may use all of them.
-        let own = most.min(self.limits.principal.max(WATCHERS_OF_ONE_MIN));
-        let of_actor =
-            self.actors.try_take_within(&(project.clone(), actor.clone()), 1, |_| own).map_err(|_| {
-                used(
-                    format!("you have reached your limit of {own} watchers of the project on this node"),
-                    own,
-                )
-            })?;
+        let principal_max = project_max.min(self.limits.principal.max(WATCHERS_OF_ONE_MIN));
+        let principal = (project.clone(), actor.clone());
+        let of_actor = self.actors.try_take_within(&principal, 1, |_| principal_max).map_err(|_| {
+            let detail = format!(
+                "you have reached your limit of {principal_max} watchers of the project on this node"
+            );
+            exceeded(detail, principal_max)
+        })?;
+
         self.observer.watch_opened();
         let observer = self.observer.clone();
         let stopping = self.stopping.clone();
@@ -143,10 +150,13 @@ impl Watchers {
         };
         if is_shared {
             let texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
-            if let Some(found) = texts.newest.iter().rev().find(is_change) {
-                return Ok(found.text.clone());
+            if let Some(cached) = texts.newest.iter().rev().find(is_change) {
+                return Ok(cached.text.clone());
             }
         }
+
+        // The lock is not held while a document is encoded. Two watchers may then encode the same event, but neither
+        // blocks the watchers of other keys.
         let (event, data) = changed(&change.config)?;
         let id = change.last_of_revision.then_some(change.position.revision.0);
         let text = event_text(event, id, &data);

@@ -93,13 +93,18 @@ async fn finish_provider_sign_in(
         external.audit_refused_return(&caller, Some(&path.provider), why).await;
         Problem::new(Code::ProviderRefused, why)
     };
+
+    // The cookie ties the callback to the browser that began the sign-in. Otherwise a link could sign a user in to
+    // somebody else's account.
     let state_cookie = cookie::get(&headers, cookie::STATE).unwrap_or_default();
     let Some(state) = query.state else { return Err(refused("the state parameter is missing").await) };
     let digest = state_digest(state.expose_secret());
-    let Some(how) = state_cookie.strip_suffix(&digest).filter(|how| [CONSOLE, BROWSER, PLAIN].contains(how))
+    let Some(mode) =
+        state_cookie.strip_suffix(&digest).filter(|mode| [CONSOLE, BROWSER, PLAIN].contains(mode))
     else {
         return Err(refused("the sign-in was started in another browser, or too long ago").await);
     };
+
     let finish = async || {
         let Some(code) = query.code else {
             return Err(refused("the identity provider returned no code").await);
@@ -109,10 +114,11 @@ async fn finish_provider_sign_in(
         Ok(external.finish(&caller, request).await?)
     };
     let result = finish().await;
-    let mut response = if how == CONSOLE {
+
+    let mut response = if mode == CONSOLE {
         to_console(result)
     } else {
-        result.and_then(|signed| signed_in(&signed, how == BROWSER)).into_response()
+        result.and_then(|signed| signed_in(&signed, mode == BROWSER)).into_response()
     };
     // The state cookie is valid for one attempt.
     cookie::forget(response.headers_mut());

@@ -61,6 +61,7 @@ pub(super) fn instance_report(
             );
         }
     }
+
     check_boot_id(&body.boot_id)?;
     for (field, number) in [
         ("applied_revision", Some(body.applied_revision)),
@@ -76,6 +77,7 @@ pub(super) fn instance_report(
         let pattern = ConfigKey::PREFIX_PATTERN;
         return Err(invalid("prefixes", format!("a prefix must be at most {max} bytes and match {pattern}")));
     }
+
     let vitals = vitals(&body)?;
     let mut labels = Labels::new();
     for (name, value) in &body.labels {
@@ -87,6 +89,7 @@ pub(super) fn instance_report(
         Ok((key, reason("rejected", rejection.reason)?))
     });
     let consumers: Result<_, _> = body.consumers.iter().map(|name| ConsumerName::parse(name)).collect();
+
     Ok(InstanceReport {
         identity: ctx.identity(name, labels)?,
         vitals,
@@ -115,11 +118,13 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
             format!("must have 1 to {SDK_BYTES_MAX} bytes, and no control characters"),
         ));
     }
+
     let mut signals = SignalCounts::new();
     for (name, counts) in &body.signals {
         let name = LabelName::parse(name).map_err(|error| invalid("signals", error))?;
         signals.insert(name, EventCounts { total: counts.total, bad: counts.bad });
     }
+
     let health = |health: &InstanceHealthBody| match health.state {
         HealthStateBody::Ok => Ok(InstanceHealth::Ok),
         HealthStateBody::Starting => Ok(InstanceHealth::Starting),
@@ -127,6 +132,8 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
     };
     let starting = body.health.as_ref().filter(|health| health.state == HealthStateBody::Starting);
     let start_failure = starting.and_then(|health| health.reason.clone());
+
+    // Invalid measures are recorded as a fault. Refusing the report would lose its health and its verdicts too.
     let measures = body.measures.as_ref().map(measure_counters).transpose();
     Ok(InstanceVitals {
         start_failure: start_failure.map(|text| reason("health", text)).transpose()?,
@@ -188,6 +195,7 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
     let labels = report.identity.labels.iter();
     let rejected =
         report.rejected.iter().map(|(key, reason)| RejectedKeyBody::new(key.to_string(), reason.clone()));
+
     InstanceBody {
         id: report.identity.name.to_string(),
         credential: instance.credential.to_string(),

@@ -83,22 +83,24 @@ async fn list_instances(
     let filter = query.filter();
     let list = Listing::new(uri.path(), &format!("{filter:?}"));
     let (page, freshness) = list.request(&page, freshness(&read, &uri), position)?;
+
     let environment = path.id();
-    let found = api.app.fleet.list(&ctx, &environment, &filter, page, freshness).await?;
+    let instances = api.app.fleet.list(&ctx, &environment, &filter, page, freshness).await?;
     let by_key = if counts_keys {
         Some(api.app.fleet.by_key(&ctx, &environment, &filter, freshness).await?)
     } else {
         None
     };
-    let page = found.page;
+
+    let page = instances.page;
     let next = page.next.map(|(name, credential)| format!("{name} {credential}"));
     let body = InstanceListBody {
         items: page.items.iter().map(instance_body).collect(),
         next_page_token: list.token(next.as_deref(), page.revision)?,
-        counts: counts_body(&found.counts),
-        silent_watchers: found.silent_watchers,
-        silent_readers: found.silent_readers.iter().map(bodies::reader_body).collect(),
-        complete: found.is_complete,
+        counts: counts_body(&instances.counts),
+        silent_watchers: instances.silent_watchers,
+        silent_readers: instances.silent_readers.iter().map(bodies::reader_body).collect(),
+        complete: instances.is_complete,
         by_key: by_key.map(bodies::by_key_body),
     };
     Ok(Reply::json(StatusCode::OK, &body)?
@@ -156,16 +158,19 @@ async fn report_instance(
     let report = match bytes.parse_frequent().await {
         Ok(body) => instance_report(&ctx, name, body)?,
         Err(problem) => {
+            // If only the measures are malformed, the rest of the report still counts.
             let body = bytes.parse_without("measures").await?.ok_or(problem)?;
             let mut report = instance_report(&ctx, name, body)?;
             report.vitals.measure_fault = Some(measures::MALFORMED.to_owned());
             report
         }
     };
+
     // Clients without `sdk` were never told to wait for the response.
     if early_close.is_some() && report.vitals.sdk.is_some() && report.is_routine() {
         return Err(Problem::new(Code::Unavailable, "the connection was closed before this report was read"));
     }
+
     match api.app.fleet.report(&ctx, &environment, report).await {
         Ok(reply) => {
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();

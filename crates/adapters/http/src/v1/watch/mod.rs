@@ -90,7 +90,10 @@ async fn watch_configs(
         // else the request's timeout does.
         return std::future::pending().await;
     }
+
     let ctx = form.of(ctx);
+    // The id of a state is not a plain revision, so the error in `last` counts only if the header is no such id. The
+    // header wins over the query, because a browser reconnects with its original URL.
     let after = match known.filter(|_| query.is_state) {
         Some(known) => Some(known.revision),
         None => last?.0.or(query.after_revision),
@@ -102,21 +105,27 @@ async fn watch_configs(
     if query.is_state {
         return Box::pin(state::respond(&api, &ctx, request, known, backlogged.is_some())).await;
     }
+
     let watch = api.app.watches.open(&ctx, request).await?;
     // Take the slot after authorisation: unauthorised callers must not learn anything about the project.
-    let watching = enter(&api, &ctx.actor, &project).await?;
+    let slot = enter(&api, &ctx.actor, &project).await?;
+
     let (revision, stale_for_ms) = watch.opened_at();
     let created_at = watch.environment_revision();
+    // A resumed watch needs no leader: it only waits until this node has reached its resume point.
     let asked = if after.is_some() { Consistency::Stale } else { consistency };
     let freshness = Freshness { consistency: asked, min_revision: after };
+
     let snapshot = query.snapshot;
     let silence = Box::pin(sleep(api.watchers.heartbeat));
     let events =
-        EventSource { api, silence, watch, watching, snapshot, items: 0, inside: false, stopped: false };
+        EventSource { api, silence, watch, slot, snapshot, items: 0, is_mid_revision: false, stopped: false };
+    // The next event is read only when the connection asks for it, so a slow client builds up no queue.
     let body = futures::stream::unfold(Box::new(events), async |mut events| {
         let text = events.next().await?;
         Some((Ok::<_, Infallible>(text), events))
     });
+
     let reply = Reply::body(StatusCode::OK, EVENT_STREAM, Body::from_stream(body));
     let mut response = reply.seen(revision, freshness, stale_for_ms).staged(&[]).done();
     response.headers_mut().insert(BUFFERING, HeaderValue::from_static("no"));
@@ -128,7 +137,7 @@ async fn watch_configs(
 struct EventSource {
     api: Api,
     watch: ActiveWatch,
-    watching: WatchSlot,
+    slot: WatchSlot,
     /// Ends when a bookmark is due. Moving one timer is cheaper than starting one for each event.
     silence: Pin<Box<Sleep>>,
     /// The form of the initial state.
@@ -136,7 +145,7 @@ struct EventSource {
     /// The number of items already sent in the reset.
     items: usize,
     /// Whether more events of the current revision follow.
-    inside: bool,
+    is_mid_revision: bool,
     /// Whether the node is stopping and the last event was sent.
     stopped: bool,
 }
@@ -147,22 +156,26 @@ impl EventSource {
         if self.stopped {
             return None;
         }
+
         loop {
             self.silence.as_mut().reset(Instant::now() + self.api.watchers.heartbeat);
             let part = tokio::select! {
                 biased;
                 // Never stop mid-revision: a resumed watch would receive that revision's events again.
-                () = self.watching.stopped(), if !self.inside => {
+                () = self.slot.stopped(), if !self.is_mid_revision => {
                     self.stopped = true;
                     return self.text(WatchPart::Bookmark(self.watch.resume_point()?)).ok();
                 }
                 next = self.watch.next() => next.transpose()?,
                 () = &mut self.silence => self.watch.idle().await,
             };
+
             match part.map_err(Problem::from).and_then(|part| self.text(part)) {
                 Ok(text) if text.is_empty() => {}
                 Ok(text) => return Some(text),
                 Err(problem) => {
+                    // The status was already sent, so the stream can only end. If the cause lasts, the client gets the
+                    // refusal when it reconnects.
                     tracing::debug!(code = problem.code().as_str(), "watch ended");
                     return None;
                 }
@@ -172,8 +185,9 @@ impl EventSource {
 
     fn text(&mut self, part: WatchPart) -> Result<Bytes, Problem> {
         Ok(match part {
+            // With `snapshot=many`, only `synced` has an id, so a client cannot resume after half a snapshot.
             WatchPart::ResetBegins(revision) if self.snapshot == SnapshotForm::Many => {
-                self.watching.sent("reset");
+                self.slot.sent("reset");
                 event_text(
                     "reset",
                     None,
@@ -182,9 +196,12 @@ impl EventSource {
             }
             WatchPart::ResetItems(configs) if self.snapshot == SnapshotForm::Many => self.puts(&configs)?,
             WatchPart::ResetEnds(revision) if self.snapshot == SnapshotForm::Many => {
-                self.watching.sent("synced");
+                self.slot.sent("synced");
                 revision_event("synced", Some(revision), revision)?
             }
+
+            // With `snapshot=one`, the three kinds of part are pieces of a single event. The node never has to hold all
+            // of it in memory.
             WatchPart::ResetBegins(revision) => {
                 self.items = 0;
                 let head = format!(
@@ -195,16 +212,17 @@ impl EventSource {
             }
             WatchPart::ResetItems(configs) => self.reset_items(&configs)?,
             WatchPart::ResetEnds(_) => {
-                self.watching.sent("reset");
+                self.slot.sent("reset");
                 Bytes::from_static(b"]}\n\n")
             }
+
             WatchPart::Changed(change) => {
-                self.inside = !change.last_of_revision;
-                self.watching.sent(if change.config.content.is_some() { "put" } else { "delete" });
+                self.is_mid_revision = !change.last_of_revision;
+                self.slot.sent(if change.config.content.is_some() { "put" } else { "delete" });
                 self.api.watchers.text(&change)?
             }
             WatchPart::Bookmark(revision) => {
-                self.watching.sent("bookmark");
+                self.slot.sent("bookmark");
                 revision_event("bookmark", Some(revision), revision)?
             }
         })
@@ -226,7 +244,7 @@ impl EventSource {
         for config in configs {
             let (event, data) = changed(config)?;
             text.extend_from_slice(&event_text(event, None, &data));
-            self.watching.sent(event);
+            self.slot.sent(event);
         }
         Ok(Bytes::from(text))
     }

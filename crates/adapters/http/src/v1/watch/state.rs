@@ -24,7 +24,7 @@ use tokio::time::{Instant, Sleep, sleep};
 
 /// The interval of heartbeats while an abort or an undo may come, and while the node has no leader.
 const URGENT_HEARTBEAT: Duration = Duration::from_secs(2);
-/// The longest time in which an idle stream does not look whether the node has a leader.
+/// The longest time in which an idle stream does not check whether the node has a leader.
 const LEADER_CHECK: Duration = Duration::from_secs(5);
 /// The reply to a report may ask for the next one sooner.
 const REPORT_AFTER_MS: u64 = 15_000;
@@ -43,10 +43,13 @@ pub(super) async fn respond(
         Freshness { consistency: request.consistency, min_revision: None }
     };
     let watch = api.app.watches.open_state(ctx, request, known).await?;
+    // Take the slot after authorisation: unauthorised callers must not learn anything about the project.
     let slot = enter(api, &ctx.actor, &project).await?;
     let (revision, stale_for_ms) = watch.opened_at();
     let created_at = watch.environment_revision();
-    // A resumed stream is cheap and may bring an abort, and a stale start is the last resort of its client.
+
+    // Two kinds of stream skip the queue. A resumed stream is cheap, and may bring the abort of a rollout. A stale
+    // start is the last resort of its client.
     let queue = (freshness.consistency != Consistency::Stale)
         .then(|| api.watchers.first_states.join(&project, is_backlogged));
     let events = StateEvents {
@@ -67,6 +70,7 @@ pub(super) async fn respond(
         let text = events.next().await.inspect_err(ended).ok()??;
         Some((Ok::<_, Infallible>(text), events))
     });
+
     let reply = Reply::body(StatusCode::OK, EVENT_STREAM, Body::from_stream(body));
     let mut response = reply.seen(revision, freshness, stale_for_ms).staged(&[]).done();
     let headers = response.headers_mut();
@@ -99,18 +103,25 @@ struct StateEvents {
 impl StateEvents {
     /// The next piece of an event; `None` if the node is stopping.
     async fn next(&mut self) -> Result<Option<Bytes>, Problem> {
+        // Only the first call has a queue. Its turn ends on return, so a client that reads slowly holds none.
         let queue = self.queue.take();
         let _turn = match &queue {
             Some(queue) => Box::pin(self.first_turn(queue)).await,
             None => None,
         };
+
         loop {
+            // Nothing new is read until the last event is sent. A slow client thus costs the memory of one event.
             if let Some(piece) = self.unsent.pop() {
                 return Ok(Some(piece));
             }
-            if (self.is_current && !self.wait().await) || self.slot.is_stopped() {
+
+            let is_stopping = self.is_current && !self.wait().await;
+            if is_stopping || self.slot.is_stopped() {
                 return Ok(None);
             }
+
+            // `read` is not cancel-safe, so only the end of the stream may interrupt it.
             let part = tokio::select! {
                 biased;
                 part = self.watch.read() => part?,
@@ -125,6 +136,9 @@ impl StateEvents {
                 self.end_event("state", is_complete);
                 continue;
             }
+
+            // A heartbeat follows only a read that found nothing new, so it never vouches for a state that this node
+            // knows to be outdated.
             if Instant::now() >= self.heartbeat_due() {
                 let mut body = HeartbeatBody::default();
                 body.revision = self.watch.mark().revision.0;
@@ -162,6 +176,7 @@ impl StateEvents {
         }
     }
 
+    /// The time that the last event promised, or an earlier one if the interval has become shorter since.
     fn heartbeat_due(&self) -> Instant {
         self.sent_at.map_or(self.due, |at| self.due.min(at + self.interval()))
     }

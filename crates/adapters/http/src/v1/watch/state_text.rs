@@ -54,6 +54,7 @@ impl EventPieces {
         let StatePart { revision, is_full, has_more, stable, candidates, report_within_ms, .. } = part;
         self.format(format_args!(r#"{{"revision":{revision},"full":{is_full},"more":{has_more},"#));
         self.entries(stable, puts)?;
+
         self.text(r#","candidates":["#);
         for (index, (id, entries)) in candidates.into_iter().enumerate() {
             self.text(if index == 0 { r#"{"id":"# } else { r#",{"id":"# });
@@ -62,6 +63,7 @@ impl EventPieces {
             self.entries(entries, puts)?;
             self.text("}");
         }
+
         self.text(r#"],"heartbeat_ms":"#);
         self.json(&heartbeat_ms)?;
         if report_within_ms > 0 {
@@ -87,6 +89,7 @@ impl EventPieces {
                 StateEntry::Unreadable(error) => errors.push(unreadable(key.as_str(), &error.into())),
             }
         }
+
         let copied: usize = texts.iter().map(Bytes::len).filter(|bytes| *bytes < SHARED_BYTES_MIN).sum();
         self.last.reserve(copied + texts.len() + FRAME_BYTES);
         self.text(r#""put":["#);
@@ -98,6 +101,7 @@ impl EventPieces {
                 self.complete.extend([std::mem::take(&mut self.last).into(), text]);
             }
         }
+
         self.text(r#"],"delete":"#);
         self.json(&deletions)?;
         self.text(r#","errors":"#);
