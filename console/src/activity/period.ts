@@ -10,11 +10,15 @@ function start(day: string, days: number): string | undefined {
   return new Date(Math.min(Math.max(time.getTime(), 0), Date.UTC(9999, 0))).toISOString();
 }
 
+const notADate = (day: string): string => `${day} is not a date. Choose the day again.`;
+
 /** Both days belong to the period. An empty one leaves its end open. */
 export function period(first: string, last: string): { from?: string; until?: string; fault?: string } {
   const from = start(first, 0);
   const until = start(last, 1);
-  const wrong = first && !from ? first : last && !until && last;
-  if (wrong) return { fault: `${wrong} is not a date. Choose the day again.` };
-  return first && last && last < first ? { fault: 'The last day is before the first day.' } : { from, until };
+
+  if (first && !from) return { fault: notADate(first) };
+  if (last && !until) return { fault: notADate(last) };
+  if (first && last && last < first) return { fault: 'The last day is before the first day.' };
+  return { from, until };
 }

@@ -36,8 +36,8 @@ function serialize(value: unknown): string {
   if (value instanceof RawJson) return value.text;
   if (Array.isArray(value)) return `[${value.map(serialize).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const present = Object.entries(value).filter(([, member]) => member !== undefined);
-  return `{${present.map(([name, member]) => `${JSON.stringify(name)}:${serialize(member)}`).join(',')}}`;
+  const present = Object.entries(value).filter(([, field]) => field !== undefined);
+  return `{${present.map(([name, field]) => `${JSON.stringify(name)}:${serialize(field)}`).join(',')}}`;
 }
 
 /** The request with more query parameters. Empty ones are left out. */

@@ -19,7 +19,7 @@ export const pathOf = ({ project, id }: ChangeRequest): { project: string; chang
 export const isTakenBack = ({ state, guard }: ChangeRequest): boolean =>
   state === 'aborted' || guard?.state === 'undone';
 
-function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 'good' | 'bad' | 'warn' | 'accent'] {
+function statusOf(change: ChangeRequest): [text: string, icon: IconName, tone?: 'good' | 'bad' | 'warn' | 'accent'] {
   const { state, impact, guard } = change;
   if (guard?.state === 'undone') return ['Undone', 'restart', 'bad'];
   if (guard?.state === 'failed') return ['Undo failed', 'alert', 'bad'];
@@ -39,7 +39,7 @@ function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 
 }
 
 export function StateBadge({ change }: { change: ChangeRequest }): ReactElement {
-  const [text, icon, tone] = standing(change);
+  const [text, icon, tone] = statusOf(change);
   return (
     <Badge tone={tone}>
       <Icon name={icon} />

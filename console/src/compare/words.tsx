@@ -47,8 +47,8 @@ function SideInWords({ place, pointer, children }: SideProps): ReactNode {
   // A conflict leaves out a long value, which most rules are.
   const { effective } = useSource(place).data ?? {};
   if (!effective || !isBuiltIn(effective.meta.schema) || effective.meta.secrets?.length) return children;
-  const [member] = stepsOf(pointer);
-  const part = member ? `{"${member}":${textAt(effective.text, [member]) ?? 'null'}}` : effective.text;
+  const [field] = stepsOf(pointer);
+  const part = field ? `{"${field}":${textAt(effective.text, [field]) ?? 'null'}}` : effective.text;
   const statements = statementsOf(isFlag(effective.meta.schema) ? 'flag' : 'segment', compact(part));
   return (
     <>

@@ -80,15 +80,16 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const put = (): ApiRequest =>
     request('put', CONFIG, { path: place, headers: draft.origin.precondition, body: writeOf(draft, named) });
 
-  const trial = hasDraft && !isLarge && !flaw && !isOutdated && !refusal && settled === draft.text ? put() : undefined;
+  const dryRunCall =
+    hasDraft && !isLarge && !flaw && !isOutdated && !refusal && settled === draft.text ? put() : undefined;
   const verdict = useQuery({
-    queryKey: ['dry run', trial],
+    queryKey: ['dry run', dryRunCall],
     queryFn: () =>
-      dryRun(trial as ApiRequest, isProposal).catch((error: unknown) => {
+      dryRun(dryRunCall as ApiRequest, isProposal).catch((error: unknown) => {
         if (hasCode(error, 'version_conflict')) void reload();
         throw error;
       }),
-    enabled: trial !== undefined,
+    enabled: dryRunCall !== undefined,
     gcTime: 0,
   });
   const onAccepted = useEffectEvent(({ result }: Verdict) => {
@@ -175,7 +176,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         <LayerChoices {...state} source={source} hasBase={base !== undefined} schemas={schemas} />
         <div className="row push draft-actions">
           <span className="muted" role="status">
-            {trial && verdict.isSuccess
+            {dryRunCall && verdict.isSuccess
               ? 'The server accepts this draft'
               : flaw
                 ? 'The draft is not finished'

@@ -3,7 +3,7 @@ import type { Node } from 'jsonc-parser';
 import { useId, type ReactElement } from 'react';
 import { isSealed } from '../json/secret';
 import { shapeAt } from '../json/shape';
-import { compact, members, nodeAt, pointerOf, textAt, textOf, type Path } from '../json/text';
+import { compact, jsonFields, nodeAt, pointerOf, textAt, textOf, type Path } from '../json/text';
 import { SecretInput, secretEntry } from '../secrets/SecretInput';
 import { Badge, Button } from '../ui/controls';
 import { valueName } from '../ui/format';
@@ -38,7 +38,7 @@ export function Children({ form, path, shape, node }: FieldProps & { node: Node 
       </>
     );
   }
-  const present = new Map(members(form.text, node).map(({ name, value }) => [name, value]));
+  const present = new Map(jsonFields(form.text, node).map(({ name, value }) => [name, value]));
   const names = [...new Set([...shape.properties.keys(), ...present.keys()])];
   return (
     <>

@@ -1,4 +1,4 @@
-// Completion of member names and values from a schema, in JSON and in YAML.
+// Completion of field names and values from a schema, in JSON and in YAML.
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { getLocation } from 'jsonc-parser';
 import { shapeAt, type Shape } from '../json/shape';
@@ -7,8 +7,8 @@ import type { Path } from '../json/text';
 function options(shape: Shape, isName: boolean, quote: (name: string) => string): Completion[] {
   if (!isName)
     return (shape.choices ?? (shape.type === 'boolean' ? ['true', 'false'] : [])).map((label) => ({ label }));
-  return [...shape.properties].map(([name, member]) => {
-    const { type, description } = member();
+  return [...shape.properties].map(([name, field]) => {
+    const { type, description } = field();
     return { label: quote(name), apply: `${quote(name)}: `, detail: type, info: description };
   });
 }

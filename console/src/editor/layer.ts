@@ -1,6 +1,6 @@
 // Edits of the effective document, as changes to the environment's own layer.
 import { overlay } from '../json/merge';
-import { members, nodeAt, parse, setAt, textAt, textOf, type Path } from '../json/text';
+import { jsonFields, nodeAt, parse, setAt, textAt, textOf, type Path } from '../json/text';
 
 /** Sets or removes a value in a layer that merges with the document `base`. An object merges with the one below it. */
 export function editMerged(base: string | undefined, layer: string, path: Path, value: string | undefined): string {
@@ -16,7 +16,7 @@ export function editMerged(base: string | undefined, layer: string, path: Path, 
 
 /** The fields of JSON text, by name. */
 export function fieldsOf(text = ''): Map<string, string> {
-  return new Map(members(text, parse(text).tree).map(({ name, value }) => [name, textOf(text, value)]));
+  return new Map(jsonFields(text, parse(text).tree).map(({ name, value }) => [name, textOf(text, value)]));
 }
 
 /** The merge patch that turns `below` into exactly `value`; nothing if that has a null that `below` lacks. */

@@ -7,7 +7,7 @@ import { proposedDraft, type Proposed } from './proposed';
 const BASE = '{"a":1,"b":1}';
 const PRECONDITION = { 'If-Match': '"2.7"' };
 
-/** The draft for a config whose layer is `own`, from a request with these members in its effect. */
+/** The draft for a config whose layer is `own`, from a request with these fields in its effect. */
 function check(state: string, own: string, effect: string, key = 'db'): Proposed {
   const text = `{"id":3,"state":"${state}","plan":{"stages":[{"percent":5}]},"target_count":1,"targets":[{"kind":"config","name":"db","environment":"prod"}],
     "effects":[{"kind":"config","name":"shop/prod/db",${effect}}]}`;

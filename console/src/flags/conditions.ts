@@ -1,7 +1,7 @@
 // The conditions of the rule builder, and their JsonLogic. A condition is read only if writing it gives the same text.
 import type { Node } from 'jsonc-parser';
 import { detected } from '../editor/entry';
-import { NUMBER, compact, members, nodeAt, parse, textOf } from '../json/text';
+import { NUMBER, compact, jsonFields, nodeAt, parse, textOf } from '../json/text';
 import { referenceAt, referenceText } from './references';
 
 export const USER = 'targetingKey';
@@ -159,7 +159,7 @@ function guess(text: string, node: Node): Condition | undefined {
     const copy = compact(textOf(text, reference.copy));
     return { ...BLANK, operator: negated ? 'not in segment' : 'in segment', value: reference.name, copy };
   }
-  const [operation] = members(text, negated ?? node);
+  const [operation] = jsonFields(text, negated ?? node);
   const [subject, second, third] = operation?.value.children ?? [];
   const name = negated ? 'not in' : operation?.name === 'sem_ver' ? `version ${second?.value}` : operation?.name;
   const operator = (Object.keys(OPERATORS) as Operator[]).find((known) => known === name);

@@ -1,5 +1,5 @@
 // The document of a flag as its form shows it, and the edits that a changed form makes.
-import { compact, members, nodeAt, parse, textAt, textOf } from '../json/text';
+import { compact, jsonFields, nodeAt, parse, textAt, textOf } from '../json/text';
 import { conditionsFault, type Condition } from './conditions';
 import { killOf, killRule, offVariantOf } from './kill';
 import type { Edit } from './layer';
@@ -48,7 +48,7 @@ export const mayBeUndecided = (form: Definition): boolean =>
 /** Accepts any JSON: the document of an abstract environment may be incomplete. */
 export function definitionOf(document: string): Definition {
   const { tree } = parse(document);
-  const variants = members(document, nodeAt(tree, ['variants'])).map(({ name, value }, at) => ({
+  const variants = jsonFields(document, nodeAt(tree, ['variants'])).map(({ name, value }, at) => ({
     id: String(at),
     name,
     value: textOf(document, value),

@@ -1,5 +1,5 @@
 // The kill switch: the rule `{"if": ["killed", VARIANT, RULE]}`, as the command line writes it in `flag/kill.rs`.
-import { members, nodeAt, parse, textOf } from '../json/text';
+import { jsonFields, nodeAt, parse, textOf } from '../json/text';
 
 const OWN = 'killed';
 const INHERITED = 'killed, rule inherited';
@@ -28,6 +28,6 @@ export function killRule({ variant, kept = 'null', isInherited }: Kill): string 
 
 /** The variant named `off`, or else one that is `false`. */
 export function offVariantOf(document: string): string | undefined {
-  const variants = members(document, nodeAt(parse(document).tree, ['variants']));
+  const variants = jsonFields(document, nodeAt(parse(document).tree, ['variants']));
   return (variants.find(({ name }) => name === 'off') ?? variants.find(({ value }) => value.value === false))?.name;
 }

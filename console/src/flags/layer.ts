@@ -1,7 +1,7 @@
 // Edits of a flag, made in a whole document or in a layer that merges with its base. Values stay JSON text.
 import { editMerged } from '../editor/layer';
 import { overlay } from '../json/merge';
-import { compact, members, nodeAt, parse, setAt, textAt, textOf, type Path } from '../json/text';
+import { compact, jsonFields, nodeAt, parse, setAt, textAt, textOf, type Path } from '../json/text';
 
 /** A value to set. Without a text, it is removed. */
 export type Edit = [path: Path, text: string | undefined];
@@ -12,11 +12,11 @@ export function edited(document: string, edits: Edit[]): string {
   return compact(edits.reduce((text, [path, value]) => setAt(text, path, value), document));
 }
 
-/** A merge patch that gives exactly `value`: it removes the members that only `below` has. */
+/** A merge patch that gives exactly `value`: it removes the fields that only `below` has. */
 function replacing(below: string | undefined, value: string): string {
   const { tree } = parse(value);
   if (below === undefined || tree?.type !== 'object') return value;
-  return members(below, parse(below).tree).reduce((patch, { name, value: old }) => {
+  return jsonFields(below, parse(below).tree).reduce((patch, { name, value: old }) => {
     const own = nodeAt(tree, [name]);
     return setAt(patch, [name], own ? replacing(textOf(below, old), textOf(value, own)) : 'null');
   }, value);
@@ -24,7 +24,7 @@ function replacing(below: string | undefined, value: string): string {
 
 /** The operators of the rule in a document or a layer, also those that a layer removes. */
 export function operatorsOf(document: string): string[] {
-  return members(document, nodeAt(parse(document).tree, ['targeting'])).map(({ name }) => name);
+  return jsonFields(document, nodeAt(parse(document).tree, ['targeting'])).map(({ name }) => name);
 }
 
 /** Keeps these operators of a base out of the layer's own rule. A rule has only one. */

@@ -1,6 +1,6 @@
 // Repeats what a stale step would have changed on the flag as it is now. All else stays: new rules, and a kill.
 import { threeWay } from '../json/merge';
-import { members, parse, textAt } from '../json/text';
+import { jsonFields, parse, textAt } from '../json/text';
 import { definitionOf, targetingOf } from './definition';
 import { killOf, killRule } from './kill';
 import { edited, type Edit } from './layer';
@@ -46,11 +46,11 @@ function targetingFor(present: string, { before, after }: StepChange): string | 
   return killRule({ ...kill, kept: rule, isInherited: kill.isInherited && rule === targetingOf(present) });
 }
 
-/** The edits that turn one object into another, member by member, so that a merging layer inherits the rest. */
+/** The edits that turn one object into another, field by field, so that a merging layer inherits the rest. */
 function editsBetween(old: string | undefined, next: string | undefined, path: string[]): Edit[] {
   if (old === next) return [];
   if (!old?.startsWith('{') || !next?.startsWith('{')) return [[path, next]];
-  const names = new Set([old, next].flatMap((text) => members(text, parse(text).tree).map(({ name }) => name)));
+  const names = new Set([old, next].flatMap((text) => jsonFields(text, parse(text).tree).map(({ name }) => name)));
   return [...names].flatMap((name) => editsBetween(textAt(old, [name]), textAt(next, [name]), [...path, name]));
 }
 

@@ -1,7 +1,7 @@
 // All that a flag or a segment says, as sentences that two versions can be compared by. A diff does not name the schema
-// of its documents, so they are recognised by their shape. They may be layers, which have only some of the members.
+// of its documents, so they are recognised by their shape. They may be layers, which have only some of the fields.
 import { overlay } from '../json/merge';
-import { members, nodeAt, parse, textAt, textOf } from '../json/text';
+import { jsonFields, nodeAt, parse, textAt, textOf } from '../json/text';
 import { usersOf } from '../segments/segment';
 import { counted } from '../ui/format';
 import { OPERATORS, USER, conditionsOf, typeOf, valuesOf, type Condition } from './conditions';
@@ -29,9 +29,9 @@ export interface Statement {
 
 export type Subject = 'flag' | 'segment';
 
-/** A document without any of these members is neither a flag nor a segment. */
-export const TELLING_MEMBERS = ['variants', 'targeting', 'users', 'condition'];
-const SEGMENT_MEMBERS = ['users', 'condition', 'attribute', 'description'];
+/** A document without any of these fields is neither a flag nor a segment. */
+export const TELLING_FIELDS = ['variants', 'targeting', 'users', 'condition'];
+const SEGMENT_FIELDS = ['users', 'condition', 'attribute', 'description'];
 const STATES = new Map([
   ['"ENABLED"', 'The flag is on.'],
   ['"DISABLED"', `The flag is off. ${OFF_MEANS} The rest applies once it is on.`],
@@ -42,7 +42,7 @@ export function subjectOf(document: string): Subject | undefined {
   const has = (type: string, ...path: string[]): boolean => nodeAt(tree, path)?.type === type;
   if (has('array', 'targeting', 'if') || has('array', 'targeting', 'fractional')) return 'flag';
   if (has('object', 'variants') && STATES.has(textAt(document, ['state']) ?? '')) return 'flag';
-  if (members(document, tree).some(({ name }) => !SEGMENT_MEMBERS.includes(name))) return undefined;
+  if (jsonFields(document, tree).some(({ name }) => !SEGMENT_FIELDS.includes(name))) return undefined;
   return segmentStatements(document).size > 0 ? 'segment' : undefined;
 }
 
@@ -100,7 +100,7 @@ function targetingStatements(document: string, usual: string): Statement[] {
   return [...statements, { ...rest, isHandWritten: !!fallback.written }, plain(`${undecided} get ${usual}.`)];
 }
 
-/** The statements for each member that has words. */
+/** The statements for each field that has words. */
 function flagStatements(layer: string): Map<string, Statement[]> {
   const told = new Map<string, Statement[]>();
   const { tree } = parse(layer);
@@ -121,7 +121,7 @@ function flagStatements(layer: string): Map<string, Statement[]> {
     if (!own || own.type === 'string' || own.type === 'null') told.set('defaultVariant', []);
   }
   if (variants?.type === 'object') {
-    const values = members(layer, variants).map(({ name, value }) => `${name} is ${textOf(layer, value)}`);
+    const values = jsonFields(layer, variants).map(({ name, value }) => `${name} is ${textOf(layer, value)}`);
     told.set('variants', [plain(`Variants: ${values.join(', ') || 'none'}.`)]);
   }
   return told;
@@ -144,10 +144,10 @@ function segmentStatements(document: string): Map<string, Statement[]> {
   return told;
 }
 
-/** The document must be a compact object. A member without words of its own is quoted, so none is left out. */
+/** The document must be a compact object. A field without words of its own is quoted, so none is left out. */
 export function statementsOf(subject: Subject, document: string): Statement[] {
   const told = subject === 'flag' ? flagStatements(document) : segmentStatements(document);
-  const others = members(document, parse(document).tree).filter(({ name }) => !told.has(name));
+  const others = jsonFields(document, parse(document).tree).filter(({ name }) => !told.has(name));
   return [
     ...[...told.values()].flat(),
     ...others.map(({ name, value }) => plain(`Its ${name} is ${textOf(document, value)}.`)),

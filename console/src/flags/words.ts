@@ -72,7 +72,7 @@ function listChangeInWords(before: string[], after: string[]): string[] {
 }
 
 /** Who joins and who leaves a segment. Empty unless both documents have a list. */
-export function membersChangeInWords(before: string, after: string): string[] {
+export function audienceChangeInWords(before: string, after: string): string[] {
   const [old, next] = [usersOf(before), usersOf(after)];
   return old && next ? listChangeInWords(old, next) : [];
 }

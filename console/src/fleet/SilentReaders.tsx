@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { useAll, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { When } from '../ui/controls';
-import { actorName, dialectName } from '../ui/format';
+import { actorName, protocolName } from '../ui/format';
 import { Section, Table } from '../ui/layout';
 
 interface Props {
@@ -25,7 +25,7 @@ export function SilentReaders({ project, readers }: Props): ReactElement {
         items={readers}
         columns={{
           'API key': ({ credential }) => actorName(credential, names),
-          Endpoint: ({ dialect }) => dialectName(dialect),
+          Endpoint: ({ dialect }) => protocolName(dialect),
           'Last read': ({ last_read_at }) => <When at={last_read_at} />,
         }}
       />

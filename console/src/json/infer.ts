@@ -1,7 +1,7 @@
-// A first schema for existing documents: their types, and the members that all of them have.
+// A first schema for existing documents: their types, and the fields that all of them have.
 import type { Node } from 'jsonc-parser';
 import { isSealed } from './secret';
-import { members, parse, pretty, textOf } from './text';
+import { jsonFields, parse, pretty, textOf } from './text';
 
 interface Sample {
   text: string;
@@ -22,7 +22,7 @@ function describe(samples: Sample[]): string {
   const objects = samples.filter(({ node }) => node.type === 'object');
   const values = new Map<string, Sample[]>();
   for (const { text, node } of objects) {
-    for (const { name, value } of members(text, node)) {
+    for (const { name, value } of jsonFields(text, node)) {
       values.set(name, [...(values.get(name) ?? []), { text, node: value }]);
     }
   }

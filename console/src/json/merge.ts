@@ -1,6 +1,6 @@
 // Merges of documents as text: a layer over its base, and two edits of one document.
 import type { Node } from 'jsonc-parser';
-import { compact, members, parse, pointerOf, textOf, type Member, type Path } from './text';
+import { compact, jsonFields, parse, pointerOf, textOf, type JsonField, type Path } from './text';
 
 interface Value {
   text: string;
@@ -13,26 +13,26 @@ function read(document: string | undefined): Value | undefined {
   return node && { text, node };
 }
 
-function byName(value: Value | undefined): Map<string, Member> {
-  return new Map(members(value?.text ?? '', value?.node).map((member) => [member.name, member]));
+function byName(value: Value | undefined): Map<string, JsonField> {
+  return new Map(jsonFields(value?.text ?? '', value?.node).map((field) => [field.name, field]));
 }
 
-function child(parent: Value | undefined, member: Member | undefined): Value | undefined {
-  return parent && member && { text: parent.text, node: member.value };
+function child(parent: Value | undefined, field: JsonField | undefined): Value | undefined {
+  return parent && field && { text: parent.text, node: field.value };
 }
 
 const written = (value: Value | undefined): string | undefined => value && textOf(value.text, value.node);
 
-/** An object with the members of both, in their order. `each` gives the text of a member, or drops it. */
+/** An object with the fields of both, in their order. `each` gives the text of a field, or drops it. */
 function join(
-  first: Map<string, Member>,
-  second: Map<string, Member>,
+  first: Map<string, JsonField>,
+  second: Map<string, JsonField>,
   each: (name: string) => string | undefined,
 ): string {
   const all = [...first.values(), ...[...second.values()].filter(({ name }) => !first.has(name))];
-  const kept = all.flatMap((member) => {
-    const value = each(member.name);
-    return value === undefined ? [] : [`${member.written}:${value}`];
+  const kept = all.flatMap((field) => {
+    const value = each(field.name);
+    return value === undefined ? [] : [`${field.written}:${value}`];
   });
   return `{${kept.join(',')}}`;
 }

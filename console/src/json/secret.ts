@@ -1,7 +1,7 @@
 // Secrets in documents as text: where they are, and how they are shown. A sealed value is one string of ciphertext.
 import type { Node } from 'jsonc-parser';
 import { shapeAt, type Shape } from './shape';
-import { members, parse, pointerOf, setAt, stepsOf, textOf } from './text';
+import { jsonFields, parse, pointerOf, setAt, stepsOf, textOf } from './text';
 
 const PREFIX = 'guardian:secret:v1:';
 const EMPTY = `"${PREFIX}"`;
@@ -20,7 +20,7 @@ export function sealedValues(text: string): Map<string, string> {
   const find = (node: Node | undefined, path: string[]): [string, string][] =>
     node?.type === 'string' && isSealed(textOf(text, node))
       ? [[pointerOf(path), textOf(text, node)]]
-      : members(text, node).flatMap(({ name, value }) => find(value, [...path, name]));
+      : jsonFields(text, node).flatMap(({ name, value }) => find(value, [...path, name]));
   return new Map(text.includes(PREFIX) ? find(parse(text).tree, []) : []);
 }
 
@@ -47,7 +47,7 @@ export function plainSecrets(text: string, pointers: string[], root: Shape): str
       pointers.includes(pointerOf(path)) ||
       items.some((item, at) => find(item, [...path, String(at)], shapeAt(shape, [at])).length > 0);
     if (isSecret) return [pointerOf(path)];
-    return members(text, node).flatMap(({ name, value }) => find(value, [...path, name], shapeAt(shape, [name])));
+    return jsonFields(text, node).flatMap(({ name, value }) => find(value, [...path, name], shapeAt(shape, [name])));
   };
   const tree = pointers.length > 0 || root.hasSecrets ? parse(text).tree : undefined;
   return tree ? find(tree, [], root) : [];

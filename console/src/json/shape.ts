@@ -1,6 +1,6 @@
 // What a JSON Schema says about one value, for forms and completion. The server does the validation.
 import type { Node } from 'jsonc-parser';
-import { members, nodeAt, parse, stepsOf, textOf, type Path } from './text';
+import { jsonFields, nodeAt, parse, stepsOf, textOf, type Path } from './text';
 
 export interface Shape {
   /** The JSON Schema type, if there is exactly one. */
@@ -15,7 +15,7 @@ export interface Shape {
   required: string[];
   properties: Map<string, () => Shape>;
   items?: () => Shape;
-  /** The shape of members that `properties` lacks; `false` if there may be none. */
+  /** The shape of fields that `properties` lacks; `false` if there may be none. */
   others?: (() => Shape) | false;
   /** Whether the schema has alternatives, which a form cannot show. */
   isOpaque?: boolean;
@@ -69,7 +69,7 @@ function read(source: SchemaSource, node: Node | undefined, depth: number): Shap
     maximum: raw(get('maximum')),
     required: (get('required')?.children ?? []).flatMap((name) => string(name) ?? []),
     properties: new Map(
-      members(source.text, get('properties')).map(({ name, value }) => [name, () => read(source, value, 0)]),
+      jsonFields(source.text, get('properties')).map(({ name, value }) => [name, () => read(source, value, 0)]),
     ),
     items: lazy(get('items')),
     others: raw(get('additionalProperties')) === 'false' ? false : lazy(get('additionalProperties')),

@@ -75,14 +75,14 @@ export function textAt(text: string, path: Path): string | undefined {
   return node && textOf(text, node);
 }
 
-export interface Member {
+export interface JsonField {
   name: string;
   /** The name as it is written, in quotes. */
   written: string;
   value: Node;
 }
 
-export function members(text: string, node: Node | undefined): Member[] {
+export function jsonFields(text: string, node: Node | undefined): JsonField[] {
   if (node?.type !== 'object') return [];
   return (node.children ?? []).flatMap(({ children: [name, value] = [] }) =>
     name && value ? [{ name: String(name.value), written: textOf(text, name), value }] : [],

@@ -1,7 +1,7 @@
 // JSON text as YAML 1.2, and back. Numbers and quoted strings keep their text in both directions.
 import type { Node } from 'jsonc-parser';
 import { isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
-import { NUMBER, TOO_LARGE, members, parse, pointerOf, textOf, type Path, type TextFault } from './text';
+import { NUMBER, TOO_LARGE, jsonFields, parse, pointerOf, textOf, type Path, type TextFault } from './text';
 
 /** A string that needs no quotes, also for readers of YAML 1.1. */
 const PLAIN = /^"(?!(true|false|null|yes|no|on|off|y|n)")[a-z_][\w./-]*"$/i;
@@ -18,7 +18,7 @@ export function toYaml(json: string): string {
     if (node.type === 'array') {
       return node.children.flatMap((item) => lines(item).map((line, at) => (at === 0 ? '- ' : '  ') + line));
     }
-    return members(json, node).flatMap(({ written, value }) => {
+    return jsonFields(json, node).flatMap(({ written, value }) => {
       const head = written.length > KEY_CHARS_MAX ? [`? ${written}`, ':'] : [`${unquoted(written)}:`];
       if (value.children?.length) return [...head, ...lines(value).map((line) => '  ' + line)];
       return [...head.slice(0, -1), `${head.at(-1)} ${lines(value).join('')}`];
@@ -37,7 +37,7 @@ export interface YamlReading {
 
 export function fromYaml(yaml: string): YamlReading {
   const ranges: YamlReading['ranges'] = new Map();
-  // The server refuses repeated members. The library's own check is quadratic.
+  // The server refuses repeated fields. The library's own check is quadratic.
   const document = parseDocument(yaml, { prettyErrors: false, uniqueKeys: false });
   let fault: TextFault | undefined;
   const refuse = (from: number, to: number, reason: string): string => {

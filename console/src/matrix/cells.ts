@@ -2,7 +2,7 @@
 import { parseTree, type Node } from 'jsonc-parser';
 import type { Schemas } from '../api/request';
 import { masked } from '../json/secret';
-import { members, nodeAt, parse, stepsOf, textOf } from '../json/text';
+import { jsonFields, nodeAt, parse, stepsOf, textOf } from '../json/text';
 import { isProduction } from '../ui/format';
 
 type Cell = Schemas['MatrixCell'];
@@ -43,7 +43,7 @@ function fieldIn(preview: string, pointer: string): CellField | undefined {
 }
 
 function firstFields(preview: string): CellField[] {
-  const all = members(preview, parseTree(preview));
+  const all = jsonFields(preview, parseTree(preview));
   if (all.length === 0) return [field('', preview)];
   return all.map(({ name, value }) => ({ name, value: masked(valueOf(preview, value)) }));
 }

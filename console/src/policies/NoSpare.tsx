@@ -14,12 +14,12 @@ export const lacksApprovers = ({ warnings = [] }: DryRun): boolean =>
  * absent if the policy itself names no spare approver.
  */
 export function NoSpare({ approvals, stricter }: { approvals: number; stricter?: ApiRequest }): ReactNode {
-  const trial = useQuery({
+  const dryRunQuery = useQuery({
     queryKey: ['dry run', stricter],
     queryFn: stricter ? () => dryRun(stricter) : skipToken,
     gcTime: 0,
   });
-  if (stricter && !(trial.data && lacksApprovers(trial.data.result))) return null;
+  if (stricter && !(dryRunQuery.data && lacksApprovers(dryRunQuery.data.result))) return null;
   return (
     <Notice tone="warn">
       Only {counted(approvals, 'user')} may approve here, and nobody approves their own request. Until there are more, a

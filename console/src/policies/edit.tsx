@@ -162,7 +162,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         freezes: freezesOf(values),
         weekly_freezes: weeklyOf(values, policy?.weekly_freezes),
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
-        // Without this member, the server would keep what was removed from the plan.
+        // Without this field, the server would keep what was removed from the plan.
         exceptions: values.all('exceptions').map((text) => JSON.parse(text) as Exception),
       };
       // The review would show these refusals too, but the form would be gone.

@@ -31,7 +31,7 @@ export function exceptionLines(exceptions: Exception[]): string[] {
   ]);
 }
 
-/** An input changes only its own member. */
+/** An input changes only its own field. */
 function RuleFields({ value, onChange }: { value: Exception; onChange: (next: Exception) => void }): ReactElement {
   const [first] = useState(value);
   const change = (next: Exception): void => onChange({ ...value, ...next });

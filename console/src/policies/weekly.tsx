@@ -100,7 +100,7 @@ export function WeeklyFields({ freezes }: { freezes: Weekly[] }): ReactElement {
   );
 }
 
-/** Nothing if the policy neither has nor gets one, because a node of an older release refuses the member. */
+/** Nothing if the policy neither has nor gets one, because a node of an older release refuses the field. */
 export function weeklyOf({ all }: FormValues, before: Weekly[] = []): Weekly[] | undefined {
   const freezes = all('weekly-reason').map((reason, at) => {
     const typed = (name: string): string => all(`weekly-${name}`)[at] ?? '';

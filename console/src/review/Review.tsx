@@ -128,7 +128,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     }
     throw error;
   };
-  const trial = useQuery({
+  const dryRunQuery = useQuery({
     queryKey: ['dry run', key, bypass],
     queryFn: () => {
       const { waive, isEmergency } = bypass;
@@ -140,10 +140,13 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     staleTime: Infinity,
     gcTime: 0,
   });
-  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, kept });
-  const described = trial.data && change.describe?.(trial.data.result);
+  const way = useWay(dryRunQuery.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, kept });
+  const described = dryRunQuery.data && change.describe?.(dryRunQuery.data.result);
   const isPlain = way.isPlain && !hasAllWays;
-  const exact = withQuery(call(trial.data?.revision, trial.data?.result), { message: message.trim(), ...way.query });
+  const exact = withQuery(call(dryRunQuery.data?.revision, dryRunQuery.data?.result), {
+    message: message.trim(),
+    ...way.query,
+  });
   const saving = useMutation({
     mutationFn: async () => {
       const { status, body } = await commit(exact, key).catch(handOver);
@@ -159,11 +162,12 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       onDone?.();
       // The request's page takes the place of a page that `onDone` has opened.
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
-      else if (trial.data) offerStoppedSteps(trial.data.result);
+      else if (dryRunQuery.data) offerStoppedSteps(dryRunQuery.data.result);
     },
     // A policy, a freeze, a contract or a rollout has begun since the dry run.
     onError: (error) =>
-      hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress') && trial.refetch(),
+      hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress') &&
+      dryRunQuery.refetch(),
   });
   const showAllWays = ({ currentTarget: { form } }: MouseEvent<HTMLButtonElement>): void => {
     flushSync(() => setAllWays(true));
@@ -171,11 +175,11 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   };
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
   const isLocked = saving.isPending || isUnknown;
-  const refusal = trial.error
+  const refusal = dryRunQuery.error
     ? 'The server refuses this change.'
-    : !trial.data
+    : !dryRunQuery.data
       ? 'The server is checking the change.'
-      : isNothing(trial.data.result) && 'There is nothing to change.';
+      : isNothing(dryRunQuery.data.result) && 'There is nothing to change.';
   return (
     <Dialog title={title} kind="wide">
       <form
@@ -188,12 +192,12 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         {note}
         {described?.note}
         <OriginTerms origin={origin} way={way.choice.name} bypass={bypass} onBypass={setBypass} isLocked={isLocked} />
-        <LeftOut secrets={trial.data?.result.secrets_left_out} />
-        {trial.error ? (
+        <LeftOut secrets={dryRunQuery.data?.result.secrets_left_out} />
+        {dryRunQuery.error ? (
           <>
-            <Failure error={trial.error} />
+            <Failure error={dryRunQuery.error} />
             <Bypasses
-              error={trial.error}
+              error={dryRunQuery.error}
               bypass={bypass}
               onChange={(next) => {
                 saving.reset();
@@ -201,12 +205,12 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
               }}
             />
           </>
-        ) : trial.data ? (
-          <Effects result={trial.data.result} diff={change.diff} purpose={change.purpose}>
-            <Unread impact={trial.data.result.impact} way={way} />
-            <Demands verdict={trial.data} bypass={bypass} />
-            <WayWarnings way={way} call={call(undefined, trial.data.result)} result={trial.data.result} />
-            <Readers readers={trial.data.result.impact?.readers} />
+        ) : dryRunQuery.data ? (
+          <Effects result={dryRunQuery.data.result} diff={change.diff} purpose={change.purpose}>
+            <Unread impact={dryRunQuery.data.result.impact} way={way} />
+            <Demands verdict={dryRunQuery.data} bypass={bypass} />
+            <WayWarnings way={way} call={call(undefined, dryRunQuery.data.result)} result={dryRunQuery.data.result} />
+            <Readers readers={dryRunQuery.data.result.impact?.readers} />
           </Effects>
         ) : (
           <Loading />
@@ -220,7 +224,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         <details>
           <summary>Show command</summary>
           <div className="stack">
-            {change.commands?.(exact, trial.data?.result) ?? <Commands call={exact} />}
+            {change.commands?.(exact, dryRunQuery.data?.result) ?? <Commands call={exact} />}
             {way.choice.name === 'start' && (
               <small>This only proposes the change. To start it, apply its request.</small>
             )}
@@ -230,7 +234,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           {saving.error && <Failure error={saving.error} />}
           {isUnknown && <Notice tone="warn">The change may have been made. Try again: it is never made twice.</Notice>}
           {!refusal && !isPlain && <WayFields way={way} isLocked={isLocked} />}
-          {!trial.error && (
+          {!dryRunQuery.error && (
             <Field
               label="Message"
               placeholder="Why is this change needed?"

@@ -17,7 +17,7 @@ export function WayWarnings({ way, call, result }: { way: Way; call: ApiRequest;
   const isScheduled = way.choice.name === 'schedule';
   const terms = JSON.stringify({ ...way.query, propose: undefined });
   const settled = useDebounced(terms, 400);
-  const trial = useQuery({
+  const dryRunQuery = useQuery({
     queryKey: ['dry run', 'warnings', call, settled],
     queryFn: () => dryRun(withQuery(call, JSON.parse(settled)), true),
     enabled: isRequest && settled === terms,
@@ -26,8 +26,8 @@ export function WayWarnings({ way, call, result }: { way: Way; call: ApiRequest;
     gcTime: 0,
   });
   // The first dry run takes a replaced request for one that is stopped.
-  const first = way.replaces && isRequest && !trial.error ? undefined : result;
-  const impact = ((isRequest && trial.data?.result) || first)?.impact;
+  const first = way.replaces && isRequest && !dryRunQuery.error ? undefined : result;
+  const impact = ((isRequest && dryRunQuery.data?.result) || first)?.impact;
   // The differences show each environment, the form shows the terms, and `Demands` a freeze that is in force.
   const except = ['inherited_change', 'terms_dropped', ...(isScheduled ? [] : ['frozen'])];
   const remedy = isScheduled
@@ -36,8 +36,8 @@ export function WayWarnings({ way, call, result }: { way: Way; call: ApiRequest;
   return (
     <>
       <Warnings of={impact} except={except} remedy={remedy} />
-      {isScheduled && trial.error && (
-        <Notice tone="warn">The check of this schedule failed. {sentence(messageOf(trial.error))}</Notice>
+      {isScheduled && dryRunQuery.error && (
+        <Notice tone="warn">The check of this schedule failed. {sentence(messageOf(dryRunQuery.error))}</Notice>
       )}
     </>
   );

@@ -1,7 +1,7 @@
 // The differences between two versions of a flag or a segment, in the sentences of the rule builder.
 import { diffArrays } from 'diff';
 import type { Schemas } from '../api/request';
-import { TELLING_MEMBERS, statementsOf, subjectOf, type Statement } from '../flags/statements';
+import { TELLING_FIELDS, statementsOf, subjectOf, type Statement } from '../flags/statements';
 import { sealedValues } from '../json/secret';
 import { compact } from '../json/text';
 
@@ -46,7 +46,7 @@ function keptLine(old: Statement, { text, lists, segments }: Statement): Meaning
 /** Nothing unless the documents are flags or segments without secrets, and their sentences differ. */
 export function meaningOf(before: string | undefined, after: string | undefined): Meaning | undefined {
   const documents = [before, after].map((text) => compact(text ?? '{}'));
-  if (!documents.some((text) => TELLING_MEMBERS.some((name) => text.includes(`"${name}":`)))) return undefined;
+  if (!documents.some((text) => TELLING_FIELDS.some((name) => text.includes(`"${name}":`)))) return undefined;
   const subject = documents.map(subjectOf).find(Boolean);
   if (!subject || documents.some((text) => !text.startsWith('{') || sealedValues(text).size > 0)) return undefined;
   const [old = [], next = []] = documents.map((text) => statementsOf(subject, text));
@@ -69,7 +69,7 @@ export function meaningOf(before: string | undefined, after: string | undefined)
 
 const hasLongNumber = (text = ''): boolean => /[\d.]{16}/.test(text.replace(/"[^"\\\n]*(?:\\.[^"\\\n]*)*"/g, ''));
 const mayTell = (document: unknown): boolean =>
-  document instanceof Object && TELLING_MEMBERS.some((name) => name in document);
+  document instanceof Object && TELLING_FIELDS.some((name) => name in document);
 
 export function meaningOfEffect({ kind, action, before, after, text }: Schemas['Effect']): Meaning | undefined {
   if (kind !== 'config' || !text || ![before, after].some(mayTell)) return undefined;

@@ -50,7 +50,7 @@ export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): R
 export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; isLocked: boolean }): ReactElement {
   const { plan, demanding, choice, choose, terms } = way;
   const settled = useDebounced(JSON.stringify(terms), 400);
-  const trial = useQuery({
+  const dryRunQuery = useQuery({
     queryKey: ['dry run', call, settled],
     queryFn: () => dryRun(withQuery(call, JSON.parse(settled)), true),
     enabled: plan !== undefined && settled === JSON.stringify(terms),
@@ -79,12 +79,12 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
         <>
           <PlanFields
             value={plan}
-            cohorts={trial.data?.result.impact?.readers?.stages ?? []}
+            cohorts={dryRunQuery.data?.result.impact?.readers?.stages ?? []}
             onChange={(next) => choose({ plan: next })}
           />
-          <Detection readers={trial.data?.result.impact?.readers} />
-          <Untested plan={plan} readers={trial.data?.result.impact?.readers} />
-          {trial.error && <Failure error={trial.error} />}
+          <Detection readers={dryRunQuery.data?.result.impact?.readers} />
+          <Untested plan={plan} readers={dryRunQuery.data?.result.impact?.readers} />
+          {dryRunQuery.error && <Failure error={dryRunQuery.error} />}
         </>
       )}
     </fieldset>

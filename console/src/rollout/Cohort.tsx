@@ -158,7 +158,7 @@ export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
   const [, all] = reach(rollout);
   const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
   const having = (states: string[]): Progress['instances'] => instances.filter(({ state }) => states.includes(state));
-  const members = having(['applied', 'pending']);
+  const inCohort = having(['applied', 'pending']);
   return (
     <>
       <Roster project={project} label="Still running the change" items={still_running} />
@@ -184,10 +184,10 @@ export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
             </div>
           )}
           {scale > 1 && <small>A square stands for up to {scale} instances.</small>}
-          {members.length > 0 && (
+          {inCohort.length > 0 && (
             <details>
-              <summary>{counted(members.length, 'instance')} of the cohort by name</summary>
-              <Names project={project} label="Instances of the cohort" items={members} />
+              <summary>{counted(inCohort.length, 'instance')} of the cohort by name</summary>
+              <Names project={project} label="Instances of the cohort" items={inCohort} />
             </details>
           )}
         </div>

@@ -1,4 +1,4 @@
-// The form of a plan. An input changes only its own member, so whatever is not edited stays exactly as it is.
+// The form of a plan. An input changes only its own field, so whatever is not edited stays exactly as it is.
 import { useState, type ReactElement } from 'react';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { counted, listed } from '../ui/format';
@@ -161,7 +161,7 @@ function CareFields({ value, onChange }: Props<Plan>): ReactElement {
   );
 }
 
-/** An empty list is sent as such, because a policy keeps its list if the member is missing. */
+/** An empty list is sent as such, because a policy keeps its list if the field is missing. */
 function IgnoreFields({ value, onChange }: Props<string[]>): ReactElement {
   return (
     <fieldset>
@@ -184,9 +184,9 @@ function IgnoreFields({ value, onChange }: Props<string[]>): ReactElement {
 export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { cohorts?: number[] }): ReactElement {
   const { stages, checks = [] } = plan;
   // The inputs keep their own text, so rows that move are made anew.
-  const [turn, setTurn] = useState(0);
+  const [moves, setMoves] = useState(0);
   const move = (next: Partial<Plan>): void => {
-    setTurn(turn + 1);
+    setMoves(moves + 1);
     onChange({ ...plan, ...next });
   };
   const addStage = (): void => {
@@ -198,7 +198,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
   return (
     <div className="plan">
       {stages.map((stage, at) => (
-        <div key={`${turn} ${at}`} className="plan-stage" role="group" aria-label={`Stage ${at + 1}`}>
+        <div key={`${moves} ${at}`} className="plan-stage" role="group" aria-label={`Stage ${at + 1}`}>
           <StageFields value={stage} onChange={(next) => onChange({ ...plan, stages: stages.with(at, next) })} />
           {cohorts && <small>{cohorts[at] !== undefined && counted(cohorts[at], 'instance')}</small>}
           <Button
@@ -268,7 +268,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
           </div>
           <IgnoreFields value={plan.ignore ?? []} onChange={(ignore) => onChange({ ...plan, ignore })} />
           {checks.map((check, at) => (
-            <div key={`${turn} ${at}`} className="panel plan-check" role="group" aria-label={`Metric check ${at + 1}`}>
+            <div key={`${moves} ${at}`} className="panel plan-check" role="group" aria-label={`Metric check ${at + 1}`}>
               <CheckFields value={check} onChange={(next) => onChange({ ...plan, checks: checks.with(at, next) })} />
               <Button aria-label={`Remove check ${at + 1}`} onClick={() => move({ checks: checks.toSpliced(at, 1) })}>
                 Remove

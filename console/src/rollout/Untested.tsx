@@ -1,7 +1,7 @@
 // What a rollout cannot test: keys that no instance reads or uses, and readers that do not report.
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
-import { counted, dialectName } from '../ui/format';
+import { counted, protocolName } from '../ui/format';
 import { Notice } from '../ui/states';
 import type { Plan } from './plan';
 
@@ -21,7 +21,7 @@ export function otherReaders(readers?: Schemas['Readers'] | null): string {
   const { silent_watchers = 0, dialects = [] } = readers ?? {};
   return new Intl.ListFormat('en').format([
     ...(silent_watchers > 0 ? [`${counted(silent_watchers, 'watcher')} without reports`] : []),
-    ...dialects.map((dialect) => `clients of ${dialectName(dialect)}`),
+    ...dialects.map((protocol) => `clients of ${protocolName(protocol)}`),
   ]);
 }
 

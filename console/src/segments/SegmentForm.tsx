@@ -5,7 +5,7 @@ import type { ConfigPlace } from '../api/request';
 import type { ConfigSource } from '../config/source';
 import { useDraft } from '../editor/draft';
 import { MergeOffer } from '../flags/parts';
-import { membersChangeInWords, segmentInWords } from '../flags/words';
+import { audienceChangeInWords, segmentInWords } from '../flags/words';
 import { putOf } from '../flags/writes';
 import { review } from '../review/Review';
 import { Button } from '../ui/controls';
@@ -58,7 +58,7 @@ export function SegmentForm({ place, source: { precondition }, document, refusal
         {isStale && (
           <MergeOffer
             noun="segment"
-            theirs={[...membersChangeInWords(origin, document), `Now: ${segmentInWords(document)}`]}
+            theirs={[...audienceChangeInWords(origin, document), `Now: ${segmentInWords(document)}`]}
             hasConflict={merge?.hasConflict}
             refusal={fault}
             onMerge={() => merge && setDraft({ origin: document, form: merge.form })}

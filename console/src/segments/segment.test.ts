@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { membersChangeInWords, segmentInWords } from '../flags/words';
+import { audienceChangeInWords, segmentInWords } from '../flags/words';
 import { mergedSegment, segmentFault, segmentOf, segmentText } from './segment';
 
 const PREMIUM = '{"condition":{"===":[{"var":"premium"},true]}}';
@@ -36,5 +36,8 @@ test.each([
 
 test('a change names who joins and who leaves, however long the list is', () => {
   const users = Array.from({ length: 50 }, (_, at) => `user-${at}`);
-  expect(membersChangeInWords(list(...users, 'ann'), list(...users, 'ben'))).toEqual(['Adds “ben”.', 'Removes “ann”.']);
+  expect(audienceChangeInWords(list(...users, 'ann'), list(...users, 'ben'))).toEqual([
+    'Adds “ben”.',
+    'Removes “ann”.',
+  ]);
 });

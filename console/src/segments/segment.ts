@@ -62,14 +62,14 @@ export function segmentFault({ kind, attribute, conditions, written }: Segment):
 
 /** The form must have no fault. */
 export function segmentText({ description, kind, attribute, users, conditions, written }: Segment): string {
-  const members: Edit[] =
+  const audience: Edit[] =
     kind === 'users'
       ? [
           [['attribute'], attribute === USER ? undefined : JSON.stringify(attribute)],
           [['users'], written ?? JSON.stringify([...new Set(linesOf(users))])],
         ]
       : [[['condition'], written ?? conditionsText(conditions)]];
-  return edited('{}', [[['description'], description ? JSON.stringify(description) : undefined], ...members]);
+  return edited('{}', [[['description'], description ? JSON.stringify(description) : undefined], ...audience]);
 }
 
 /** My edits, carried over to their segment. Lists are merged user by user. A conflict gets my version. */
@@ -79,13 +79,13 @@ export function mergedSegment(
   theirs: Segment,
 ): { form: Segment; hasConflict: boolean } {
   const descriptionOf = (one: Segment): string => one.description;
-  const membersOf = (one: Segment): string => segmentText({ ...one, description: '' });
+  const audienceOf = (one: Segment): string => segmentText({ ...one, description: '' });
   const sides = [origin, mine, theirs];
-  const sideOf = (part: typeof membersOf): Segment => (part(mine) === part(origin) ? theirs : mine);
-  const conflicts = (part: typeof membersOf): boolean => new Set(sides.map(part)).size === sides.length;
-  const form = { ...sideOf(membersOf), description: sideOf(descriptionOf).description };
+  const sideOf = (part: typeof audienceOf): Segment => (part(mine) === part(origin) ? theirs : mine);
+  const conflicts = (part: typeof audienceOf): boolean => new Set(sides.map(part)).size === sides.length;
+  const form = { ...sideOf(audienceOf), description: sideOf(descriptionOf).description };
   const areLists = sides.every((one) => one.kind === 'users' && !one.written && one.attribute === origin.attribute);
-  if (!areLists) return { form, hasConflict: conflicts(membersOf) || conflicts(descriptionOf) };
+  if (!areLists) return { form, hasConflict: conflicts(audienceOf) || conflicts(descriptionOf) };
   const users = mergedValues(linesOf(origin.users), linesOf(mine.users), linesOf(theirs.users)).join('\n');
   return { form: { ...form, users }, hasConflict: conflicts(descriptionOf) };
 }

@@ -94,7 +94,7 @@ export function ConfigFiles(props: Props): ReactElement {
       onDone: () => navigate(`/projects/${project}`),
     });
   // A refusal names an operation by its number, so this page shows it at the file. The review shows any other.
-  const trial = useMutation({
+  const dryRunMutation = useMutation({
     mutationFn: async ({ call }: { call: ApiRequest; files: ChosenFile[]; environment: string }) => {
       await dryRun(call).catch((error: unknown) => {
         if (files.some((_, at) => refusalOf(error, at))) throw error;
@@ -103,7 +103,10 @@ export function ConfigFiles(props: Props): ReactElement {
     },
     gcTime: 0,
   });
-  const refused = trial.variables?.files === files && trial.variables.environment === environment ? trial.error : null;
+  const refused =
+    dryRunMutation.variables?.files === files && dryRunMutation.variables.environment === environment
+      ? dryRunMutation.error
+      : null;
   const faulty = states.find(({ chosen, keyFault, error }) => chosen.reading.json === undefined || keyFault || error);
   const obstacle = faulty
     ? `Correct or remove ${faulty.chosen.file.name} first.`
@@ -145,8 +148,8 @@ export function ConfigFiles(props: Props): ReactElement {
         <Button
           tone="primary"
           refusal={denial ?? obstacle}
-          aria-busy={trial.isPending}
-          onClick={() => trial.isPending || trial.mutate({ call: transaction(), files, environment })}
+          aria-busy={dryRunMutation.isPending}
+          onClick={() => dryRunMutation.isPending || dryRunMutation.mutate({ call: transaction(), files, environment })}
         >
           Review
         </Button>

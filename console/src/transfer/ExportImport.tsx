@@ -85,14 +85,14 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
     ...request('post', '/projects/{project}/import', { path: { project }, query, headers }),
     body: file.text,
   };
-  const trial = useQuery({
+  const dryRunQuery = useQuery({
     queryKey: ['dry run', id, query],
     queryFn: () => dryRun(call),
     enabled: !denial,
     staleTime: Infinity,
     gcTime: 0,
   });
-  const verdict = trial.error ? undefined : trial.data;
+  const verdict = dryRunQuery.error ? undefined : dryRunQuery.data;
   const report = verdict?.result as Schemas['ImportReport'] | undefined;
   const effects = verdict?.result.effects ?? [];
   const deletes = !!report && [report.environments, report.schemas, report.configs].some(({ deleted }) => deleted > 0);
@@ -111,13 +111,13 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       if (status === 202) navigate(changeHref(project, body.id));
     },
     // The dry run then shows what is left to do.
-    onError: () => void trial.refetch(),
+    onError: () => void dryRunQuery.refetch(),
     onSettled: () => void reload(),
     gcTime: 0,
   });
-  const obstacle = trial.error
+  const obstacle = dryRunQuery.error
     ? 'The server refuses this file.'
-    : !verdict || trial.isFetching
+    : !verdict || dryRunQuery.isFetching
       ? 'The server is checking the file.'
       : effects.length === 0
         ? 'There is nothing to change.'
@@ -139,8 +139,8 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       <Secrets project={project} file={file} />
       {denial ? (
         <Notice>{denial}</Notice>
-      ) : trial.error ? (
-        <Refusal error={trial.error} retry={trial.refetch} />
+      ) : dryRunQuery.error ? (
+        <Refusal error={dryRunQuery.error} retry={dryRunQuery.refetch} />
       ) : (
         !report && <Loading />
       )}

@@ -2,7 +2,7 @@
 // crates/libs/exact-json/src/suspicion.rs is the reference. This runs before a file is sent anywhere.
 import type { Node } from 'jsonc-parser';
 import { isSealed } from '../json/secret';
-import { members, parse, pointerOf, textOf } from '../json/text';
+import { jsonFields, parse, pointerOf, textOf } from '../json/text';
 
 const NAME =
   /(passwords?|passwd|passphrase|secret|token|credentials|keybase|(api|secret|private|access|account|signing|encryption|master|enc|app|auth|crypto|hmac|jwt|license|servicerole|stripe|sendgrid|mailgun|openai)[^a-z0-9]?keys?|(^|[^a-z0-9])(pass|pwd))$/i;
@@ -35,7 +35,7 @@ export function inspect(key: string, json: string): Findings {
   const encrypted = new Set<string>();
   const visit = (node: Node, name: string, path: string[], isListed: boolean): void => {
     if (node.type === 'object') {
-      const all = members(json, node);
+      const all = jsonFields(json, node);
       const label: unknown = all.find((one) => one.name === 'name')?.value.value;
       for (const one of all) {
         visit(

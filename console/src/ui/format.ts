@@ -45,14 +45,14 @@ export function percentage(rate: number): string {
   return rate.toLocaleString('en', { style: 'percent', maximumSignificantDigits: 2 });
 }
 
-const DIALECTS = new Map([
+const PROTOCOLS = new Map([
   ['spring', 'Spring Cloud Config'],
   ['consul', 'Consul KV'],
   ['ofrep', 'OpenFeature'],
   ['eso', 'External Secrets'],
 ]);
 
-export const dialectName = (dialect: string): string => DIALECTS.get(dialect) ?? dialect;
+export const protocolName = (protocol: string): string => PROTOCOLS.get(protocol) ?? protocol;
 
 export function bytes(count: number): string {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(count, 1)) / 10));
