@@ -15,7 +15,7 @@ from pathlib import Path
 
 from harness.driver import PATIENCE, PROGRAMS, Driver
 from harness.live import LiveCluster
-from harness.trial import CASES, Case, Trial
+from harness.testbed import CASES, Case, Testbed
 
 # Cases that run at the same time. Those on the cluster share one leader, so each lengthens the waits of the others.
 SCRIPTED_CASES_MAX, CLUSTER_CASES_MAX = 12, 6
@@ -76,13 +76,13 @@ class Run(contextlib.ExitStack):
             return
         title, began = f"{','.join(languages)} {case.name}", time.monotonic()
         drivers = self._plain_drivers if case.awaits_sdk_limit else self._patient_drivers
-        trials = [Trial(language, drivers[language], self.home, self.cluster) for language in languages]
+        beds = [Testbed(language, drivers[language], self.home, self.cluster) for language in languages]
 
         try:
             with contextlib.ExitStack() as stack:
-                case.play([stack.enter_context(trial) for trial in trials])
+                case.play([stack.enter_context(bed) for bed in beds])
         except (Exception, SystemExit) as error:
-            logs = " ".join(str(trial.driver.log) for trial in trials)
+            logs = " ".join(str(bed.driver.log) for bed in beds)
             say(f"FAILED {title}\n{describe(error)}\n    log: {logs}")
             self.failed.append(title)
             return

@@ -76,11 +76,11 @@ func Open(ctx context.Context, options ...Option) (*Client, error) {
 	return c, nil
 }
 
-// Close says goodbye to the cluster and ends the client's goroutines, within two seconds. It does not wait for a
-// callback, so a callback may call it. Values stay readable. Close may be repeated, and always returns nil.
+// Close reports the shutdown to the cluster and ends the client's goroutines, within two seconds. It does not wait for
+// a callback, so a callback may call it. Values stay readable. Close may be repeated, and always returns nil.
 //
-// If Close is deferred and the main goroutine panics, it reports a crash with the place of the panic, and no goodbye.
-// The panic goes on unchanged. On another goroutine, it says goodbye later if the process survives the panic.
+// If Close is deferred and the main goroutine panics, it reports a crash with the place of the panic, and no shutdown.
+// The panic goes on unchanged. On another goroutine, it reports the shutdown later if the process survives the panic.
 func (c *Client) Close() error {
 	c.closeOnce.Do(func() {
 		trace := tracePanic()

@@ -9,16 +9,16 @@ import (
 	"time"
 )
 
-func TestARecoveredPanicOfAnotherGoroutineEndsInALateGoodbye(t *testing.T) {
+func TestARecoveredPanicOfAnotherGoroutineEndsInALateShutdown(t *testing.T) {
 	defer func(usual time.Duration) { survivalTime = usual }(survivalTime)
 	survivalTime = 50 * time.Millisecond
-	goodbye := make(chan time.Time, 1)
+	shutdown := make(chan time.Time, 1)
 	c, err := Open(t.Context(), serve(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Guardian-Report-Version", "2")
 		body, _ := io.ReadAll(r.Body)
 		equal(t, strings.Contains(string(body), `"crash"`), false)
 		if r.Method == http.MethodDelete {
-			goodbye <- time.Now()
+			shutdown <- time.Now()
 		}
 		oneState(w, r)
 	})...)
@@ -33,10 +33,10 @@ func TestARecoveredPanicOfAnotherGoroutineEndsInALateGoodbye(t *testing.T) {
 	}()
 	equal(t, strings.HasPrefix(c.closingPanic.place, "crash_test.go:"), true)
 	select {
-	case at := <-goodbye:
+	case at := <-shutdown:
 		equal(t, at.Sub(began) >= survivalTime, true)
 	case <-time.After(time.Minute):
-		t.Fatal("no goodbye")
+		t.Fatal("no shutdown report")
 	}
 }
 

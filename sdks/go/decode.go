@@ -48,7 +48,7 @@ func (d document) decoder() *json.Decoder {
 }
 
 // A roundingSearch looks for a float that is the rounded form of one of a document's integers. It compares values, so
-// it need not know how members are matched to fields.
+// it need not know how JSON fields are matched to struct fields.
 type roundingSearch struct {
 	integers map[sizedFloat]json.Number
 	seen     map[reflect.Value]bool // an UnmarshalJSON method may build cycles

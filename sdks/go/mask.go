@@ -129,9 +129,9 @@ func (k *knownTexts) collect(value any, pointer string, secrets []string, secret
 	secret = secret || slices.Contains(secrets, pointer)
 	switch value := value.(type) {
 	case map[string]any:
-		for name, member := range value {
+		for name, field := range value {
 			k.add(name, secret)
-			k.collect(member, pointer+"/"+pointerEscaper.Replace(name), secrets, secret)
+			k.collect(field, pointer+"/"+pointerEscaper.Replace(name), secrets, secret)
 		}
 	case []any:
 		for i, item := range value {

@@ -29,7 +29,7 @@ type report struct {
 	reportVersion2
 }
 
-// reportVersion2 has the members that a node refuses unless it announces that version.
+// reportVersion2 has the fields that a node refuses unless it announces that version.
 type reportVersion2 struct {
 	Measures      *measures `json:"measures,omitempty"`
 	HeldBack      []string  `json:"held_back,omitempty"`

@@ -1,4 +1,4 @@
-// Sends the reports, one at a time so that none overtakes another, and the goodbye after the last.
+// Sends the reports, one at a time so that none overtakes another, and the shutdown report after the last.
 
 package guardian
 
@@ -18,9 +18,9 @@ const (
 
 var (
 	reportTimeout = patient(5 * time.Second)
-	// From Close on, a report that is under way has the first of these times, and the goodbye ends by the second.
+	// From Close on, a report that is under way has the first of these times, and the shutdown ends by the second.
 	lastReportTimeout = patient(1200 * time.Millisecond)
-	goodbyeTimeout    = closeTimeout - 100*time.Millisecond
+	shutdownTimeout   = closeTimeout - 100*time.Millisecond
 	// A process that still lives this long after a panic has recovered it.
 	survivalTime = 3 * time.Second
 )
@@ -60,8 +60,8 @@ func newReporter(c *Client) *reporter { return &reporter{Client: c} }
 func (r *reporter) run() {
 	reportCtx, cancelReport := outlast(r.ctx, lastReportTimeout)
 	defer cancelReport()
-	goodbyeCtx, cancelGoodbye := outlast(r.ctx, goodbyeTimeout)
-	defer cancelGoodbye()
+	shutdownCtx, cancelShutdown := outlast(r.ctx, shutdownTimeout)
+	defer cancelShutdown()
 	r.await(r.ctx, func() bool { return r.reports.enabled })
 	for r.ctx.Err() == nil {
 		interval, err := r.send(reportCtx)
@@ -87,9 +87,9 @@ func (r *reporter) run() {
 	switch {
 	case r.sent == 0:
 	case r.closingPanic == nil:
-		r.sayGoodbye(goodbyeCtx)
+		r.reportShutdown(shutdownCtx)
 	case !r.closingPanic.inMain:
-		time.AfterFunc(survivalTime, r.sayLateGoodbye)
+		time.AfterFunc(survivalTime, r.reportLateShutdown)
 	}
 }
 
@@ -192,23 +192,24 @@ func (r *reporter) awaitNews(interval time.Duration) {
 	r.awaitFor(checkInterval, func() bool { return hasNews() || !r.health.checkedAt.Before(due) })
 }
 
-// retireKey says goodbye under an API key that was replaced in its file. That key's instance would count as lost.
+// retireKey reports the shutdown under an API key that was replaced in its file. That key's instance would count as
+// lost.
 func (r *reporter) retireKey(ctx context.Context) {
 	if r.settings.tokenFile == "" || r.settings.trustRule != "" {
 		return
 	}
-	goodbye := r.goodbye()
-	goodbye.token, r.key = r.key, r.api.credential.Load().token
-	if goodbye.token != "" && goodbye.token != r.key {
-		if response, err := r.api.send(ctx, goodbye); err == nil {
+	shutdown := r.shutdownRequest()
+	shutdown.token, r.key = r.key, r.api.credential.Load().token
+	if shutdown.token != "" && shutdown.token != r.key {
+		if response, err := r.api.send(ctx, shutdown); err == nil {
 			response.Body.Close()
 		}
 	}
 }
 
-func (r *reporter) sayGoodbye(ctx context.Context) {
+func (r *reporter) reportShutdown(ctx context.Context) {
 	for range r.settings.servers {
-		response, err := r.api.sendAuthorized(ctx, r.node, r.goodbye())
+		response, err := r.api.sendAuthorized(ctx, r.node, r.shutdownRequest())
 		if err == nil {
 			response.Body.Close()
 			return
@@ -221,16 +222,16 @@ func (r *reporter) sayGoodbye(ctx context.Context) {
 	}
 }
 
-func (r *reporter) sayLateGoodbye() {
-	ctx, cancel := context.WithTimeout(context.Background(), goodbyeTimeout)
+func (r *reporter) reportLateShutdown() {
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
-	r.sayGoodbye(ctx)
+	r.reportShutdown(ctx)
 	r.api.transport.CloseIdleConnections()
 }
 
 func (r *reporter) url() string { return r.api.environmentURL(r.node) + "/instances/" + r.instance.id }
 
-func (r *reporter) goodbye() request {
+func (r *reporter) shutdownRequest() request {
 	return request{method: http.MethodDelete, url: r.url() + "?boot_id=" + r.instance.bootID}
 }
 

@@ -44,22 +44,22 @@ func requireWithin(t reflect.Type, value any, path string) error {
 		}
 	case reflect.Map:
 		for _, name := range slices.Sorted(maps.Keys(object)) {
-			if err := requireWithin(t.Elem(), object[name], memberPath(path, name)); err != nil {
+			if err := requireWithin(t.Elem(), object[name], joinPath(path, name)); err != nil {
 				return err
 			}
 		}
 	case reflect.Struct:
-		return requireMembers(members(t), object, path)
+		return requireFields(jsonFields(t), object, path)
 	}
 	return nil
 }
 
-func requireMembers(all []member, object map[string]any, path string) error {
+func requireFields(all []jsonField, object map[string]any, path string) error {
 	given := map[int][]any{} // Names that differ in case may set the same field.
 	for _, name := range slices.Sorted(maps.Keys(object)) {
-		i := slices.IndexFunc(all, func(m member) bool { return m.name == name })
+		i := slices.IndexFunc(all, func(m jsonField) bool { return m.name == name })
 		if i < 0 {
-			i = slices.IndexFunc(all, func(m member) bool { return strings.EqualFold(m.name, name) })
+			i = slices.IndexFunc(all, func(m jsonField) bool { return strings.EqualFold(m.name, name) })
 		}
 		given[i] = append(given[i], object[name])
 	}
@@ -68,7 +68,7 @@ func requireMembers(all []member, object map[string]any, path string) error {
 			given[i] = []any{nil}
 		}
 		for _, value := range given[i] {
-			if err := m.require(value, memberPath(path, m.name)); err != nil {
+			if err := m.require(value, joinPath(path, m.name)); err != nil {
 				return err
 			}
 		}
@@ -76,7 +76,7 @@ func requireMembers(all []member, object map[string]any, path string) error {
 	return nil
 }
 
-func (m member) require(value any, path string) error {
+func (m jsonField) require(value any, path string) error {
 	switch {
 	case value == nil && m.required:
 		return fmt.Errorf("%s is required, but is missing or null", path)

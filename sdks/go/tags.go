@@ -36,8 +36,8 @@ func usesTag(t reflect.Type, word string, seen map[reflect.Type]bool) bool {
 	return false
 }
 
-// memberPath extends a path such as "backends[1]" for an error.
-func memberPath(path, name string) string {
+// joinPath extends a path such as "backends[1]" for an error.
+func joinPath(path, name string) string {
 	if path == "" {
 		return name
 	}

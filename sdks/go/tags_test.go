@@ -27,7 +27,7 @@ func refuses[T any](t *testing.T, d document, want string) {
 	}
 }
 
-func TestRequiredMembers(t *testing.T) {
+func TestRequiredFields(t *testing.T) {
 	equal(t, parses[upstream](`{"list":[{"port":0},{"PORT":1}],"untagged":null}`), true)
 	refuses[backend](t, `{"prot":1}`, "port is required")
 	refuses[backend](t, `{"port":1,"Port":null}`, "port is required")

@@ -60,7 +60,7 @@ func (open validation) visitParts(v reflect.Value, path string, tagged bool) err
 		keys := v.MapKeys()
 		slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 		for _, key := range keys {
-			if err := open.visit(v.MapIndex(key), memberPath(path, fmt.Sprint(key)), tagged); err != nil {
+			if err := open.visit(v.MapIndex(key), joinPath(path, fmt.Sprint(key)), tagged); err != nil {
 				return err
 			}
 		}
@@ -79,7 +79,7 @@ func (open validation) visitFields(v reflect.Value, path string, tagged bool) er
 		}
 		fieldPath := path
 		if name, _, _ := strings.Cut(tag, ","); name != "" || !field.Anonymous {
-			fieldPath = memberPath(path, cmp.Or(name, field.Name))
+			fieldPath = joinPath(path, cmp.Or(name, field.Name))
 		}
 		if err := open.visit(v.Field(i), fieldPath, tagged || hasTag(field, tagValidate)); err != nil {
 			return err

@@ -21,13 +21,14 @@ type Value[T any] struct {
 // Bind parses a config as a T with [encoding/json], now and at each change. If T or *T has a method Validate() error,
 // that must succeed too. From now on, the client refuses a change that fails in this way, or that deletes the config.
 //
-// Unknown members are ignored, and missing ones are zero. An integer that a float would round is an error, and a number
-// in an interface is a [encoding/json.Number]. The document null fits only an interface or [encoding/json.RawMessage].
+// Unknown JSON fields are ignored, and missing ones are zero. An integer that a float would round is an error, and a
+// number in an interface is a [encoding/json.Number]. The document null fits only an interface or
+// [encoding/json.RawMessage].
 //
 // Two struct tags, which may be combined with a comma, ask for more at any depth:
-//   - `guardian:"required"` refuses a member that is missing or null. A struct with such a member is required too,
-//     unless it is behind a pointer. The tag has no effect within a type that has its own UnmarshalJSON.
-//   - `guardian:"validate"` calls Validate on the member and on all values within it, the inner ones first.
+//   - `guardian:"required"` refuses a JSON field that is missing or null. A struct with such a JSON field is required
+//     too, unless it is behind a pointer. The tag has no effect within a type that has its own UnmarshalJSON.
+//   - `guardian:"validate"` calls Validate on the JSON field and on all values within it, the inner ones first.
 //
 // If a candidate does not fit, Bind rejects it and uses the stable config. If that does not fit, Bind reports it
 // as rejected, and uses the last version that was bound, from the cache. Without one, and for a flag, a deleted config

@@ -8,7 +8,7 @@ from flags.rules import Generator
 from flags.samples import forms, rules
 from harness.checks import equal, eventually
 from harness.driver import Client
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Gate
 
 CONTEXTS = 30
@@ -20,7 +20,7 @@ comparisons: dict[int, Comparison] = {}
 preparing = threading.Lock()
 
 
-def comparison_for(t: Trial, seed: int) -> Comparison:
+def comparison_for(t: Testbed, seed: int) -> Comparison:
     """All languages share the flags and the server's answers."""
     with preparing:
         if seed not in comparisons:
@@ -35,7 +35,7 @@ def evaluate(app: Client, key: str, kind: str = "boolean") -> Answer:
 
 
 @case(needs="flags")
-def random_rules_give_the_answers_of_the_server(t: Trial) -> None:
+def random_rules_give_the_answers_of_the_server(t: Testbed) -> None:
     comparison = comparison_for(t, int(os.environ.get("GUARDIAN_FLAGS_SEED", "1")))
     reasons = [answer.reason for answers in comparison.expected for answer in answers]
     equal("the server's reasons", set(reasons), {"STATIC", "DEFAULT", "TARGETING_MATCH", "DISABLED", "ERROR"})
@@ -44,7 +44,7 @@ def random_rules_give_the_answers_of_the_server(t: Trial) -> None:
 
 
 @case(needs="flags")
-def a_flag_is_created_changed_and_deleted(t: Trial) -> None:
+def a_flag_is_created_changed_and_deleted(t: Testbed) -> None:
     project = t.project()
     app = t.open(project)
     equal("an unknown flag", evaluate(app, "cart"), NOT_FOUND)
@@ -57,7 +57,7 @@ def a_flag_is_created_changed_and_deleted(t: Trial) -> None:
 
 
 @case(needs="flags")
-def a_flag_follows_its_segment(t: Trial) -> None:
+def a_flag_follows_its_segment(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"beta": {"users": []}}, "guardian.segment")
     write_flags(project, {"cart": flag(targeting={"if": [{"if": ["segment:beta", False, False]}, "on", "off"]})})
@@ -72,7 +72,7 @@ def a_flag_follows_its_segment(t: Trial) -> None:
 
 
 @case(needs="flags")
-def only_its_schema_makes_a_config_a_flag(t: Trial) -> None:
+def only_its_schema_makes_a_config_a_flag(t: Testbed) -> None:
     project, types = t.project(), {"cart": "object", "size": "integer"}
     project.put("cart", FOR_STAFF)
     project.put("size", 3)
@@ -83,7 +83,7 @@ def only_its_schema_makes_a_config_a_flag(t: Trial) -> None:
 
 
 @case(needs="flags")
-def another_type_gives_the_default_of_the_code(t: Trial) -> None:
+def another_type_gives_the_default_of_the_code(t: Testbed) -> None:
     project = t.project()
     values = {"boolean": True, "string": "1", "integer": 1, "float": 1.5, "object": {"a": 1}}
     write_flags(project, {key: flag(value, value) for key, value in values.items()})
@@ -98,27 +98,27 @@ def another_type_gives_the_default_of_the_code(t: Trial) -> None:
 
 
 @case(needs="flags")
-def a_rollout_reaches_only_its_cohort_until_the_abort(t: Trial) -> None:
+def a_rollout_reaches_only_its_cohort_until_the_abort(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"cart": flag(), "old": flag()})
-    member, other = (t.open(project, labels={"zone": zone}) for zone in "ab")
+    canary, other = (t.open(project, labels={"zone": zone}) for zone in "ab")
 
     def answers(app: Client) -> list[Answer]:
         return [evaluate(app, "cart"), evaluate(app, "old")]
 
-    equal("before the rollout", answers(member), [OFF, OFF])
+    equal("before the rollout", answers(canary), [OFF, OFF])
     plan = {"stages": [{"selector": {"zone": "a"}, "bake_seconds": 0, "manual": True}]}
     rollout = project.roll_out({"cart": FOR_STAFF, "old": None}, plan)
-    eventually("in the cohort", lambda: answers(member), [MATCH, NOT_FOUND])
+    eventually("in the cohort", lambda: answers(canary), [MATCH, NOT_FOUND])
     write_flags(project, {"later": flag()})
-    eventually("a later change", lambda: [evaluate(app, "later") for app in (member, other)], [OFF, OFF])
-    equal("in the cohort and outside", [answers(member), answers(other)], [[MATCH, NOT_FOUND], [OFF, OFF]])
+    eventually("a later change", lambda: [evaluate(app, "later") for app in (canary, other)], [OFF, OFF])
+    equal("in the cohort and outside", [answers(canary), answers(other)], [[MATCH, NOT_FOUND], [OFF, OFF]])
     project.abort(rollout)
-    eventually("after the abort", lambda: answers(member), [OFF, OFF])
+    eventually("after the abort", lambda: answers(canary), [OFF, OFF])
 
 
 @case(needs="flags")
-def flags_work_in_an_outage_and_from_the_cache(t: Trial) -> None:
+def flags_work_in_an_outage_and_from_the_cache(t: Testbed) -> None:
     project, gate = t.project(), Gate(t.cluster().entry.port)
     t.callback(gate.close)
     write_flags(project, {"cart": FOR_STAFF})

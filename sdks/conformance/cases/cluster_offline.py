@@ -3,11 +3,11 @@ from flags.answers import Answer, Question, ask_provider, flag, write_flags
 from harness.checks import contains, equal
 from harness.starts import BIG
 from harness.states import limits
-from harness.trial import LACKING, Trial, case
+from harness.testbed import LACKING, Testbed, case
 
 
 @case()
-def an_export_with_a_base_a_secret_and_a_flag(t: Trial) -> None:
+def an_export_with_a_base_a_secret_and_a_flag(t: Testbed) -> None:
     project, file = t.project(), t.folder / "dev.ndjson"
     project.put("a", limits(1, "of the base"))
     write_flags(project, {"cart": flag()})

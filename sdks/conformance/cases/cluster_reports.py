@@ -2,12 +2,12 @@
 from flags.answers import Question, ask_provider, flag, write_flags
 from harness.checks import contains, equal, eventually
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.web import NEVER_SLOW_MS, WebServer
 
 
 @case()
-def measures_and_a_needed_restart_reach_the_fleet(t: Trial) -> None:
+def measures_and_a_needed_restart_reach_the_fleet(t: Testbed) -> None:
     project = t.project()
     project.put("pool", limits(1))
     app = t.open(project, slow_after_ms=NEVER_SLOW_MS)
@@ -24,7 +24,7 @@ def measures_and_a_needed_restart_reach_the_fleet(t: Trial) -> None:
 
 
 @case(needs="flags")
-def a_kill_switch_arrives_while_another_config_is_held_back(t: Trial) -> None:
+def a_kill_switch_arrives_while_another_config_is_held_back(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"cart": flag(defaultVariant="on")})
     for key in ("the.invalid", "later"):
@@ -43,7 +43,7 @@ def a_kill_switch_arrives_while_another_config_is_held_back(t: Trial) -> None:
 
 
 @case()
-def a_reported_crash_aborts_the_rollout(t: Trial) -> None:
+def a_reported_crash_aborts_the_rollout(t: Testbed) -> None:
     project = t.project()
     project.put("a", limits(1))
     t.own_driver()

@@ -6,10 +6,10 @@ from harness.driver import Client
 from harness.example import Example
 from harness.live import Project
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 
 
-def start(t: Trial, *keys: str, **options: object) -> tuple[Project, Client]:
+def start(t: Testbed, *keys: str, **options: object) -> tuple[Project, Client]:
     project = t.project()
     for key in keys:
         project.put(key, limits(1))
@@ -19,7 +19,7 @@ def start(t: Trial, *keys: str, **options: object) -> tuple[Project, Client]:
 
 
 @case()
-def a_messy_day(t: Trial) -> None:
+def a_messy_day(t: Testbed) -> None:
     """A base, a policy, a secret and a large document in rollouts, while instances come and go."""
     project, cluster, secret, large = t.project(), t.cluster(), secrets.token_hex(12), "größer " * 20_000
     project.put("db", limits(1, secret), secrets=["/note"])
@@ -54,7 +54,7 @@ def a_messy_day(t: Trial) -> None:
 
 
 @case()
-def a_good_change_passes_by_itself(t: Trial) -> None:
+def a_good_change_passes_by_itself(t: Testbed) -> None:
     project, app = start(t, "a", health=True)
     app.call("observe", name="jobs", ok=True, count=20)
     project.ends(project.roll_out({"a": limits(2)}, {"stages": [{"bake_seconds": 1}]}), "applied")
@@ -65,7 +65,7 @@ def a_good_change_passes_by_itself(t: Trial) -> None:
 
 
 @case()
-def a_rejection_stops_a_rollout_at_once_or_late(t: Trial) -> None:
+def a_rejection_stops_a_rollout_at_once_or_late(t: Testbed) -> None:
     project, app = start(t, "a")
     contains("the reason", project.ends(project.roll_out({"a": limits(-1)}), "aborted"), "must not be negative")
     project.hears()
@@ -77,7 +77,7 @@ def a_rejection_stops_a_rollout_at_once_or_late(t: Trial) -> None:
 
 
 @case()
-def of_two_rollouts_one_is_aborted(t: Trial) -> None:
+def of_two_rollouts_one_is_aborted(t: Testbed) -> None:
     project, app = start(t, "a", "b")
     first, second = project.roll_out({"a": limits(2)}), project.roll_out({"b": limits(3)})
     project.hears(applied=[first, second])
@@ -89,7 +89,7 @@ def of_two_rollouts_one_is_aborted(t: Trial) -> None:
 
 
 @case()
-def a_candidate_may_delete_only_what_is_not_bound(t: Trial) -> None:
+def a_candidate_may_delete_only_what_is_not_bound(t: Testbed) -> None:
     project, app = start(t, "the.bound")
     project.put("unbound", limits(1))
     project.finish(project.roll_out({"unbound": None}))
@@ -100,7 +100,7 @@ def a_candidate_may_delete_only_what_is_not_bound(t: Trial) -> None:
 
 
 @case()
-def a_key_that_lacks_a_permission_and_is_then_revoked(t: Trial) -> None:
+def a_key_that_lacks_a_permission_and_is_then_revoked(t: Testbed) -> None:
     project = t.project()
     project.put("a", limits(1))
     key = project.create_key()
@@ -119,7 +119,7 @@ def a_key_that_lacks_a_permission_and_is_then_revoked(t: Trial) -> None:
 
 
 @case(needs="contract")
-def the_contract_accepts_what_the_parser_accepts(t: Trial) -> None:
+def the_contract_accepts_what_the_parser_accepts(t: Testbed) -> None:
     project, app = start(t, "a")
     project.call("PUT", "configs/a/contracts/shop", {"schema": app.call("contract", key="a")})
     project.put("a", {"max": 2**53 + 1, "note": "text", "unknown": True})
@@ -134,7 +134,7 @@ def the_contract_accepts_what_the_parser_accepts(t: Trial) -> None:
 
 
 @case(needs="example")
-def the_installed_example_answers_and_says_goodbye(t: Trial) -> None:
+def the_installed_example_answers_and_reports_its_shutdown(t: Testbed) -> None:
     project, document = t.project(), {"max_items": 10, "currency": "EUR", "timeout_ms": DEADLINE_S * 1000}
     project.put("checkout.limits", document)
     with Example(t.language, project, t.folder) as example:

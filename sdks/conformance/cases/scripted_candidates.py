@@ -3,12 +3,12 @@ import json
 
 from harness.checks import contains, equal, eventually
 from harness.states import Unreadable, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 
 @case()
-def an_applied_candidate_becomes_stable_without_a_call(t: Trial) -> None:
+def an_applied_candidate_becomes_stable_without_a_call(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     app = t.open(script).bind("a")
@@ -21,7 +21,7 @@ def an_applied_candidate_becomes_stable_without_a_call(t: Trial) -> None:
 
 
 @case()
-def a_rejected_candidate_is_not_tried_again(t: Trial) -> None:
+def a_rejected_candidate_is_not_tried_again(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.offer({7: {"a": limits(2, "refuse it")}, 8: {"c": Unreadable("lacks the permission")}})
@@ -36,7 +36,7 @@ def a_rejected_candidate_is_not_tried_again(t: Trial) -> None:
 
 
 @case()
-def a_candidate_at_the_start_is_pending_first(t: Trial) -> None:
+def a_candidate_at_the_start_is_pending_first(t: Testbed) -> None:
     script = t.script()
     script.offer({7: {"a": limits(2)}})
     app = t.open(script).bind("a")
@@ -46,7 +46,7 @@ def a_candidate_at_the_start_is_pending_first(t: Trial) -> None:
 
 
 @case()
-def a_bind_that_fails_on_a_candidate_rejects_it(t: Trial) -> None:
+def a_bind_that_fails_on_a_candidate_rejects_it(t: Testbed) -> None:
     script = t.script()
     script.offer({7: {"a": limits(2), "b": limits(-1)}})
     app = t.open(script).bind("a", "b")
@@ -56,7 +56,7 @@ def a_bind_that_fails_on_a_candidate_rejects_it(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def a_candidate_is_taken_although_reports_hang(t: Trial) -> None:
+def a_candidate_is_taken_although_reports_hang(t: Testbed) -> None:
     script = t.script()
     script.on_report = Request.hang
     app = t.open(script).bind("a")
@@ -66,7 +66,7 @@ def a_candidate_is_taken_although_reports_hang(t: Trial) -> None:
 
 
 @case()
-def a_candidate_repairs_a_refused_config(t: Trial) -> None:
+def a_candidate_repairs_a_refused_config(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.publish({"a": limits(-1), "b": limits(2)})
@@ -85,7 +85,7 @@ def a_candidate_repairs_a_refused_config(t: Trial) -> None:
 
 
 @case()
-def an_abort_arrives_while_a_config_is_refused(t: Trial) -> None:
+def an_abort_arrives_while_a_config_is_refused(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.offer({7: {"a": limits(2)}})
@@ -100,7 +100,7 @@ def an_abort_arrives_while_a_config_is_refused(t: Trial) -> None:
 
 
 @case()
-def the_return_to_stable_cannot_be_refused(t: Trial) -> None:
+def the_return_to_stable_cannot_be_refused(t: Testbed) -> None:
     script = t.script({"a": limits(1, "refuse to return")})
     app = t.open(script).bind("a")
     script.offer({7: {"a": limits(2)}})
@@ -110,7 +110,7 @@ def the_return_to_stable_cannot_be_refused(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def reject_takes_the_newest_candidate_and_needs_no_node(t: Trial) -> None:
+def reject_takes_the_newest_candidate_and_needs_no_node(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.offer({7: {"a": limits(2)}})
@@ -129,7 +129,7 @@ def reject_takes_the_newest_candidate_and_needs_no_node(t: Trial) -> None:
 
 
 @case()
-def health_rejects_a_candidate_at_once_or_later(t: Trial) -> None:
+def health_rejects_a_candidate_at_once_or_later(t: Testbed) -> None:
     script = t.script()
     app = t.open(script, health=True).bind("a")
     script.hears_health("ok")
@@ -147,7 +147,7 @@ def health_rejects_a_candidate_at_once_or_later(t: Trial) -> None:
 
 
 @case()
-def health_rejects_a_stable_change_and_keeps_it(t: Trial) -> None:
+def health_rejects_a_stable_change_and_keeps_it(t: Testbed) -> None:
     script = t.script()
     app = t.open(script, health=True).bind("a", "b")
     script.hears_health("ok")
@@ -160,7 +160,7 @@ def health_rejects_a_stable_change_and_keeps_it(t: Trial) -> None:
 
 
 @case()
-def health_that_failed_before_blames_no_change(t: Trial) -> None:
+def health_that_failed_before_blames_no_change(t: Testbed) -> None:
     script = t.script()
     app = t.open(script, health=True).bind("a")
     script.hears_health("ok")

@@ -5,14 +5,14 @@ from harness.checks import contains, equal, until_passes
 from harness.source import reasons
 from harness.starts import SHORT_MS, fill_cache
 from harness.states import Secret, Unreadable, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 DEFAULT = limits(7)
 
 
 @case()
-def a_default_serves_while_the_config_is_missing(t: Trial) -> None:
+def a_default_serves_while_the_config_is_missing(t: Testbed) -> None:
     script, key = t.script(), f"optional.{t.service}"
     app = t.open(script)
     app.call("bind", key=key, default=DEFAULT)
@@ -37,7 +37,7 @@ def a_default_serves_while_the_config_is_missing(t: Trial) -> None:
 
 
 @case()
-def a_default_hides_no_error(t: Trial) -> None:
+def a_default_hides_no_error(t: Testbed) -> None:
     script = t.script({"invalid": limits(-1), "locked": Unreadable("no permission")})
     app = t.open(script, keys=["invalid", "locked"])
     for key in ("invalid", "locked", "unselected"):
@@ -45,7 +45,7 @@ def a_default_hides_no_error(t: Trial) -> None:
 
 
 @case()
-def a_default_hides_no_bad_change(t: Trial) -> None:
+def a_default_hides_no_bad_change(t: Testbed) -> None:
     script = t.script()
     app = t.open(script)
     app.call("bind", key="a", default=DEFAULT)
@@ -56,7 +56,7 @@ def a_default_hides_no_bad_change(t: Trial) -> None:
 
 
 @case()
-def a_default_hides_no_secret_that_the_cache_lacks(t: Trial) -> None:
+def a_default_hides_no_secret_that_the_cache_lacks(t: Testbed) -> None:
     script = t.script({"a": limits(1), "db": Secret(limits(5, "the password"))})
     fill_cache(t, script)
     script.on_stream = Request.drop

@@ -11,7 +11,7 @@ from harness.checks import Failure, equal, eventually, until_passes
 from harness.driver import Client
 from harness.script import Script
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 WITHIN_MS = 10_000
@@ -19,13 +19,13 @@ WITHIN_MS = 10_000
 SHORTEST_WAIT_S, SHORTEST_INTERVAL_S = 0.95, 11
 
 
-def settled(t: Trial, **options: object) -> tuple[Script, Client]:
+def settled(t: Testbed, **options: object) -> tuple[Script, Client]:
     """Opens a client that has reported its start, and whose further states allow a wait."""
     script = t.script(nodes=2)
     app = t.open(script, **options).bind("a")
     script.hears()
     script.hears_health("ok")
-    script.state_members = {"report_within_ms": WITHIN_MS}
+    script.state_fields = {"report_within_ms": WITHIN_MS}
     return script, app
 
 
@@ -35,7 +35,7 @@ def change(script: Script, app: Client) -> None:
     app.runs("a", value)
 
 
-def reports_before(limit_s: float, t: Trial, steps: Callable[[Script, Client], None], **options: object) -> None:
+def reports_before(limit_s: float, t: Testbed, steps: Callable[[Script, Client], None], **options: object) -> None:
     """`steps` returns when the nodes have heard the report. Each attempt has a new client."""
     def attempt() -> None:
         script, app = settled(t, **options)
@@ -50,7 +50,7 @@ def reports_before(limit_s: float, t: Trial, steps: Callable[[Script, Client], N
 
 
 @case()
-def progress_waits_but_the_application_does_not(t: Trial) -> None:
+def progress_waits_but_the_application_does_not(t: Testbed) -> None:
     script, app = settled(t, health=True)
 
     def attempt() -> None:
@@ -70,9 +70,9 @@ def progress_waits_but_the_application_does_not(t: Trial) -> None:
 
 
 @case()
-def a_wait_has_an_upper_limit(t: Trial) -> None:
+def a_wait_has_an_upper_limit(t: Testbed) -> None:
     def an_hour_is_allowed(script: Script, app: Client) -> None:
-        script.state_members = {"report_within_ms": 3_600_000}
+        script.state_fields = {"report_within_ms": 3_600_000}
         change(script, app)
         script.hears()
 
@@ -80,9 +80,9 @@ def a_wait_has_an_upper_limit(t: Trial) -> None:
 
 
 @case()
-def further_changes_do_not_prolong_a_wait(t: Trial) -> None:
+def further_changes_do_not_prolong_a_wait(t: Testbed) -> None:
     def changes_go_on(script: Script, _: Client) -> None:
-        script.state_members = {"report_within_ms": 3000}
+        script.state_fields = {"report_within_ms": 3000}
         before, until = script.revision, time.monotonic() + SHORTEST_INTERVAL_S
         while script.report()["applied_revision"] == before:
             equal("a report comes between the changes", time.monotonic() < until, True)
@@ -93,11 +93,11 @@ def further_changes_do_not_prolong_a_wait(t: Trial) -> None:
 
 
 @case()
-def a_routine_report_ends_a_wait(t: Trial) -> None:
+def a_routine_report_ends_a_wait(t: Testbed) -> None:
     def the_node_asks_for_reports(script: Script, app: Client) -> None:
         script.report_after_ms = 200
-        for members in ({}, script.state_members):
-            script.state_members = members
+        for fields in ({}, script.state_fields):
+            script.state_fields = fields
             change(script, app)
             script.hears()
 
@@ -105,14 +105,14 @@ def a_routine_report_ends_a_wait(t: Trial) -> None:
 
 
 @case()
-def a_state_without_a_valid_time_ends_a_wait(t: Trial) -> None:
-    def check(members: dict[str, object]) -> None:
+def a_state_without_a_valid_time_ends_a_wait(t: Testbed) -> None:
+    def check(fields: dict[str, object]) -> None:
         def such_a_state_follows(script: Script, app: Client) -> None:
             change(script, app)
-            script.state_members = members
+            script.state_fields = fields
             change(script, app)
             script.hears()
-            equal(f"the streams with {members}", len(script.streams), 1)
+            equal(f"the streams with {fields}", len(script.streams), 1)
 
         reports_before(SHORTEST_WAIT_S, t, such_a_state_follows)
 
@@ -122,7 +122,7 @@ def a_state_without_a_valid_time_ends_a_wait(t: Trial) -> None:
 
 
 @case()
-def news_ends_a_wait(t: Trial) -> None:
+def news_ends_a_wait(t: Testbed) -> None:
     def a_rejection_and_its_end(script: Script, app: Client) -> None:
         change(script, app)
         for changes in ({"a": limits(-1)}, {"b": limits(2)}, {"b": limits(3)}):
@@ -162,25 +162,25 @@ def news_ends_a_wait(t: Trial) -> None:
 
 
 @case()
-def an_unhealthy_instance_does_not_wait(t: Trial) -> None:
-    def it_falls_sick(script: Script, _: Client) -> None:
+def an_unhealthy_instance_does_not_wait(t: Testbed) -> None:
+    def it_becomes_unhealthy(script: Script, _: Client) -> None:
         script.publish({"a": limits(2, "sick")})
         script.hears_health("failing")
         script.publish({"b": limits(2)})
         eventually("the reported revision", lambda: script.report()["applied_revision"], script.revision)
 
-    reports_before(SHORTEST_WAIT_S, t, it_falls_sick, health=True)
+    reports_before(SHORTEST_WAIT_S, t, it_becomes_unhealthy, health=True)
 
 
 @case()
-def only_an_accepted_report_allows_a_wait(t: Trial) -> None:
+def only_an_accepted_report_allows_a_wait(t: Testbed) -> None:
     def refuse(request: Request) -> None:
         request.refuse(403, "forbidden", "never")
 
     def a_report_is_refused(script: Script, app: Client) -> None:
         script.on_report = refuse
-        for members in ({}, script.state_members):
-            script.state_members = members
+        for fields in ({}, script.state_fields):
+            script.state_fields = fields
             change(script, app)
             script.hears()
 
@@ -193,13 +193,13 @@ def only_an_accepted_report_allows_a_wait(t: Trial) -> None:
 
 
 @case()
-def close_sends_the_report_that_waits(t: Trial) -> None:
+def close_sends_the_report_that_waits(t: Testbed) -> None:
     script, app = settled(t)
     change(script, app)
     revision = script.revision
     # Once a further change runs, the SDK has certainly finished the first.
     change(script, app)
     app.call("close")
-    [goodbye] = script.goodbyes
-    earlier = [json.loads(it.body) for it in script.reports if it.received_at < goodbye.received_at]
+    [shutdown] = script.shutdowns
+    earlier = [json.loads(it.body) for it in script.reports if it.received_at < shutdown.received_at]
     equal("the change is reported before the shutdown", earlier[-1]["applied_revision"] >= revision, True)

@@ -8,7 +8,7 @@ from harness.checks import contains, equal, eventually, until_passes
 from harness.script import no_leader
 from harness.starts import ENDLESS_MS
 from harness.states import limits, state
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 DEFAULT_TIMEOUT_S = 5
@@ -27,7 +27,7 @@ def accept_and_hang(request: Request) -> None:
     request.hang()
 
 
-def starts_on_a_late_state(t: Trial, **options: object) -> None:
+def starts_on_a_late_state(t: Testbed, **options: object) -> None:
     def answer(request: Request) -> None:
         accept_and_outlast_the_timeout(request)
         request.write(state(10, {"a": limits(1)}, full=True))
@@ -44,17 +44,17 @@ def starts_on_a_late_state(t: Trial, **options: object) -> None:
 
 
 @case()
-def an_accepted_stream_outlasts_the_timeout(t: Trial) -> None:
+def an_accepted_stream_outlasts_the_timeout(t: Testbed) -> None:
     starts_on_a_late_state(t)
 
 
 @case(needs="max_age")
-def an_accepted_stream_outlasts_the_timeout_with_a_maximum_age(t: Trial) -> None:
+def an_accepted_stream_outlasts_the_timeout_with_a_maximum_age(t: Testbed) -> None:
     starts_on_a_late_state(t, max_age_ms=ENDLESS_MS)
 
 
 @case()
-def the_grace_ends_with_its_stream(t: Trial) -> None:
+def the_grace_ends_with_its_stream(t: Testbed) -> None:
     def answer(request: Request) -> None:
         accept_and_outlast_the_timeout(request)
         request.drop()
@@ -66,13 +66,13 @@ def the_grace_ends_with_its_stream(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def stale_configs_follow_the_grace(t: Trial) -> None:
+def stale_configs_follow_the_grace(t: Testbed) -> None:
     script = t.script()
     script.on_stream, script.on_stale_stream = accept_and_hang, script.follow
     eventually("the source", lambda: t.open(script, timeout_ms=None).call("source"), "stale")
 
 
-def fails_by_the_timeout(t: Trial, **options: object) -> None:
+def fails_by_the_timeout(t: Testbed, **options: object) -> None:
     script = t.script()
     script.on_stream = script.on_stale_stream = accept_and_hang
 
@@ -86,23 +86,23 @@ def fails_by_the_timeout(t: Trial, **options: object) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def the_variable_of_the_timeout_is_a_limit(t: Trial) -> None:
+def the_variable_of_the_timeout_is_a_limit(t: Testbed) -> None:
     t.own_driver(GUARDIAN_TIMEOUT=str(SET_TIMEOUT_S))
     fails_by_the_timeout(t, timeout_ms=None)
 
 
 @case(awaits_sdk_limit=True)
-def the_option_of_the_timeout_is_a_limit(t: Trial) -> None:
+def the_option_of_the_timeout_is_a_limit(t: Testbed) -> None:
     fails_by_the_timeout(t, timeout_ms=SET_TIMEOUT_S * 1000)
 
 
 @case(needs="max_age", awaits_sdk_limit=True)
-def the_timeout_is_a_limit_with_a_maximum_age(t: Trial) -> None:
+def the_timeout_is_a_limit_with_a_maximum_age(t: Testbed) -> None:
     fails_by_the_timeout(t, timeout_ms=SET_TIMEOUT_S * 1000, max_age_ms=ENDLESS_MS)
 
 
 @case()
-def a_current_state_wins_until_the_limit(t: Trial) -> None:
+def a_current_state_wins_until_the_limit(t: Testbed) -> None:
     def attempt() -> None:
         script = t.script()
 

@@ -4,13 +4,13 @@ import json
 from harness.checks import contains, equal, lacks, until_passes
 from harness.starts import BIG
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 
 END = json.dumps({"end": {"environments": 0, "schemas": 0, "configs": 0}})
 
 
-def header(**members: object) -> str:
-    return json.dumps({"export": {"format": 1, "project": "shop", "revision": 42, **members}})
+def header(**fields: object) -> str:
+    return json.dumps({"export": {"format": 1, "project": "shop", "revision": 42, **fields}})
 
 
 def config(key: str, content: object) -> str:
@@ -18,7 +18,7 @@ def config(key: str, content: object) -> str:
 
 
 @case()
-def an_edited_file_replaces_the_server(t: Trial) -> None:
+def an_edited_file_replaces_the_server(t: Testbed) -> None:
     script, file = t.script(), t.folder / "dev.ndjson"
     lines = [header(environment="dev"), "", config("a", limits(BIG)), '{"later":{}}', config("b", limits(2)), END, ""]
     file.write_text("\r\n".join(lines), encoding="utf-8-sig")
@@ -34,7 +34,7 @@ def an_edited_file_replaces_the_server(t: Trial) -> None:
     equal("the value despite a server", selective.max("a"), BIG)
     selective.fails("bind", key="b")
     selective.call("close")
-    equal("requests", script.streams + script.stale_streams + script.reports + script.goodbyes, [])
+    equal("requests", script.streams + script.stale_streams + script.reports + script.shutdowns, [])
     equal("the cache", t.cached(), "")
 
     fake = t.client()
@@ -43,7 +43,7 @@ def an_edited_file_replaces_the_server(t: Trial) -> None:
 
 
 @case()
-def an_unusable_file_is_an_error_despite_a_server(t: Trial) -> None:
+def an_unusable_file_is_an_error_despite_a_server(t: Testbed) -> None:
     script, file = t.script(), t.folder / "dev.ndjson"
     t.own_driver(GUARDIAN_OFFLINE_FILE=str(file))
     contains("the error without a file", t.open_fails(script), "GUARDIAN_OFFLINE_FILE", str(file))

@@ -1,40 +1,40 @@
-"""Slots, goodbyes, crashes, forks and the exit."""
+"""Slots, shutdowns, crashes, forks and the exit."""
 import secrets
 
 from harness.checks import contains, equal, eventually, lacks
 from harness.script import Script
 from harness.states import Secret, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 
 
 def slots(script: Script) -> set[str]:
     return {instance.rpartition(":")[2] for instance in script.instances()}
 
 
-def takes_slot(t: Trial, slot: str) -> None:
+def takes_slot(t: Testbed, slot: str) -> None:
     script = t.script()
     t.open(script)
     eventually("the slot", lambda: slots(script), {slot})
 
 
 @case()
-def close_says_goodbye_once_and_frees_the_slot(t: Trial) -> None:
+def close_reports_its_shutdown_once_and_frees_the_slot(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a")
     script.hears()
     takes_slot(t, "1")
     app.call("close")
     app.call("close")
-    eventually("the goodbyes", lambda: [(goodbye.path, goodbye.query) for goodbye in script.goodbyes],
+    eventually("the shutdowns", lambda: [(shutdown.path, shutdown.query) for shutdown in script.shutdowns],
                [(script.reports[0].path, {"boot_id": [script.report()["boot_id"]]})])
     script.publish({"a": limits(2)})
     takes_slot(t, "0")
     equal("the value after close", app.max("a"), 1)
-    equal("the goodbye came last", script.goodbyes[0].received_at > script.reports[-1].received_at, True)
+    equal("the shutdown came last", script.shutdowns[0].received_at > script.reports[-1].received_at, True)
 
 
 @case()
-def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
+def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Testbed) -> None:
     script, shared, crashing = t.script(), t.driver, t.own_driver()
     t.open(script).bind("a")
     script.hears()
@@ -43,12 +43,12 @@ def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
     script.offer({7: {"a": limits(2, "crash")}})
     eventually("the process has ended", lambda: crashing.process.poll() is not None)
     script.hears(pending=[7])
-    equal("goodbyes", len(script.goodbyes), 0)
+    equal("shutdowns", len(script.shutdowns), 0)
     takes_slot(t, "0")
 
 
 @case()
-def an_uncaught_error_is_a_crash_without_a_goodbye(t: Trial) -> None:
+def an_uncaught_error_is_a_crash_without_a_shutdown(t: Testbed) -> None:
     secret = secrets.token_hex(12)
     script = t.script({"a": limits(1), "db": Secret(limits(1, secret))})
     old = t.script()
@@ -67,13 +67,13 @@ def an_uncaught_error_is_a_crash_without_a_goodbye(t: Trial) -> None:
     contains("the crash", report.get("crash", ""), "main.go:" if t.language == "go" else "no shards for ***")
     lacks("the crash", report["crash"], secret[:9])
     equal("stopping", report.get("stopping", False), False)
-    equal("goodbyes", len(script.goodbyes + old.goodbyes), 0)
+    equal("shutdowns", len(script.shutdowns + old.shutdowns), 0)
     equal("reports that the old node refused", len(old.refused_reports), 0)
     contains("what the runtime printed", driver.logged(), f"no shards for {secret}")
 
 
 @case(needs="fork")
-def a_forked_child_counts_its_own_work(t: Trial) -> None:
+def a_forked_child_counts_its_own_work(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     t.own_driver()
@@ -90,7 +90,7 @@ def a_forked_child_counts_its_own_work(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def nothing_keeps_the_process_alive(t: Trial) -> None:
+def nothing_keeps_the_process_alive(t: Testbed) -> None:
     driver, connected, away = t.own_driver(), t.script(), t.script()
     app = t.open(connected, health=True).bind("a")
     t.open(away)
@@ -102,7 +102,7 @@ def nothing_keeps_the_process_alive(t: Trial) -> None:
 
 
 @case(needs="fork")
-def a_forked_child_is_another_instance(t: Trial) -> None:
+def a_forked_child_is_another_instance(t: Testbed) -> None:
     script, driver = t.script(), t.own_driver()
     script.report_after_ms = 200
     app = t.open(script).bind("a")
@@ -118,5 +118,5 @@ def a_forked_child_is_another_instance(t: Trial) -> None:
                lambda: [(it["applied_revision"], it.get("signals")) for it in script.instances().values()],
                [(script.revision, {"jobs": {"total": total, "bad": 0}}) for total in (5, 2)])
     app.call("close")
-    eventually("goodbyes for the parent", lambda: [it.query["boot_id"] == [parent] for it in script.goodbyes], [False])
+    eventually("shutdowns of the parent", lambda: [it.query["boot_id"] == [parent] for it in script.shutdowns], [False])
     driver.exits()

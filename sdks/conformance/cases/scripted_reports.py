@@ -7,12 +7,12 @@ import urllib.parse
 
 from harness.checks import contains, equal, eventually, lacks
 from harness.states import Secret, Unreadable, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 
 @case()
-def requests_name_the_instance_and_its_selection(t: Trial) -> None:
+def requests_name_the_instance_and_its_selection(t: Testbed) -> None:
     script = t.script()
     selection = {"keys": ["a", "b"], "prefixes": ["x."], "consumers": ["shop-1.0"]}
     t.open(script, environment="prod", labels={"zone": "north"}, **selection)
@@ -32,7 +32,7 @@ def requests_name_the_instance_and_its_selection(t: Trial) -> None:
 
 
 @case()
-def signals_count_from_the_start(t: Trial) -> None:
+def signals_count_from_the_start(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     app = t.open(script)
@@ -46,7 +46,7 @@ def signals_count_from_the_start(t: Trial) -> None:
 
 
 @case()
-def a_report_stays_within_its_limits(t: Trial) -> None:
+def a_report_stays_within_its_limits(t: Testbed) -> None:
     """The scripted node checks the limits of each report."""
     script = t.script()
     t.open(script).bind("a")
@@ -58,7 +58,7 @@ def a_report_stays_within_its_limits(t: Trial) -> None:
 
 
 @case()
-def reasons_and_logs_mask_secrets(t: Trial) -> None:
+def reasons_and_logs_mask_secrets(t: Testbed) -> None:
     old, new = (f'{secrets.token_hex(8)}"/{secrets.token_hex(6)}' for _ in range(2))
     script = t.script({"a": limits(1), "db": Secret(limits(1, old))})
     app = t.open(script).bind("a")
@@ -73,7 +73,7 @@ def reasons_and_logs_mask_secrets(t: Trial) -> None:
 
 
 @case()
-def the_words_of_parsers_and_callbacks_are_masked(t: Trial) -> None:
+def the_words_of_parsers_and_callbacks_are_masked(t: Testbed) -> None:
     first, second, third = (secrets.token_hex(12) for _ in range(3))
     script = t.script({"a": limits(1), "b": Secret(limits(first), "/max")})
     # A routine report ends the rejection of the failed bind.
@@ -89,7 +89,7 @@ def the_words_of_parsers_and_callbacks_are_masked(t: Trial) -> None:
 
 
 @case()
-def the_mask_confirms_no_guess(t: Trial) -> None:
+def the_mask_confirms_no_guess(t: Testbed) -> None:
     script = t.script({"a": limits(1), "db": Secret(limits(1, "correct-horse-battery"))})
     t.open(script).bind("a")
     script.publish({"a": limits(2, "refuse correct-ho")})
@@ -98,7 +98,7 @@ def the_mask_confirms_no_guess(t: Trial) -> None:
 
 
 @case()
-def reports_share_one_kept_connection(t: Trial) -> None:
+def reports_share_one_kept_connection(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 15000
     t.open(script)
@@ -111,7 +111,7 @@ def reports_share_one_kept_connection(t: Trial) -> None:
 
 
 @case()
-def a_kept_connection_that_was_closed_loses_nothing(t: Trial) -> None:
+def a_kept_connection_that_was_closed_loses_nothing(t: Testbed) -> None:
     def answer_and_close(request: Request) -> None:
         script.acknowledge(request)
         request.drop()
@@ -124,4 +124,4 @@ def a_kept_connection_that_was_closed_loses_nothing(t: Trial) -> None:
     script.hears(applied=[7])
     equal("7 was reported as pending", [7] in [json.loads(it.body).get("pending") for it in script.reports], True)
     app.call("close")
-    equal("the goodbyes", len(script.goodbyes), 1)
+    equal("the shutdowns", len(script.shutdowns), 1)

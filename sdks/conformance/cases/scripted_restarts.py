@@ -5,14 +5,14 @@ from harness.checks import contains, equal, until_passes
 from harness.script import Script
 from harness.source import reasons
 from harness.states import Flag, Secret, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 # No other text in a cache has these digits.
 GOOD = 7_000_000_000_001
 
 
-def run_once(t: Trial, script: Script, *keys: str, **options: object) -> None:
+def run_once(t: Testbed, script: Script, *keys: str, **options: object) -> None:
     """Leaves the cache of an application that has bound these keys, and has seen no change."""
     app = t.open(script, **options).bind(*keys)
     script.hears()
@@ -20,7 +20,7 @@ def run_once(t: Trial, script: Script, *keys: str, **options: object) -> None:
     app.call("close")
 
 
-def broken_after_a_run(t: Trial) -> Script:
+def broken_after_a_run(t: Testbed) -> Script:
     script = t.script({"a": limits(GOOD), "b": limits(1)})
     run_once(t, script, "a", "b")
     script.publish({"a": limits(-1), "b": limits(2)})
@@ -28,7 +28,7 @@ def broken_after_a_run(t: Trial) -> Script:
 
 
 @case()
-def a_bind_uses_the_cached_version_until_the_repair(t: Trial) -> None:
+def a_bind_uses_the_cached_version_until_the_repair(t: Testbed) -> None:
     script = broken_after_a_run(t)
     app = t.open(script).bind("b", "a")
     equal("the values", app.snapshot(), {"a": GOOD, "b": 2})
@@ -43,7 +43,7 @@ def a_bind_uses_the_cached_version_until_the_repair(t: Trial) -> None:
 
 
 @case()
-def a_start_on_a_cached_version_takes_a_staged_repair(t: Trial) -> None:
+def a_start_on_a_cached_version_takes_a_staged_repair(t: Testbed) -> None:
     script = broken_after_a_run(t)
     app = t.open(script).bind("a")
     script.hears(rejected=["a"])
@@ -56,7 +56,7 @@ def a_start_on_a_cached_version_takes_a_staged_repair(t: Trial) -> None:
 
 
 @case()
-def the_cache_keeps_the_version_that_was_bound(t: Trial) -> None:
+def the_cache_keeps_the_version_that_was_bound(t: Testbed) -> None:
     script = broken_after_a_run(t)
     # This one ends before it binds the invalid key.
     run_once(t, script, "b")
@@ -68,7 +68,7 @@ def the_cache_keeps_the_version_that_was_bound(t: Trial) -> None:
 
 
 @case()
-def a_value_for_the_start_uses_the_cached_version(t: Trial) -> None:
+def a_value_for_the_start_uses_the_cached_version(t: Testbed) -> None:
     script = broken_after_a_run(t)
     equal("the value", t.open(script).at_start("a"), GOOD)
     script.hears(rejected=["a"])
@@ -78,7 +78,7 @@ def a_value_for_the_start_uses_the_cached_version(t: Trial) -> None:
 
 
 @case()
-def no_deleted_config_flag_or_secret_returns_from_the_cache(t: Trial) -> None:
+def no_deleted_config_flag_or_secret_returns_from_the_cache(t: Testbed) -> None:
     configs = {"deleted": limits(GOOD), "cart": Flag(limits(1)), "db": Secret(limits(1, "old-password"))}
     script = t.script(configs)
     run_once(t, script, *configs, cache_secrets=True)
@@ -89,7 +89,7 @@ def no_deleted_config_flag_or_secret_returns_from_the_cache(t: Trial) -> None:
 
 
 @case()
-def a_failed_bind_is_reported_and_holds_nothing_back(t: Trial) -> None:
+def a_failed_bind_is_reported_and_holds_nothing_back(t: Testbed) -> None:
     script = t.script({"a": limits(1), "optional": limits(-1)})
     script.report_after_ms = 200
     app = t.open(script).bind("a")

@@ -3,7 +3,7 @@ from harness.checks import contains, equal, eventually, lacks
 from harness.script import Action, Script, no_leader
 from harness.starts import BIG, SHORT_MS, fill_cache
 from harness.states import Configs, Secret, heartbeat, limits, state
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 
@@ -27,7 +27,7 @@ def lose_leader(script: Script, *answers: Action) -> None:
 
 
 @case()
-def a_start_takes_the_newest_stale_configs(t: Trial) -> None:
+def a_start_takes_the_newest_stale_configs(t: Testbed) -> None:
     script = t.script(nodes=4)
     script.publish({"a": limits(3)}, step=900_000)
     lose_leader(script, stale(8, {"a": limits(2)}), lambda request: request.refuse(401, "unauthenticated", "never"),
@@ -54,7 +54,7 @@ def a_start_takes_the_newest_stale_configs(t: Trial) -> None:
 
 
 @case()
-def only_a_newer_cache_wins(t: Trial) -> None:
+def only_a_newer_cache_wins(t: Testbed) -> None:
     script = t.script()
     fill_cache(t, script)
     for lead, expected in {0: ("stale", 2), 1: ("stale", 2), -1: ("cache", BIG)}.items():
@@ -65,7 +65,7 @@ def only_a_newer_cache_wins(t: Trial) -> None:
 
 
 @case()
-def an_invalid_stale_config_yields_to_the_cached_version(t: Trial) -> None:
+def an_invalid_stale_config_yields_to_the_cached_version(t: Testbed) -> None:
     script = t.script()
     fill_cache(t, script)
     lose_leader(script, stale(script.revision + 1, {"a": limits(-1), "b": limits(2)}))
@@ -73,7 +73,7 @@ def an_invalid_stale_config_yields_to_the_cached_version(t: Trial) -> None:
 
 
 @case()
-def a_pod_starts_on_stale_configs(t: Trial) -> None:
+def a_pod_starts_on_stale_configs(t: Testbed) -> None:
     script = t.script()
     lose_leader(script, stale(9, {"a": limits(2)}))
     t.own_driver(GUARDIAN_TRUST_RULE="pods", GUARDIAN_OIDC_TOKEN="pod.token")
@@ -82,7 +82,7 @@ def a_pod_starts_on_stale_configs(t: Trial) -> None:
 
 
 @case(needs="max_age")
-def a_client_with_a_maximum_age_starts_on_stale_configs(t: Trial) -> None:
+def a_client_with_a_maximum_age_starts_on_stale_configs(t: Testbed) -> None:
     script = t.script()
     lose_leader(script, stale(9, {"a": limits(2)}))
     app = t.open(script, max_age_ms=3_000_000, timeout_ms=SHORT_MS).bind("a")
@@ -90,14 +90,14 @@ def a_client_with_a_maximum_age_starts_on_stale_configs(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def a_silent_node_does_not_hold_the_start(t: Trial) -> None:
+def a_silent_node_does_not_hold_the_start(t: Testbed) -> None:
     script = t.script()
     lose_leader(script, Request.hang)
     contains("the error", t.open_fails(script, timeout_ms=SHORT_MS), script.urls[0], "no cache")
 
 
 @case()
-def a_failed_start_names_every_node(t: Trial) -> None:
+def a_failed_start_names_every_node(t: Testbed) -> None:
     script = t.script(nodes=3)
     script.on_stream = no_leader
     answers = [f"node {url.rpartition(':')[2]} has no leader" for url in script.urls]
@@ -105,7 +105,7 @@ def a_failed_start_names_every_node(t: Trial) -> None:
 
 
 @case(needs="flags")
-def a_provider_is_stale_during_an_outage(t: Trial) -> None:
+def a_provider_is_stale_during_an_outage(t: Testbed) -> None:
     script = t.script(nodes=2)
     running = t.open(script)
     eventually("the status", lambda: running.call("flags_status"), "READY")

@@ -8,7 +8,7 @@ from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal, eventu
 from harness.script import Script
 from harness.starts import BIG, ENDLESS_MS, SHORT_MS, fill_cache
 from harness.states import Secret, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 
@@ -23,7 +23,7 @@ def accept_only(script: Script, token: str) -> None:
 
 
 @case()
-def variables_and_a_rotated_token_file(t: Trial) -> None:
+def variables_and_a_rotated_token_file(t: Testbed) -> None:
     script, other, file = t.script(nodes=2), t.script({"a": limits(5)}), t.folder / "token"
     file.write_text("gdn_first\n")
     accept_only(script, "gdn_first")
@@ -47,7 +47,7 @@ def variables_and_a_rotated_token_file(t: Trial) -> None:
 
 
 @case()
-def a_replaced_key_says_goodbye(t: Trial) -> None:
+def a_replaced_key_reports_its_shutdown(t: Testbed) -> None:
     script, file = t.script(), t.folder / "token"
     file.write_text("gdn_first")
     t.own_driver(GUARDIAN_TOKEN_FILE=str(file))
@@ -62,12 +62,12 @@ def a_replaced_key_says_goodbye(t: Trial) -> None:
     script.reconnects()
     script.publish({"a": limits(2)})
     eventually("the token of a report", lambda: script.reports[-1].headers["Authorization"], "Bearer gdn_second")
-    equal("the goodbyes", [(it.headers["Authorization"], it.path, it.query) for it in script.goodbyes],
+    equal("the shutdowns", [(it.headers["Authorization"], it.path, it.query) for it in script.shutdowns],
           [("Bearer gdn_first", script.reports[0].path, {"boot_id": [script.report()["boot_id"]]})])
 
 
 @case()
-def the_token_of_a_pod_is_exchanged_and_renewed(t: Trial) -> None:
+def the_token_of_a_pod_is_exchanged_and_renewed(t: Testbed) -> None:
     script, file = t.script(), t.folder / "token"
     file.write_text("pod.token.first\n")
     accept_only(script, "access-1")
@@ -87,7 +87,7 @@ def the_token_of_a_pod_is_exchanged_and_renewed(t: Trial) -> None:
 
 
 @case()
-def a_missing_or_invalid_setting_is_named(t: Trial) -> None:
+def a_missing_or_invalid_setting_is_named(t: Testbed) -> None:
     script = t.script()
     for option, variable in {"servers": "SERVER", "project": "PROJECT", "token": "TOKEN"}.items():
         contains("the error", t.open_fails(script, timeout_ms=ENDLESS_MS, **{option: None}), f"GUARDIAN_{variable}")
@@ -97,28 +97,28 @@ def a_missing_or_invalid_setting_is_named(t: Trial) -> None:
 
 
 @case()
-def a_missing_config_names_its_place(t: Trial) -> None:
+def a_missing_config_names_its_place(t: Testbed) -> None:
     script = t.script()
     error = t.open(script, environment="staging").fails("bind", key="typo")
     contains("the error", error, "typo", f"environment staging of project {script.name}")
 
 
 @case()
-def a_refused_start_names_its_place(t: Trial) -> None:
+def a_refused_start_names_its_place(t: Testbed) -> None:
     script = t.script()
     accept_only(script, "another")
     contains("the error", t.open_fails(script, environment="staging"), f"environment staging of project {script.name}")
 
 
 @case()
-def a_wrong_path_names_its_variable(t: Trial) -> None:
+def a_wrong_path_names_its_variable(t: Testbed) -> None:
     script = t.script()
     script.on_stream = lambda request: request.refuse(404, "route_not_found", "never")
     contains("the error", t.open_fails(script), "GUARDIAN_SERVER")
 
 
 @case()
-def no_server_and_no_cache(t: Trial) -> None:
+def no_server_and_no_cache(t: Testbed) -> None:
     unused = t.enter_context(socket.socket())
     unused.bind(("127.0.0.1", 0))
     script, node = t.script(), f"127.0.0.1:{unused.getsockname()[1]}"
@@ -127,7 +127,7 @@ def no_server_and_no_cache(t: Trial) -> None:
 
 
 @case()
-def a_wrong_key_fails_at_once_despite_a_cache(t: Trial) -> None:
+def a_wrong_key_fails_at_once_despite_a_cache(t: Testbed) -> None:
     script = t.script()
     fill_cache(t, script)
     accept_only(script, "another")
@@ -135,7 +135,7 @@ def a_wrong_key_fails_at_once_despite_a_cache(t: Trial) -> None:
 
 
 @case()
-def a_server_of_release_0_2(t: Trial) -> None:
+def a_server_of_release_0_2(t: Testbed) -> None:
     def answer(request: Request) -> None:
         """As recorded from 2985cfe6, which sends no Guardian-Retry."""
         request.respond(400, {"Content-Type": "application/problem+json"}, json.dumps({
@@ -151,7 +151,7 @@ def a_server_of_release_0_2(t: Trial) -> None:
 
 
 @case()
-def a_start_from_the_cache_goes_on_connecting(t: Trial) -> None:
+def a_start_from_the_cache_goes_on_connecting(t: Testbed) -> None:
     script = t.script()
     equal("the mode of the cache", oct(fill_cache(t, script).stat().st_mode & 0o777), "0o600")
     script.on_stream = Request.drop
@@ -165,7 +165,7 @@ def a_start_from_the_cache_goes_on_connecting(t: Trial) -> None:
 
 
 @case()
-def the_cache_has_no_candidate_and_nothing_refused(t: Trial) -> None:
+def the_cache_has_no_candidate_and_nothing_refused(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.offer({7: {"a": limits(2)}})
@@ -180,7 +180,7 @@ def the_cache_has_no_candidate_and_nothing_refused(t: Trial) -> None:
 
 
 @case()
-def a_damaged_cache_is_named_and_replaced(t: Trial) -> None:
+def a_damaged_cache_is_named_and_replaced(t: Testbed) -> None:
     script = t.script()
     file = fill_cache(t, script)
     script.on_stream = Request.drop
@@ -193,7 +193,7 @@ def a_damaged_cache_is_named_and_replaced(t: Trial) -> None:
 
 
 @case()
-def the_cache_of_another_environment_is_not_used(t: Trial) -> None:
+def the_cache_of_another_environment_is_not_used(t: Testbed) -> None:
     script = t.script()
     staging = fill_cache(t, script, environment="staging").rename(t.folder / "staging")
     script.publish({"a": limits(1)})
@@ -204,7 +204,7 @@ def the_cache_of_another_environment_is_not_used(t: Trial) -> None:
 
 
 @case()
-def the_newest_cache_with_a_shared_address_fits(t: Trial) -> None:
+def the_newest_cache_with_a_shared_address_fits(t: Testbed) -> None:
     script = t.script(nodes=4)
     first, second, third, fourth = script.urls
     older = fill_cache(t, script, servers=[first])
@@ -222,7 +222,7 @@ def the_newest_cache_with_a_shared_address_fits(t: Trial) -> None:
 
 
 @case()
-def a_bind_uses_the_cached_version_of_a_shared_address(t: Trial) -> None:
+def a_bind_uses_the_cached_version_of_a_shared_address(t: Testbed) -> None:
     script = t.script(nodes=2)
     file = fill_cache(t, script, servers=script.urls[:1])
     script.publish({"a": limits(-1)})
@@ -235,7 +235,7 @@ def a_bind_uses_the_cached_version_of_a_shared_address(t: Trial) -> None:
 
 
 @case()
-def a_cache_that_cannot_be_written_is_one_warning(t: Trial) -> None:
+def a_cache_that_cannot_be_written_is_one_warning(t: Testbed) -> None:
     # Not even root can create a folder in a file.
     t.cache.touch()
     script = t.script()
@@ -248,7 +248,7 @@ def a_cache_that_cannot_be_written_is_one_warning(t: Trial) -> None:
 
 
 @case()
-def the_cache_has_no_secrets(t: Trial) -> None:
+def the_cache_has_no_secrets(t: Testbed) -> None:
     secret = secrets.token_hex(12)
     script = t.script({"a": limits(1), "db": Secret(limits(5, secret))})
     lacks("the cache", fill_cache(t, script).read_text(), secret, script.token)
@@ -258,7 +258,7 @@ def the_cache_has_no_secrets(t: Trial) -> None:
 
 
 @case()
-def the_cache_has_secrets_if_asked(t: Trial) -> None:
+def the_cache_has_secrets_if_asked(t: Testbed) -> None:
     script = t.script({"a": limits(1), "db": Secret(limits(5, "the password"))})
     fill_cache(t, script, cache_secrets=True)
     script.on_stream = Request.drop

@@ -4,12 +4,12 @@ import time
 
 from harness.checks import contains, equal, eventually
 from harness.states import Unreadable, event_id, heartbeat, limits, state
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request, event
 
 
 @case()
-def silence_moves_to_the_next_node(t: Trial) -> None:
+def silence_moves_to_the_next_node(t: Testbed) -> None:
     def fall_silent(request: Request) -> None:
         request.write(heartbeat(script.revision, heartbeat_ms=100))
         request.hang()
@@ -23,7 +23,7 @@ def silence_moves_to_the_next_node(t: Trial) -> None:
 
 
 @case()
-def the_clients_of_a_failed_node_spread_over_the_others(t: Trial) -> None:
+def the_clients_of_a_failed_node_spread_over_the_others(t: Testbed) -> None:
     script, steps = t.script(nodes=3), set[int]()
     ports = [int(url.rpartition(":")[2]) for url in script.urls]
     for _ in range(40):
@@ -37,7 +37,7 @@ def the_clients_of_a_failed_node_spread_over_the_others(t: Trial) -> None:
 
 
 @case()
-def silence_before_the_first_event(t: Trial) -> None:
+def silence_before_the_first_event(t: Testbed) -> None:
     def only_headers(request: Request) -> None:
         request.begin_stream(heartbeat_ms=100)
         request.hang()
@@ -48,14 +48,14 @@ def silence_before_the_first_event(t: Trial) -> None:
 
 
 @case(awaits_sdk_limit=True)
-def a_node_that_never_answers(t: Trial) -> None:
+def a_node_that_never_answers(t: Testbed) -> None:
     script = t.script(nodes=2)
     script.next_streams.append(Request.hang)
     t.open(script).bind("a").runs("a", 1)
 
 
 @case()
-def cut_at_every_byte_and_within_characters(t: Trial) -> None:
+def cut_at_every_byte_and_within_characters(t: Testbed) -> None:
     def trickle(request: Request, data: bytes) -> None:
         for byte in data:
             request.write(bytes([byte]))
@@ -74,7 +74,7 @@ def cut_at_every_byte_and_within_characters(t: Trial) -> None:
 
 
 @case()
-def a_state_that_ends_early_is_discarded(t: Trial) -> None:
+def a_state_that_ends_early_is_discarded(t: Testbed) -> None:
     first = state(99, {"a": limits(99)}, more=True)
     whole = first + state(99, {"b": limits(99, "€")})
 
@@ -95,14 +95,14 @@ def a_state_that_ends_early_is_discarded(t: Trial) -> None:
 
 
 @case()
-def a_line_of_more_than_1_mib(t: Trial) -> None:
+def a_line_of_more_than_1_mib(t: Testbed) -> None:
     note = "0123456789" * 100_000
     app = t.open(t.script({"a": limits(1, note), "b": limits(2, note)})).bind("b")
     equal("the note", app.note("b"), note)
 
 
 @case()
-def unknown_events_and_members_are_ignored(t: Trial) -> None:
+def unknown_events_and_fields_are_ignored(t: Testbed) -> None:
     noise = b": comment\n\nretry: 5\n\nevent: later\ndata: not JSON\n\n" + event("news", {"revision": 99, "full": True})
     script = t.script({"a": {"max": 1, "unknown": [None]}})
     script.write = lambda request, data: request.write(noise + data.replace(b'"revision"', b'"new":[{}],"revision"'))
@@ -113,7 +113,7 @@ def unknown_events_and_members_are_ignored(t: Trial) -> None:
 
 
 @case()
-def what_a_proxy_says_is_a_failure_of_the_node(t: Trial) -> None:
+def what_a_proxy_says_is_a_failure_of_the_node(t: Testbed) -> None:
     def malformed(request: Request) -> None:
         request.begin_stream()
         request.write(b'event: state\ndata: {"revision":\nid: 99-5c0f\n\n')
@@ -132,7 +132,7 @@ def what_a_proxy_says_is_a_failure_of_the_node(t: Trial) -> None:
 
 
 @case()
-def parts_make_one_state(t: Trial) -> None:
+def parts_make_one_state(t: Testbed) -> None:
     script = t.script({key: limits(1) for key in "abcd"})
     app = t.open(script).bind(*"abcd")
     parts = (state(11, {"a": limits(99), "e": limits(99)}, {8: {"b": limits(99)}}, more=True)
@@ -146,7 +146,7 @@ def parts_make_one_state(t: Trial) -> None:
 
 
 @case()
-def a_heartbeat_advances_the_revision_and_the_id(t: Trial) -> None:
+def a_heartbeat_advances_the_revision_and_the_id(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     app = t.open(script).bind("a")
@@ -161,7 +161,7 @@ def a_heartbeat_advances_the_revision_and_the_id(t: Trial) -> None:
 
 
 @case()
-def heartbeats_cause_no_reports(t: Trial) -> None:
+def heartbeats_cause_no_reports(t: Testbed) -> None:
     script, began = t.script(), time.monotonic()
     app = t.open(script).bind("a")
     script.hears()
@@ -177,7 +177,7 @@ def heartbeats_cause_no_reports(t: Trial) -> None:
 
 
 @case()
-def a_leaderless_node_is_left_and_reports_follow(t: Trial) -> None:
+def a_leaderless_node_is_left_and_reports_follow(t: Testbed) -> None:
     script = t.script(nodes=2)
     t.open(script)
     script.hears()
@@ -188,7 +188,7 @@ def a_leaderless_node_is_left_and_reports_follow(t: Trial) -> None:
 
 
 @case()
-def the_id_is_dropped_when_every_node_is_behind(t: Trial) -> None:
+def the_id_is_dropped_when_every_node_is_behind(t: Testbed) -> None:
     def answer(request: Request) -> None:
         if request.last_id == event_id(10):
             request.refuse(503, "behind", "next-node")
@@ -210,7 +210,7 @@ def the_id_is_dropped_when_every_node_is_behind(t: Trial) -> None:
 
 
 @case()
-def retry_after_is_obeyed(t: Trial) -> None:
+def retry_after_is_obeyed(t: Testbed) -> None:
     script = t.script()
     script.next_streams.append(lambda request: request.refuse(429, "rate_limited", "later"))
     t.open(script)
@@ -219,7 +219,7 @@ def retry_after_is_obeyed(t: Trial) -> None:
 
 
 @case()
-def an_error_of_one_key_keeps_its_document(t: Trial) -> None:
+def an_error_of_one_key_keeps_its_document(t: Testbed) -> None:
     script = t.script({"a": limits(1), "b": limits(1)})
     app = t.open(script).bind("a", "b")
     script.publish({"a": Unreadable("lacks the permission"), "b": limits(2)})
@@ -241,7 +241,7 @@ def an_error_of_one_key_keeps_its_document(t: Trial) -> None:
 
 
 @case()
-def a_node_without_the_root_key_is_left(t: Trial) -> None:
+def a_node_without_the_root_key_is_left(t: Testbed) -> None:
     def lack_the_key(request: Request) -> None:
         request.begin_stream()
         request.write(state(9, {"a": Unreadable("no root key", "secret_key_unavailable", "next-node")}, full=True))
@@ -253,7 +253,7 @@ def a_node_without_the_root_key_is_left(t: Trial) -> None:
 
 
 @case()
-def other_keys_go_on_if_no_node_has_the_root_key(t: Trial) -> None:
+def other_keys_go_on_if_no_node_has_the_root_key(t: Testbed) -> None:
     script = t.script({"a": Unreadable("no root key", "secret_key_unavailable", "next-node"), "b": limits(1)}, nodes=2)
     app = t.open(script).bind("b")
     contains("the error", app.fails("bind", key="a"), "no root key")
@@ -262,7 +262,7 @@ def other_keys_go_on_if_no_node_has_the_root_key(t: Trial) -> None:
 
 
 @case()
-def a_final_refusal_drops_candidates_and_is_logged_once(t: Trial) -> None:
+def a_final_refusal_drops_candidates_and_is_logged_once(t: Testbed) -> None:
     script, detail = t.script(), f"the key of {t.service} was revoked"
     app = t.open(script).bind("a")
     script.offer({7: {"a": limits(2)}})

@@ -6,7 +6,7 @@ from pathlib import Path
 from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal
 from harness.starts import ENDLESS_MS, SHORT_MS
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 
 NEW_CERTIFICATE = "openssl req -x509 -config /dev/null -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1"
 
@@ -26,7 +26,7 @@ def certify(folder: Path) -> ssl.SSLContext:
     return context
 
 
-def trust(t: Trial) -> dict[str, str]:
+def trust(t: Testbed) -> dict[str, str]:
     """The variable that changes the trust of the whole process."""
     if t.language == "java":
         run(t.folder, "keytool -importcert -noprompt -file ca.pem -keystore ca.p12 -storepass changeit")
@@ -36,7 +36,7 @@ def trust(t: Trial) -> dict[str, str]:
 
 
 @case()
-def a_private_authority_is_refused_until_it_is_trusted(t: Trial) -> None:
+def a_private_authority_is_refused_until_it_is_trusted(t: Testbed) -> None:
     script = t.script(tls=certify(t.folder))
     cause = "certification path" if t.language == "java" else "certificate"
     contains("the error", t.open_fails(script, timeout_ms=FAILING_START_MS), cause)
@@ -49,7 +49,7 @@ def a_private_authority_is_refused_until_it_is_trusted(t: Trial) -> None:
 
 
 @case()
-def a_ca_file_is_trusted_by_its_client_alone(t: Trial) -> None:
+def a_ca_file_is_trusted_by_its_client_alone(t: Testbed) -> None:
     elsewhere, bundle, token = t.folder / "elsewhere", t.folder / "bundle.pem", t.folder / "token"
     elsewhere.mkdir()
     certify(elsewhere)
@@ -66,7 +66,7 @@ def a_ca_file_is_trusted_by_its_client_alone(t: Trial) -> None:
 
 
 @case()
-def an_unusable_ca_file_is_named(t: Trial) -> None:
+def an_unusable_ca_file_is_named(t: Testbed) -> None:
     script = t.script(tls=certify(t.folder))
     for file in (str(t.folder / "missing.pem"), str(t.folder / "ca.key")):
         contains("the error", t.open_fails(script, ca_file=file, timeout_ms=ENDLESS_MS), file, "GUARDIAN_CA_FILE")

@@ -3,7 +3,7 @@ from flags.answers import Question, ask_provider, flag
 from harness.checks import contains, equal, eventually, until_passes
 from harness.driver import Client
 from harness.states import Flag, limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.wire import Request
 
 ON = Flag(flag(defaultVariant="on"))
@@ -16,7 +16,7 @@ def variant(app: Client, key: str, kind: str = "boolean") -> str:
 
 
 @case()
-def a_refusal_names_the_keys_that_it_holds_back(t: Trial) -> None:
+def a_refusal_names_the_keys_that_it_holds_back(t: Testbed) -> None:
     script = t.script({"a": limits(1), "b": limits(1), "gone": 1, "same": 1, "cart": ON})
     app = t.open(script).bind("a", "b")
     script.publish({"a": limits(-1)})
@@ -38,7 +38,7 @@ def a_refusal_names_the_keys_that_it_holds_back(t: Trial) -> None:
 
 
 @case()
-def keys_of_a_candidate_are_unused_until_they_are_bound(t: Trial) -> None:
+def keys_of_a_candidate_are_unused_until_they_are_bound(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     app = t.open(script).bind("a")
@@ -55,7 +55,7 @@ def keys_of_a_candidate_are_unused_until_they_are_bound(t: Trial) -> None:
 
 
 @case()
-def a_value_for_the_start_is_stable_and_needs_a_restart(t: Trial) -> None:
+def a_value_for_the_start_is_stable_and_needs_a_restart(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     script.offer({7: {"a": limits(2)}})
@@ -72,7 +72,7 @@ def a_value_for_the_start_is_stable_and_needs_a_restart(t: Trial) -> None:
 
 
 @case()
-def a_value_for_the_start_validates_changes(t: Trial) -> None:
+def a_value_for_the_start_validates_changes(t: Testbed) -> None:
     script = t.script()
     script.offer({7: {"a": limits(-1)}})
     equal("the value", t.open(script).at_start("a"), 1)
@@ -85,7 +85,7 @@ def a_value_for_the_start_validates_changes(t: Trial) -> None:
 
 
 @case(needs="flags")
-def flags_move_on_during_a_refusal(t: Trial) -> None:
+def flags_move_on_during_a_refusal(t: Testbed) -> None:
     script = t.script({"a": limits(1), "b": limits(1), "cart": ON, "old": ON, "staged": Flag(flag())})
     app = t.open(script).bind("a", "b")
     equal("the flag", variant(app, "cart"), "on")
@@ -105,7 +105,7 @@ def flags_move_on_during_a_refusal(t: Trial) -> None:
 
 
 @case(needs="flags")
-def an_evaluation_is_counted_and_uses_its_flag(t: Trial) -> None:
+def an_evaluation_is_counted_and_uses_its_flag(t: Testbed) -> None:
     script = t.script({"cart": OFF, "other": OFF})
     script.report_after_ms = 200
     app = t.open(script)

@@ -1,11 +1,11 @@
 """Binding keys, and taking or refusing changes of stable configs."""
 from harness.checks import contains, equal, eventually, until_passes
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 
 
 @case(awaits_sdk_limit=True)
-def a_callback_that_hangs_is_a_refusal(t: Trial) -> None:
+def a_callback_that_hangs_is_a_refusal(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.publish({"a": limits(2, "hang")})
@@ -26,7 +26,7 @@ def a_callback_that_hangs_is_a_refusal(t: Trial) -> None:
 
 
 @case()
-def reads_and_reports_go_on_during_a_callback(t: Trial) -> None:
+def reads_and_reports_go_on_during_a_callback(t: Testbed) -> None:
     script = t.script()
     script.report_after_ms = 200
     app = t.open(script).bind("a", "b")
@@ -43,7 +43,7 @@ def reads_and_reports_go_on_during_a_callback(t: Trial) -> None:
 
 
 @case()
-def only_changed_keys_are_called_in_order(t: Trial) -> None:
+def only_changed_keys_are_called_in_order(t: Testbed) -> None:
     script = t.script({key: limits(1) for key in "abc"})
     app = t.open(script).bind("c", "b", "a")
     script.publish({"a": limits(2), "c": limits(3), "unbound": "anything"})
@@ -53,7 +53,7 @@ def only_changed_keys_are_called_in_order(t: Trial) -> None:
 
 
 @case()
-def a_snapshot_never_has_half_of_a_change(t: Trial) -> None:
+def a_snapshot_never_has_half_of_a_change(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     for number in range(2, 40):
@@ -64,7 +64,7 @@ def a_snapshot_never_has_half_of_a_change(t: Trial) -> None:
 
 
 @case()
-def a_bind_names_the_key_and_the_cause(t: Trial) -> None:
+def a_bind_names_the_key_and_the_cause(t: Testbed) -> None:
     app = t.open(t.script({"x.negative": limits(-1), "x.list": [1], "x.good": limits(1)}), prefixes=["x."])
     for key in ("x.missing", "x.list", "outside"):
         contains("the error", app.fails("bind", key=key), key)
@@ -73,7 +73,7 @@ def a_bind_names_the_key_and_the_cause(t: Trial) -> None:
 
 
 @case()
-def a_wrong_or_missing_document_refuses_the_whole_change(t: Trial) -> None:
+def a_wrong_or_missing_document_refuses_the_whole_change(t: Testbed) -> None:
     script = t.script({"a": limits(1), "the.key": limits(1)})
     app = t.open(script).bind("a", "the.key")
     for document in ("text", [1], limits("many"), limits(1.5), None, limits(-1)):
@@ -88,7 +88,7 @@ def a_wrong_or_missing_document_refuses_the_whole_change(t: Trial) -> None:
 
 
 @case()
-def callbacks_get_the_old_values_after_one_fails_or_throws(t: Trial) -> None:
+def callbacks_get_the_old_values_after_one_fails_or_throws(t: Testbed) -> None:
     for note, message in (("refuse: no pool", "refuse: no pool"), ("throw", "thrown")):
         script = t.script({key: limits(1) for key in "abc"})
         app = t.open(script).bind(*"abc")
@@ -100,7 +100,7 @@ def callbacks_get_the_old_values_after_one_fails_or_throws(t: Trial) -> None:
 
 
 @case()
-def big_integers_are_exact_or_refused(t: Trial) -> None:
+def big_integers_are_exact_or_refused(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a")
     for number in (2**53, 2**53 + 1, 2**63 - 1):
@@ -112,7 +112,7 @@ def big_integers_are_exact_or_refused(t: Trial) -> None:
 
 
 @case()
-def reject_without_a_candidate_names_the_last_change(t: Trial) -> None:
+def reject_without_a_candidate_names_the_last_change(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
     script.publish({"a": limits(2)})
@@ -126,7 +126,7 @@ def reject_without_a_candidate_names_the_last_change(t: Trial) -> None:
 
 
 @case()
-def the_fake_has_the_logic_of_the_client(t: Trial) -> None:
+def the_fake_has_the_logic_of_the_client(t: Testbed) -> None:
     app = t.client()
     app.call("fake", documents={"a": limits(1)})
     app.bind("a").call("set", key="a", document=limits(2))
@@ -142,7 +142,7 @@ def the_fake_has_the_logic_of_the_client(t: Trial) -> None:
 
 
 @case(needs="max_age")
-def a_maximum_age_revalidates_on_use(t: Trial) -> None:
+def a_maximum_age_revalidates_on_use(t: Testbed) -> None:
     script = t.script()
     patient = t.open(script, max_age_ms=3_600_000).bind("a")
     app = t.open(script, max_age_ms=50).bind("a")
@@ -154,5 +154,5 @@ def a_maximum_age_revalidates_on_use(t: Trial) -> None:
     count = len(script.streams)
     eventually("the old value after failures", lambda: app.max("a") == 2 and len(script.streams) > count + 1)
     app.call("close")
-    equal("reports and goodbyes", len(script.reports + script.goodbyes), 0)
+    equal("reports and shutdowns", len(script.reports + script.shutdowns), 0)
     equal("Guardian-Instance", {stream.headers["Guardian-Instance"] for stream in script.streams}, {None})

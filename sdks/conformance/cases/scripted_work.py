@@ -6,7 +6,7 @@ from harness.checks import equal, eventually
 from harness.driver import Client
 from harness.script import Script
 from harness.states import limits
-from harness.trial import Trial, case
+from harness.testbed import Testbed, case
 from harness.web import NEVER_SLOW_MS, WebServer
 
 PROBES = ("kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/", "Consul Health Check", "Envoy/HC",
@@ -15,7 +15,7 @@ PROBES = ("kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/", "Cons
 ROUTINE_REPORT_BYTES_MAX = 700
 
 
-def start(t: Trial, report_version: int = 2, slow_after_ms: int = NEVER_SLOW_MS) -> tuple[Script, Client]:
+def start(t: Testbed, report_version: int = 2, slow_after_ms: int = NEVER_SLOW_MS) -> tuple[Script, Client]:
     script = t.script()
     script.report_after_ms = 200
     script.report_version = report_version
@@ -23,7 +23,7 @@ def start(t: Trial, report_version: int = 2, slow_after_ms: int = NEVER_SLOW_MS)
 
 
 @case()
-def responses_are_counted_by_their_status(t: Trial) -> None:
+def responses_are_counted_by_their_status(t: Testbed) -> None:
     script, app = start(t)
     eventually("uptime_ms grows", lambda: script.report().get("measures", {}).get("uptime_ms", 0) > 100)
     equal("the work without a middleware", script.work(), {})
@@ -39,7 +39,7 @@ def responses_are_counted_by_their_status(t: Trial) -> None:
 
 
 @case()
-def an_exception_fails_a_response_also_after_its_start(t: Trial) -> None:
+def an_exception_fails_a_response_also_after_its_start(t: Testbed) -> None:
     script, app = start(t)
     server = WebServer(app)
     server.get("/throw")
@@ -51,7 +51,7 @@ def an_exception_fails_a_response_also_after_its_start(t: Trial) -> None:
 
 
 @case()
-def a_request_that_hangs_is_open_and_slow_once(t: Trial) -> None:
+def a_request_that_hangs_is_open_and_slow_once(t: Testbed) -> None:
     script, app = start(t, slow_after_ms=50)
     t.callback(WebServer(app, slow_after_ms=50).send("/hang").close)
     script.hears_signal("http_slow", total=1, bad=1)
@@ -73,7 +73,7 @@ def a_request_that_hangs_is_open_and_slow_once(t: Trial) -> None:
 
 
 @case(needs="disconnect")
-def a_request_whose_caller_left_is_not_finished(t: Trial) -> None:
+def a_request_whose_caller_left_is_not_finished(t: Testbed) -> None:
     script, app = start(t)
     server = WebServer(app)
     caller = server.send("/hang")
@@ -87,7 +87,7 @@ def a_request_whose_caller_left_is_not_finished(t: Trial) -> None:
 
 
 @case()
-def probes_are_no_work_but_their_failures_count(t: Trial) -> None:
+def probes_are_no_work_but_their_failures_count(t: Testbed) -> None:
     script, app = start(t)
     server = WebServer(app)
     for probe in PROBES:
@@ -100,7 +100,7 @@ def probes_are_no_work_but_their_failures_count(t: Trial) -> None:
 
 
 @case()
-def jobs_are_work_and_one_signal(t: Trial) -> None:
+def jobs_are_work_and_one_signal(t: Testbed) -> None:
     script, app = start(t)
     for outcome, count in {"ok": 5, "fail": 3, "hang": 2}.items():
         app.call("job", outcome=outcome, count=count)
@@ -113,20 +113,20 @@ def jobs_are_work_and_one_signal(t: Trial) -> None:
 
 
 @case()
-def close_reports_the_last_work_before_the_goodbye(t: Trial) -> None:
+def close_reports_the_last_work_before_the_shutdown(t: Testbed) -> None:
     script = t.script()
     app = t.open(script)
     script.hears()
     app.call("job", outcome="fail", count=3)
     app.call("close")
     script.hears_work(started=3, finished=3, failed=3)
-    eventually("the goodbyes", lambda: len(script.goodbyes), 1)
-    equal("the goodbye came last", script.goodbyes[0].received_at > script.reports[-1].received_at, True)
+    eventually("the shutdowns", lambda: len(script.shutdowns), 1)
+    equal("the shutdown came last", script.shutdowns[0].received_at > script.reports[-1].received_at, True)
     equal("the crash", script.report().get("crash"), None)
 
 
 @case()
-def new_members_wait_until_a_node_announces_them(t: Trial) -> None:
+def new_fields_wait_until_a_node_announces_them(t: Testbed) -> None:
     script, app = start(t, report_version=1)
     app.call("job", outcome="ok", count=1)
     script.hears_signal("job", total=1, bad=0)
@@ -144,7 +144,7 @@ def new_members_wait_until_a_node_announces_them(t: Trial) -> None:
 
 
 @case()
-def a_refused_report_is_repeated_in_version_1(t: Trial) -> None:
+def a_refused_report_is_repeated_in_version_1(t: Testbed) -> None:
     """The stream stays on a new node, while the reports reach an old one."""
     script = t.script()
     app = t.open(script).bind("a")

@@ -35,8 +35,8 @@ def failed(kind: str, error: str) -> Answer:
     return Answer(DEFAULTS[kind], "", "ERROR", error)
 
 
-def flag(on: object = True, off: object = False, **members: object) -> dict[str, Any]:
-    return {"state": "ENABLED", "variants": {"on": on, "off": off}, "defaultVariant": "off", **members}
+def flag(on: object = True, off: object = False, **fields: object) -> dict[str, Any]:
+    return {"state": "ENABLED", "variants": {"on": on, "off": off}, "defaultVariant": "off", **fields}
 
 
 def write_flags(project: Project, flags: Mapping[str, object], schema: str = "guardian.flag") -> None:

@@ -62,7 +62,7 @@ class Comparison:
 
 
 def relevant(context: Context, sample: Sample) -> Context:
-    """The members that the rule can read. This keeps commands and examples small."""
+    """The fields that the rule can read. This keeps commands and examples small."""
     rule = str(sample.definition.get("targeting"))
     return {name: value for name, value in context.items()
             if name in rule or (name in ("targetingKey", "$flagd") and "fractional" in rule)}

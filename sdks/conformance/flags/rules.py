@@ -51,9 +51,9 @@ class Generator:
         self.random = random.Random(seed)
 
     def context(self, number: int) -> dict[str, Any]:
-        context = self.members(age="number", score="number", email="text", name="text", größe="text",
+        context = self.fields(age="number", score="number", email="text", name="text", größe="text",
                                version="version", beta="boolean", groups="list")
-        context["device"] = self.members(width="number", name="text", version="version")
+        context["device"] = self.fields(width="number", name="text", version="version")
         context["account"] = ACCOUNTS[number % len(ACCOUNTS)]
         if self.chance(85):
             context["targetingKey"] = self.pick("user-", "", "zoë-", "😀", "u" * 30) + str(self.random.getrandbits(20))
@@ -158,7 +158,7 @@ class Generator:
     def constant(self, kind: str) -> Any:
         return self.pick(*CONSTANTS[kind])
 
-    def members(self, **kinds: str) -> dict[str, Any]:
+    def fields(self, **kinds: str) -> dict[str, Any]:
         return {name: self.attribute(kind) for name, kind in kinds.items() if self.chance(88)}
 
     def attribute(self, kind: str) -> Any:

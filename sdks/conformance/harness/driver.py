@@ -99,18 +99,18 @@ class Client:
     def __init__(self, driver: Driver) -> None:
         self.driver, self.name = driver, f"c{next(NUMBERS)}"
 
-    def request(self, op: str, **members: object) -> Any:
-        return self.driver.request({"op": op, "client": self.name, **members})
+    def request(self, op: str, **fields: object) -> Any:
+        return self.driver.request({"op": op, "client": self.name, **fields})
 
-    def call(self, op: str, **members: object) -> Any:
-        answer = self.request(op, **members)
+    def call(self, op: str, **fields: object) -> Any:
+        answer = self.request(op, **fields)
         if answer.get("error") is not None:
             raise Failure(f"`{op}` failed: {answer['error']:.600}")
         return answer.get("value")
 
-    def fails(self, op: str, **members: object) -> str:
+    def fails(self, op: str, **fields: object) -> str:
         """Returns the message of the expected error."""
-        answer = self.request(op, **members)
+        answer = self.request(op, **fields)
         if answer.get("error") is None:
             raise Failure(f"`{op}`: expected an error, saw {answer!r:.600}")
         return str(answer["error"])

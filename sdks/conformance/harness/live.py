@@ -109,8 +109,8 @@ class Project(Source):
     def command(self, *arguments: str) -> None:
         self.cluster.command(*arguments, GUARDIAN_PROJECT=self.name)
 
-    def put(self, key: str, document: object, **members: object) -> None:
-        self.revision = self.call("PUT", f"configs/{key}?overwrite=true", {"content": document, **members})["revision"]
+    def put(self, key: str, document: object, **fields: object) -> None:
+        self.revision = self.call("PUT", f"configs/{key}?overwrite=true", {"content": document, **fields})["revision"]
 
     def instances(self) -> list[dict[str, Any]]:
         return list(self.call("GET", "instances")["items"])

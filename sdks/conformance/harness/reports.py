@@ -5,10 +5,10 @@ from typing import Any
 
 from .source import reasons
 
-FIRST_MEMBERS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
+FIRST_FIELDS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
                  "sdk", "pending", "health", "stopping", "signals"}
 KEY_LISTS = {"held_back", "unused", "needs_restart"}
-MEMBERS = FIRST_MEMBERS | KEY_LISTS | {"measures", "held_back_since", "crash"}
+FIELDS = FIRST_FIELDS | KEY_LISTS | {"measures", "held_back_since", "crash"}
 LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "held_back": 16, "unused": 100,
                "needs_restart": 16}
 SIGNALS_MAX = 8
@@ -17,13 +17,13 @@ DURATION_BUCKETS = 30
 
 
 def fits_version_1(report: dict[str, Any]) -> bool:
-    return report.keys() <= FIRST_MEMBERS and len(report.get("signals", {})) <= SIGNALS_MAX
+    return report.keys() <= FIRST_FIELDS and len(report.get("signals", {})) <= SIGNALS_MAX
 
 
 def report_faults(report: dict[str, Any]) -> Iterator[str]:
     """What a report must not have."""
-    for name in report.keys() - MEMBERS:
-        yield f"a report has the unknown member {name}"
+    for name in report.keys() - FIELDS:
+        yield f"a report has the unknown field {name}"
     for name, limit in LENGTHS_MAX.items():
         if len(report.get(name, [])) > limit:
             yield f"`{name}` of a report is longer than {limit}"
@@ -41,7 +41,7 @@ def report_faults(report: dict[str, Any]) -> Iterator[str]:
 
 def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
     if measures.keys() - {"cpu_ms", "work"} != {"uptime_ms"}:
-        yield f"`measures` has the members {sorted(measures)}"
+        yield f"`measures` has the fields {sorted(measures)}"
     if not is_count(measures.get("uptime_ms")) or not is_count(measures.get("cpu_ms", 0)):
         yield "a time in `measures` is no whole number"
     if "work" not in measures:
@@ -50,7 +50,7 @@ def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
     work = dict(measures["work"])
     durations = work.pop("durations", [])
     if work.keys() != {*WORK_COUNTERS, "oldest_open_ms"} or len(durations) != DURATION_BUCKETS:
-        yield f"`work` has the members {sorted(work)} and {len(durations)} durations"
+        yield f"`work` has the fields {sorted(work)} and {len(durations)} durations"
     elif not all(map(is_count, [*work.values(), *durations])):
         yield "a counter in `work` is no whole number"
     elif work["failed"] > work["finished"]:

@@ -26,10 +26,10 @@ class Script(Source):
     def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
         self.report_after_ms = 60000
-        # With 1, the nodes announce no version, and refuse the members of version 2.
+        # With 1, the nodes announce no version, and refuse the fields of version 2.
         self.report_version = 2
-        # Further members of each state.
-        self.state_members: dict[str, object] = {}
+        # Further fields of each state.
+        self.state_fields: dict[str, object] = {}
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
         self.next_streams: deque[Action] = deque()
         self.on_stream: Action = self.follow
@@ -41,7 +41,7 @@ class Script(Source):
         self.stale_streams: list[Request] = []
         self.reports: list[Request] = []
         self.refused_reports: list[Request] = []
-        self.goodbyes: list[Request] = []
+        self.shutdowns: list[Request] = []
         self.exchanges: list[Request] = []
         self.faults: set[str] = set()
 
@@ -115,7 +115,7 @@ class Script(Source):
             else:
                 changes = {key: new.get(key) for key in old | new if old.get(key) != new.get(key)}
                 is_full = last_id not in self._history
-                self.write(request, state(revision, changes, candidates, full=is_full, **self.state_members))
+                self.write(request, state(revision, changes, candidates, full=is_full, **self.state_fields))
             last_id, sent = event_id(revision), candidates
             with self._changed:
                 self._changed.wait_for(has_work, 10)
@@ -158,7 +158,7 @@ class Script(Source):
             elif request.method == "PUT":
                 self._take_report(request)
             elif request.method == "DELETE":
-                self.goodbyes.append(request)
+                self.shutdowns.append(request)
                 self.on_report(request)
             else:
                 self.exchanges.append(request)

@@ -40,8 +40,8 @@ class Source(ABC):
     def hears_health(self, state: str) -> None:
         eventually("the reported health", lambda: self.report().get("health", {}).get("state"), state)
 
-    def hears_keys(self, member: str, *keys: str) -> None:
-        eventually(f"`{member}` of the report", lambda: self.report().get(member, []), list(keys))
+    def hears_keys(self, field: str, *keys: str) -> None:
+        eventually(f"`{field}` of the report", lambda: self.report().get(field, []), list(keys))
 
     def hears_signal(self, name: str, total: int, bad: int) -> None:
         eventually(f"the signal {name}", lambda: self.report().get("signals", {}).get(name, {"total": 0, "bad": 0}),

@@ -54,12 +54,12 @@ def event_id(revision: int) -> str:
     return f"{revision}-5c0f"
 
 
-def state(revision: int, configs: Configs, candidates: Mapping[int, Configs] | None = None, **members: Any) -> bytes:
+def state(revision: int, configs: Configs, candidates: Mapping[int, Configs] | None = None, **fields: Any) -> bytes:
     body = {"revision": revision, "full": False, "more": False, **items(configs, revision), "heartbeat_ms": 15000,
             "candidates": [{"id": number, **items(changed, 1)} for number, changed in (candidates or {}).items()]}
-    return event("state", body | members, "" if members.get("more") else event_id(revision))
+    return event("state", body | fields, "" if fields.get("more") else event_id(revision))
 
 
-def heartbeat(revision: int, **members: object) -> bytes:
-    body = {"revision": revision, "leaderless": False, "heartbeat_ms": 15000, **members}
+def heartbeat(revision: int, **fields: object) -> bytes:
+    body = {"revision": revision, "leaderless": False, "heartbeat_ms": 15000, **fields}
     return event("heartbeat", body, event_id(revision))

@@ -11,13 +11,13 @@ import (
 	"slices"
 )
 
-// For returns the JSON Schema of the documents that parse as a T. As in [encoding/json], members may be missing,
+// For returns the JSON Schema of the documents that parse as a T. As in [encoding/json], JSON fields may be missing,
 // unknown or null, unless the tag `guardian:"required"` forbids it.
 //
 // The schema accepts more than the application in these cases, which only a rollout catches: the rules within
 // Validate, UnmarshalJSON and UnmarshalText; the text of map keys, Base64 and quoted numbers; 1.0 for an integer; a
-// number that a float cannot hold; and a member whose name differs from its field's only in case. A required
-// member must have its exact name here.
+// number that a float cannot hold; and a JSON field whose name differs from its struct field's only in case. A required
+// JSON field must have its exact name here.
 func For[T any]() json.RawMessage {
 	t := reflect.TypeFor[T]()
 	b := builder{names: map[reflect.Type]string{}, open: map[reflect.Type]bool{}, definitions: schema{}}
@@ -98,7 +98,7 @@ func (b *builder) expand(t reflect.Type) schema {
 func (b *builder) expandStruct(t reflect.Type) schema {
 	properties := schema{}
 	var required []string
-	for _, m := range members(t) {
+	for _, m := range jsonFields(t) {
 		property := b.describe(m.kind)
 		if isRequired(m) {
 			forbidNull(property)
@@ -115,17 +115,17 @@ func (b *builder) expandStruct(t reflect.Type) schema {
 
 func (b *builder) describeItem(t reflect.Type) schema {
 	described := b.describe(t)
-	if hasRequiredMember(t) {
+	if hasRequiredField(t) {
 		forbidNull(described)
 	}
 	return described
 }
 
-func isRequired(m member) bool { return m.required || !m.indirect && hasRequiredMember(m.kind) }
+func isRequired(m jsonField) bool { return m.required || !m.indirect && hasRequiredField(m.kind) }
 
-func hasRequiredMember(t reflect.Type) bool {
+func hasRequiredField(t reflect.Type) bool {
 	parsesItself := implements[json.Unmarshaler](t) || implements[encoding.TextUnmarshaler](t)
-	return t.Kind() == reflect.Struct && !parsesItself && slices.ContainsFunc(members(t), isRequired)
+	return t.Kind() == reflect.Struct && !parsesItself && slices.ContainsFunc(jsonFields(t), isRequired)
 }
 
 func forbidNull(s schema) {

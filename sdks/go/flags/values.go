@@ -50,11 +50,11 @@ func asObject(value any) (any, bool) {
 func deepCopy(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
-		members := make(map[string]any, len(value))
-		for name, member := range value {
-			members[name] = deepCopy(member)
+		fields := make(map[string]any, len(value))
+		for name, field := range value {
+			fields[name] = deepCopy(field)
 		}
-		return members
+		return fields
 	case []any:
 		items := make([]any, len(value))
 		for i, item := range value {

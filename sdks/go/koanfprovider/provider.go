@@ -44,7 +44,7 @@ func (p *Provider) ReadBytes() ([]byte, error) {
 	return []byte(config.JSON), nil
 }
 
-// Read returns the members of the document. An integer is an int64, or a [json.Number] if it is too large for that.
+// Read returns the fields of the document. An integer is an int64, or a [json.Number] if it is too large for that.
 func (p *Provider) Read() (map[string]any, error) {
 	content, err := p.ReadBytes()
 	if err != nil {
@@ -52,12 +52,12 @@ func (p *Provider) Read() (map[string]any, error) {
 	}
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.UseNumber()
-	var members map[string]any
-	if decoder.Decode(&members) != nil || members == nil {
+	var fields map[string]any
+	if decoder.Decode(&fields) != nil || fields == nil {
 		return nil, fmt.Errorf("%s: the document is not an object", p.key)
 	}
-	convertNumbers(members)
-	return members, nil
+	convertNumbers(fields)
+	return fields, nil
 }
 
 // Watch calls changed on another goroutine after the config has changed, until Unwatch or the client's Close. Both of
@@ -107,8 +107,8 @@ func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot, changed f
 func convertNumbers(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
-		for name, member := range value {
-			value[name] = convertNumbers(member)
+		for name, field := range value {
+			value[name] = convertNumbers(field)
 		}
 	case []any:
 		for i, item := range value {

@@ -53,7 +53,7 @@ public final class Driver {
   private final AtomicReference<CountDownLatch> release =
       new AtomicReference<>(new CountDownLatch(1));
   private volatile Guardian guardian;
-  private volatile String sickness;
+  private volatile String healthError;
 
   public static void main(String[] arguments) throws IOException {
     System.setProperty("java.util.logging.SimpleFormatter.format", "%4$s %5$s%n");
@@ -113,7 +113,7 @@ public final class Driver {
         bound.get(key).onChange(next -> changed(key, next));
       }
       case "release" -> release.getAndSet(new CountDownLatch(1)).countDown();
-      case "health" -> sickness = command.path("error").textValue();
+      case "health" -> healthError = command.path("error").textValue();
       case "reject" -> guardian.reject(command.path("reason").asText());
       case "observe" -> {
         for (int left = command.path("count").asInt(1); left > 0; left--) {
@@ -216,8 +216,9 @@ public final class Driver {
   }
 
   private void check() throws IOException {
-    boolean isSick = bound.values().stream().anyMatch(live -> live.get().note().equals("sick"));
-    String failure = isSick ? "sick" : sickness;
+    boolean hasSickNote =
+        bound.values().stream().anyMatch(live -> live.get().note().equals("sick"));
+    String failure = hasSickNote ? "sick" : healthError;
     if (failure != null) {
       throw new IOException(failure);
     }
@@ -241,6 +242,6 @@ public final class Driver {
 
   private static Map<String, String> map(JsonNode object, Function<JsonNode, String> text) {
     return object.properties().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, member -> text.apply(member.getValue())));
+        .collect(Collectors.toMap(Map.Entry::getKey, field -> text.apply(field.getValue())));
   }
 }

@@ -79,7 +79,7 @@ export class Bindings {
     const trial: Trial = { configs, values: new Map(), reasons: new Map() };
     const called = new Set<Subscription>();
     let deadline: number | undefined;
-    // The application may bind and subscribe during any wait, so each turn looks again.
+    // The application may bind and subscribe during any wait, so each iteration looks again.
     while (trial.reasons.size === 0) {
       if (this.#unparsed(trial).length > 0) {
         await this.#parse(trial);

@@ -140,13 +140,13 @@ export class Cache {
     const errors = [];
     for (const [key, config] of this.#configs ?? []) {
       const lastBound = this.#boundKeys.includes(key) ? config : earlierBound.get(key);
-      if (lastBound && allowsFallback(config)) bound.push(withMember({ key }, 'content', lastBound.json));
+      if (lastBound && allowsFallback(config)) bound.push(withField({ key }, 'content', lastBound.json));
 
       const { json, secrets, isFlag } = config;
       if (secrets.length > 0 && !this.settings.cacheSecrets) errors.push({ key, detail: WITHHELD });
-      else put.push(withMember({ key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, 'content', json));
+      else put.push(withField({ key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, 'content', json));
     }
-    const head = withMember({ owner: this.#owner, revision: this.#revision, errors }, 'bound', `[${bound.join()}]`);
+    const head = withField({ owner: this.#owner, revision: this.#revision, errors }, 'bound', `[${bound.join()}]`);
     return `${head.slice(0, -1)}\n,"put":[${put.join()}]}`;
   }
 
@@ -171,8 +171,8 @@ async function newestFirst(folder: string): Promise<string[]> {
   return files.sort((a, b) => b.writtenAt - a.writtenAt).map(({ path }) => path);
 }
 
-function withMember(members: object, name: string, json: string): string {
-  return `${JSON.stringify(members).slice(0, -1)},"${name}":${json}}`;
+function withField(fields: object, name: string, json: string): string {
+  return `${JSON.stringify(fields).slice(0, -1)},"${name}":${json}}`;
 }
 
 /** A text that changes when the file is replaced. */
@@ -181,12 +181,12 @@ async function stampOf(path: string): Promise<string | undefined> {
   return file && `${file.ino}:${file.mtimeMs}`;
 }
 
-function parseFile(text: string, member: 'put' | 'bound'): { owner: unknown; state: State } | undefined {
+function parseFile(text: string, field: 'put' | 'bound'): { owner: unknown; state: State } | undefined {
   try {
     const file = parseJson(text);
-    if (!isObject(file) || !file.owner || !file[member]) return undefined;
+    if (!isObject(file) || !file.owner || !file[field]) return undefined;
     const builder = new StateBuilder(EMPTY_STATE, true);
-    builder.add({ put: file[member], errors: file.errors });
+    builder.add({ put: file[field], errors: file.errors });
     return { owner: file.owner, state: builder.build(file.revision) };
   } catch {
     return undefined;

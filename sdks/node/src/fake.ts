@@ -19,7 +19,7 @@ export interface FakeGuardian extends Guardian {
   set(key: string, document: unknown): Promise<void>;
 }
 
-/** A client with these documents, by key. A document with the members `state` and `variants` is a flag. */
+/** A client with these documents, by key. A document with the fields `state` and `variants` is a flag. */
 export function fakeGuardian(documents?: Readonly<Record<string, unknown>>): Promise<FakeGuardian & GuardianClient>;
 /** `ReturnType` and typed mocks see this signature, so their stubs need only implement `FakeGuardian`. */
 export function fakeGuardian(documents?: Readonly<Record<string, unknown>>): Promise<FakeGuardian>;

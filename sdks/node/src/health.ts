@@ -78,20 +78,29 @@ export class HealthMonitor {
       this.condition = { ...this.condition, reason };
       return;
     }
+
+    // A change is not blamed for a failure that began before it.
     const running = [...this.instance.running];
     const wasHealthy = this.condition.state === 'ok';
     if (wasHealthy) for (const [, candidate] of running) this.#suspects.add(candidate);
     if (wasHealthy && change !== this.#provenChange) this.blamedChange = change;
-    const [id] =
-      running.findLast(([, each]) => this.#suspects.has(each) && !(this.blamedChange && this.provenAt.has(each))) ?? [];
+
+    const id = running.findLast(([, candidate]) => this.#isToBlame(candidate))?.[0];
     if (id === undefined) {
       this.condition = { state: 'failing', reason };
       return;
     }
+
     // `failing` would count against the rollouts of the other candidates too.
     this.condition = { state: running.length > 1 ? 'starting' : 'failing', reason };
     this.blamedChange = undefined;
     this.#graceUntil = performance.now() + RECOVERY_MS;
     this.instance.rejectCandidate(id, reason);
+  }
+
+  #isToBlame(candidate: RunningCandidate): boolean {
+    // A stable change that has passed no check is a likelier cause than a candidate that has passed one.
+    const isExcused = this.blamedChange !== undefined && this.provenAt.has(candidate);
+    return this.#suspects.has(candidate) && !isExcused;
   }
 }

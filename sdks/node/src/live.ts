@@ -1,4 +1,4 @@
-/** The usual link to the cluster: an open stream, reports, and a goodbye or a crash at the end. */
+/** The usual link to the cluster: an open stream, reports, and a shutdown or a crash at the end. */
 
 import { Connection } from './connection.js';
 import { HealthMonitor } from './health.js';

@@ -66,9 +66,9 @@ export class SecretMask {
           texts.add(String(value));
           return;
         }
-        for (const [name, member] of Object.entries(value)) {
+        for (const [name, field] of Object.entries(value)) {
           if (!Array.isArray(value)) texts.add(name);
-          collect(member, `${pointer}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`, texts);
+          collect(field, `${pointer}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`, texts);
         }
       };
       collect(parseJson(config.json), '', ordinary);

@@ -1,4 +1,4 @@
-/** The members of a report that change, within the server's limits (docs/fleet.md). */
+/** The fields of a report that change, within the server's limits (docs/fleet.md). */
 
 import type { Reasons } from './bindings.js';
 import type { HealthMonitor } from './health.js';
@@ -47,7 +47,7 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
   };
 }
 
-/** The report for a node that has not announced version 2, and refuses unknown members. */
+/** The report for a node that has not announced version 2, and refuses unknown fields. */
 export function asVersion1({ applied_revision, rejected, changes, pending, health, signals }: Report): object {
   return { applied_revision, rejected, changes, pending, health, signals: withinSignalLimit(signals) };
 }

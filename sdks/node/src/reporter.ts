@@ -1,4 +1,4 @@
-/** Sends the reports of an instance, one at a time: after each change, when the server asks, and a goodbye. */
+/** Sends the reports of an instance, one at a time: after each change, when the server asks, and at shutdown. */
 
 import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
@@ -67,7 +67,7 @@ export class Reporter {
     this.#nodes = [node, ...this.settings.servers.filter((other) => other !== node)];
   }
 
-  /** With the reason of a crash, the last report has it, and no goodbye follows. */
+  /** With the reason of a crash, the last report has it, and no shutdown report follows. */
   async close(crash: string | undefined): Promise<void> {
     const deadline = performance.now() + CLOSE_MS;
     this.#isClosing = true;
@@ -84,7 +84,7 @@ export class Reporter {
     const nodes = this.#nodes;
     for (const node of nodes) {
       const leftMs = deadline - performance.now();
-      if (await this.#sayGoodbye(node, node === nodes.at(-1) ? leftMs : leftMs / 2)) return;
+      if (await this.#reportShutdown(node, node === nodes.at(-1) ? leftMs : leftMs / 2)) return;
     }
   }
 
@@ -100,7 +100,7 @@ export class Reporter {
 
     const call = { method: 'DELETE', headers: this.#ownerHeaders() } as const;
     for (const node of this.#nodes) {
-      if (this.transport.sendBlocking(node, this.#goodbyePath(), call, deadline) === 204) break;
+      if (this.transport.sendBlocking(node, this.#shutdownPath(), call, deadline) === 204) break;
     }
   }
 
@@ -134,7 +134,7 @@ export class Reporter {
     this.delay.beginReport();
     const request = (this.#request = new AbortController());
     // Each API key has its own instances, so the one of a replaced key would count as lost.
-    if (this.#apiKey && this.#apiKey !== this.transport.apiKey) await this.#sayGoodbye(node, CLOSE_MS);
+    if (this.#apiKey && this.#apiKey !== this.transport.apiKey) await this.#reportShutdown(node, CLOSE_MS);
     this.#apiKey = this.transport.apiKey;
     try {
       const afterMs = await within(REPORT_MS, () => this.#put(node, request.signal));
@@ -186,15 +186,15 @@ export class Reporter {
   #body(report: Report, version: number): object {
     const { labels, keys, prefixes, consumers } = this.settings;
     const selection = Object.entries({ keys, prefixes, consumers }).filter(([, items]) => items.length > 0);
-    const members = version >= 2 ? { ...report, crash: this.#crash } : asVersion1(report);
-    return { boot_id: this.#bootId, sdk: SDK, labels, ...Object.fromEntries(selection), ...members };
+    const fields = version >= 2 ? { ...report, crash: this.#crash } : asVersion1(report);
+    return { boot_id: this.#bootId, sdk: SDK, labels, ...Object.fromEntries(selection), ...fields };
   }
 
   #path(): string {
     return `instances/${this.source.instanceId}`;
   }
 
-  #goodbyePath(): string {
+  #shutdownPath(): string {
     return `${this.#path()}?boot_id=${this.#bootId}`;
   }
 
@@ -210,8 +210,8 @@ export class Reporter {
   }
 
   /** Returns false if another node should be tried. */
-  async #sayGoodbye(node: string, limitMs: number): Promise<boolean> {
-    const path = this.#goodbyePath();
+  async #reportShutdown(node: string, limitMs: number): Promise<boolean> {
+    const path = this.#shutdownPath();
     const headers = this.#ownerHeaders();
     try {
       await within(limitMs, (signal) =>

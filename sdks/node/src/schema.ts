@@ -79,7 +79,7 @@ export function freeze<T>(value: T, seen = new Set<unknown>()): T {
   const isPlain = Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
   if (!isPlain) return value;
   seen.add(value);
-  for (const member of Object.values(value)) freeze(member, seen);
+  for (const field of Object.values(value)) freeze(field, seen);
   return Object.freeze(value);
 }
 

@@ -138,7 +138,7 @@ export class Transport {
   }
 }
 
-/** The members of a small JSON object, or none if the body is something else. */
+/** The fields of a small JSON object, or none if the body is something else. */
 export async function readBody(response: IncomingMessage): Promise<Record<string, unknown>> {
   let text = '';
   for await (const chunk of response.setEncoding('utf8')) {

@@ -22,7 +22,7 @@ export async function mistakes(guardian: Guardian) {
   const limits = (await guardian.bind('a', Limits)).get();
   // @ts-expect-error: a value is frozen
   limits.tags.push('new');
-  // @ts-expect-error: the schema has no such member
+  // @ts-expect-error: the schema has no such field
   return limits.min;
 }
 

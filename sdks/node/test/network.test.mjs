@@ -26,7 +26,7 @@ async function secureStandIn(t) {
 
 for (const [name, start] of Object.entries({ HTTP: standIn, 'HTTPS and a private CA': secureStandIn })) {
   test(`with ${name}, a client starts and reports its exit, and uses no proxy`, async (t) => {
-    const { options, goodbyes } = await start(t);
+    const { options, shutdowns } = await start(t);
     const proxy = await serve(t);
     const connected = t.mock.fn((socket) => socket.destroy());
     proxy.server.on('connection', connected);
@@ -35,7 +35,7 @@ for (const [name, start] of Object.entries({ HTTP: standIn, 'HTTPS and a private
 
     const program = `require('guardian-config-sdk').openGuardian(${JSON.stringify(options)}).then(() => process.exit())`;
     await runNode(['--eval', program], variables);
-    assert.equal(goodbyes.length, 1);
+    assert.equal(shutdowns.length, 1);
     assert.equal(connected.mock.callCount(), 0);
   });
 }

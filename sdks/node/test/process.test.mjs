@@ -19,15 +19,15 @@ test('the process lives while it awaits open and close', async (t) => {
   assert.equal((await node('--eval', program)).stdout, 'closed\n');
 });
 
-test('the workers of a cluster have their own slots, exit by themselves, and say goodbye', async (t) => {
-  const { options, goodbyes } = await standIn(t);
+test('the workers of a cluster have their own slots, exit by themselves, and report their shutdown', async (t) => {
+  const { options, shutdowns } = await standIn(t);
   await node('worker.mjs', JSON.stringify(options));
-  await until(() => goodbyes.length >= 3);
-  assert.deepEqual(goodbyes.map((path) => /:(\w+)\?boot_id=/.exec(path)[1]).sort(), ['0', '1', '2']);
+  await until(() => shutdowns.length >= 3);
+  assert.deepEqual(shutdowns.map((path) => /:(\w+)\?boot_id=/.exec(path)[1]).sort(), ['0', '1', '2']);
 });
 
 test('the primary of a cluster leaves the fleet at its first fork, and still gets configs', async (t) => {
-  const { options, goodbyes, server } = await standIn(t);
+  const { options, shutdowns, server } = await standIn(t);
   const streams = [];
   server.on('request', ({ method, headers }) => method === 'GET' && streams.push('guardian-instance' in headers));
   const guardian = await openGuardian(options);
@@ -36,7 +36,7 @@ test('the primary of a cluster leaves the fleet at its first fork, and still get
 
   cluster.setupPrimary({ execArgv: ['--version'], silent: true });
   await once(cluster.fork(), 'exit');
-  await until(() => goodbyes.length === 1 && count.get() === 2);
+  await until(() => shutdowns.length === 1 && count.get() === 2);
   assert.deepEqual(streams, [true, false]);
 });
 
@@ -50,7 +50,7 @@ const ENDS = [
 
 for (const { code, status, crash } of ENDS) {
   test(`${code} reports the last job and a ${crash ? 'crash' : 'shutdown'}`, async (t) => {
-    const { options, goodbyes, reports } = await standIn(t);
+    const { options, shutdowns, reports } = await standIn(t);
     const program = `require('guardian-config-sdk').openGuardian(${JSON.stringify(options)})
       .then((guardian) => guardian.job(() => {})).then(() => { ${code} })`;
     const result = await node('--eval', program).catch((error) => error);
@@ -58,7 +58,7 @@ for (const { code, status, crash } of ENDS) {
     assert.equal(result.code ?? 0, status);
     assert.equal(reports.at(-1).crash, crash);
     assert.equal(reports.at(-1).measures.work.finished, 1);
-    assert.equal(goodbyes.length, crash ? 0 : 1);
+    assert.equal(shutdowns.length, crash ? 0 : 1);
   });
 }
 

@@ -53,7 +53,7 @@ for (const [name, commands] of Object.entries(installs)) {
 
 for (const [format, extension] of Object.entries({ esm: 'mjs', cjs: 'cjs' })) {
   test(`esbuild makes a bundle as ${format} with one copy of the package, also with the flag provider`, async (t) => {
-    const { options, goodbyes } = await standIn(t);
+    const { options, shutdowns } = await standIn(t);
     cpSync(join(source, 'test/bundled.mjs'), join(application, 'bundled.mjs'));
     writeFileSync(join(application, 'required.cjs'), "module.exports = require('guardian-config-sdk');");
     // This folder has no `node_modules`.
@@ -62,7 +62,7 @@ for (const [format, extension] of Object.entries({ esm: 'mjs', cjs: 'cjs' })) {
 
     shell(`${esbuild} bundled.mjs`);
     assert.equal((await runNode([bundle, JSON.stringify(options)])).stdout, '1\n');
-    assert.equal(goodbyes.length, 1);
+    assert.equal(shutdowns.length, 1);
 
     shell(`${esbuild} consumer.mts ${format === 'esm' ? block('--banner') : ''}`);
     assert.equal((await runNode([bundle])).stdout, '1,1,1,object,true\n');

@@ -43,19 +43,19 @@ export async function serve(t, handler) {
 
 /** Each stream has one config, `count`, whose document is the number of streams so far. */
 export async function standIn(t) {
-  const goodbyes = [];
+  const shutdowns = [];
   const reports = [];
   let streams = 0;
   const { server, url } = await serve(t, async (request, response) => {
     response.setHeader('Guardian-Report-Version', '2');
     if (request.method === 'PUT') reports.push(await json(request).catch(() => ({})));
-    if (request.method === 'DELETE') goodbyes.push(request.url);
+    if (request.method === 'DELETE') shutdowns.push(request.url);
     if (request.method !== 'GET') return response.writeHead(204).end();
     const state = { revision: ++streams, full: true, put: [{ key: 'count', content: streams }] };
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });
     response.write(`event: state\ndata: ${JSON.stringify(state)}\nid: ${streams}\n\n`);
   });
-  return { server, goodbyes, reports, options: optionsFor(url) };
+  return { server, shutdowns, reports, options: optionsFor(url) };
 }
 
 export function optionsFor(url) {

@@ -19,7 +19,7 @@ class Node(ThreadingHTTPServer):
         self.report_delay = 0
         self.streams = []
         self.connections = []
-        #: The last reports by boot id: of the processes that have not said goodbye, and of all.
+        #: The last reports by boot id: of the processes that have not shut down, and of all.
         self.fleet = {}
         self.reports = {}
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

@@ -58,7 +58,7 @@ class Proof(ClusterCase):
         self.assertEqual(len(self.instances()), workers, "a master must not be an instance")
         server.terminate()
         server.wait(PATIENCE_SECONDS)
-        # Without a goodbye, an instance stays listed for an hour.
+        # Without a shutdown report, an instance stays listed for an hour.
         eventually(self.instances, [])
 
     def test_gunicorn_with_preload(self):

@@ -89,8 +89,8 @@ class Workers(unittest.TestCase):
         with urllib.request.urlopen(self.url, timeout=PATIENCE_SECONDS) as response:
             return int(response.read())
 
-    def reported(self, member):
-        return [report.get(member) for report in list(self.node.fleet.values())]
+    def reported(self, field):
+        return [report.get(field) for report in list(self.node.fleet.values())]
 
     def finished(self):
         """Return how much work each process has reported, if it has done any."""

@@ -50,8 +50,8 @@ class Processes(unittest.TestCase):
                     os.killpg(process.pid, signal.SIGKILL)
                 node.shutdown()
 
-    def reported(self, member):
-        return [report[member] for report in list(self.fleet.values())]
+    def reported(self, field):
+        return [report[field] for report in list(self.fleet.values())]
 
     def test_close_leaves_no_thread_descriptor_or_client(self):
         with self.running("""
@@ -127,7 +127,7 @@ class Processes(unittest.TestCase):
             pass
         self.assertEqual([bool(instance) for instance in self.streams[-2:]], [True, False])
 
-    def test_a_client_that_a_child_of_multiprocessing_opens_says_goodbye(self):
+    def test_a_client_that_a_child_of_multiprocessing_opens_reports_its_shutdown(self):
         with self.running("""
             lines = os.dup(0)
             multiprocessing.get_context("fork").Process(target=lambda: (start(), os.read(lines, 1))).start()
@@ -142,7 +142,7 @@ class Processes(unittest.TestCase):
             sys.stdin.read()
             held, done = threading.Event(), threading.Event()
             def hold():
-                with guardian._engine._turn, guardian._engine.ledger.lock, guardian._source.signals.lock:
+                with guardian._engine._write_lock, guardian._engine.ledger.lock, guardian._source.signals.lock:
                     held.set()
                     done.wait()
             threading.Thread(target=hold).start()

@@ -63,7 +63,7 @@ class Types(unittest.TestCase):
         value = parse(tuple[Colour, Tree], ["red", {"size": 1, "children": [{"size": 2}]}])
         self.assertEqual(value, (Colour.RED, Tree(1, [Tree(2)])))
 
-    def test_a_reason_names_the_member(self):
+    def test_a_reason_names_the_field(self):
         with self.assertRaisesRegex(ConfigError, "^k: children.0.size: expected integer, got boolean$"):
             parse(Tree, {"size": 1, "children": [{"size": True}]})
         with self.assertRaisesRegex(ConfigError, "^k: size: Input should be greater than or equal to 1$"):

@@ -63,7 +63,7 @@ type optionalEndpoints struct {
 	Timeout guardian.Duration
 }
 
-func TestContractAgreesOnRequiredMembersAndDurations(t *testing.T) {
+func TestContractAgreesOnRequiredFieldsAndDurations(t *testing.T) {
 	values := []string{
 		`null`, `{}`, `{"Port":0}`, `{"Port":null}`, `{"Port":1,"Next":{}}`, `{"Port":1,"Next":null}`,
 		`[null]`, `[{}]`, `[{"Port":1}]`, `{"a":null}`, `{"a":{}}`, `30`, `"30"`, `"0"`, `"-1h.5m"`, `"5 s"`, `"1d"`, `""`,

@@ -12,7 +12,7 @@ import { type Operator, OPERATORS } from './operators.js';
 /** The result has no value if the application's default applies. It throws if the rule fails. */
 export type Evaluator = (context: EvaluationContext) => Partial<ResolutionDetails<unknown>>;
 
-/** flagd-core has no public way to replace an operator. Because of these members, the peer's version is exact. */
+/** flagd-core has no public way to replace an operator. Because of these fields, the peer's version is exact. */
 interface FlagInternals {
   _targeting?: {
     _logic: unknown;

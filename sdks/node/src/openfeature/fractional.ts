@@ -41,8 +41,8 @@ function encode(value: unknown): Buffer {
   if (typeof value === 'string') return Buffer.concat([head(3, Buffer.byteLength(value)), Buffer.from(value)]);
   if (Array.isArray(value)) return Buffer.concat([head(4, value.length), ...value.map(encode)]);
   if (!isObject(value)) return Buffer.of(0xf6);
-  const members = Object.entries(value).map((member) => Buffer.concat(member.map(encode)));
-  return Buffer.concat([head(5, members.length), ...members.sort((a, b) => a.compare(b))]);
+  const fields = Object.entries(value).map((field) => Buffer.concat(field.map(encode)));
+  return Buffer.concat([head(5, fields.length), ...fields.sort((a, b) => a.compare(b))]);
 }
 
 function head(majorType: number, argument: number | bigint): Buffer {

@@ -211,7 +211,10 @@ class Guardian:
         self._source.reconsider()
 
     def close(self) -> None:
-        """Say goodbye and stop, within 2 s. Values stay readable. It may be repeated, and happens at a normal exit."""
+        """Report the shutdown and stop, within 2 s.
+
+        Values stay readable. It may be repeated, and happens at a normal exit.
+        """
         self._source.close()
 
     @contextlib.contextmanager
@@ -237,7 +240,7 @@ class Guardian:
 class FakeGuardian(Guardian):
     """A client for tests, with the logic of the real one and no server. It takes decoded JSON documents by key.
 
-    A document with the members `state` and `variants` is a flag.
+    A document with the fields `state` and `variants` is a flag.
     """
 
     def __init__(self, documents: Mapping[str, object] | None = None) -> None:
@@ -251,7 +254,7 @@ class FakeGuardian(Guardian):
         Raises:
             ConfigError: The application refuses the change, so the old document stays.
         """
-        with self._engine.turn():
+        with self._engine.write_lock():
             stable = {**self._engine.running.documents, key: _fake_document(document)}
             if refused := self._engine.take(State(self._engine.state.revision + 1, stable)):
                 raise ConfigError("; ".join(refused.values()))

@@ -1,6 +1,6 @@
 """Decides which documents the application runs. It does no I/O, and is the same in the fake.
 
-Readers load `Engine.running` without a lock. Writers take turns, and hold the turn while callbacks run.
+Readers load `Engine.running` without a lock. Writers hold the write lock, also while callbacks run.
 """
 
 import threading
@@ -57,20 +57,20 @@ class Engine:
         self.is_closed = False
         self._start_models: list[tuple[str, object, bool]] = []
         self._refusal: Refusal | None = None
-        self._turn = threading.RLock()
+        self._write_lock = threading.RLock()
 
     def forked(self) -> None:
-        self._turn = threading.RLock()
+        self._write_lock = threading.RLock()
         self.ledger.restart()
         self.callbacks.forked()
 
-    def turn(self) -> "threading.RLock":
+    def write_lock(self) -> "threading.RLock":
         if self.callbacks.current():
             raise RuntimeError("a callback cannot bind or set a key, because the change that it handles waits for it")
-        return self._turn
+        return self._write_lock
 
     def bind(self, bound: BoundKey) -> None:
-        with self.turn():
+        with self.write_lock():
             values, failures = self._parse([bound], self.running.documents)
             for change, candidate in self.running.candidates.items():
                 if failures and bound.key in candidate.changes:
@@ -90,7 +90,7 @@ class Engine:
 
     def at_start(self, bound: BoundKey, model: object) -> Any:
         """Return the stable value. The key is bound once for each model, so that its changes are validated."""
-        with self.turn():
+        with self.write_lock():
             values, failures = self._parse([bound], self.running.accepted.stable)
             if failures and self._fall_back(bound):
                 values, failures = self._parse([bound], self.running.accepted.stable)
@@ -130,7 +130,7 @@ class Engine:
 
     def take(self, state: State) -> Mapping[str, str]:
         """Run as much of a state as the application accepts. Return the reasons against its stable configs."""
-        with self._turn:
+        with self._write_lock:
             if state.stable is not self.state.stable:
                 self.mask.learn(state)
             self.state = state
@@ -292,7 +292,7 @@ class Engine:
         log.info("%s: using the default, because the config is missing in %s, or may not be read", key, self.origin)
 
     def _settle(self) -> None:
-        with self._turn:
+        with self._write_lock:
             failures = self.callbacks.settle(self.running.documents, self.running.values)
             for reason in self._reasons(failures).values():
                 log.error("a callback has failed with the running value: %s", reason)

@@ -23,7 +23,7 @@ Rule = Callable[[dict[str, Any]], Any]
 
 def rule_value(value: Any) -> Any:
     if isinstance(value, Mapping):
-        return {name: rule_value(member) for name, member in value.items()}
+        return {name: rule_value(field) for name, field in value.items()}
     if isinstance(value, (list, tuple)):
         return [rule_value(item) for item in value]
     if isinstance(value, date):

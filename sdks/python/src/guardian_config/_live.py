@@ -90,7 +90,7 @@ class LiveSource(ClusterSource):
                     reporter.stop()
                     self._set_reporter(None)
             if reporter and _gevent.is_patched():
-                # The master of gunicorn soon blocks the event loop, and would never finish its goodbye.
+                # The master of gunicorn soon blocks the event loop, and would never finish its shutdown report.
                 reporter.thread.join(CLOSE_SECONDS)
 
     def forked_child(self, forker: str) -> None:

@@ -79,9 +79,9 @@ def _texts(value: Any, pointer: str, secrets: tuple[str, ...], sealed: bool = Fa
     """Yield each name and scalar of a JSON value, and whether it is secret."""
     sealed = sealed or pointer in secrets
     if isinstance(value, dict):
-        for name, member in value.items():
+        for name, field in value.items():
             yield name, sealed
-            yield from _texts(member, f"{pointer}/{name.replace('~', '~0').replace('/', '~1')}", secrets, sealed)
+            yield from _texts(field, f"{pointer}/{name.replace('~', '~0').replace('/', '~1')}", secrets, sealed)
     elif isinstance(value, list):
         for index, item in enumerate(value):
             yield from _texts(item, f"{pointer}/{index}", secrets, sealed)

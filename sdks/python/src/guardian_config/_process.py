@@ -114,7 +114,7 @@ def _close_child(**details: object) -> None:
     for client in clients.copy():
         try:
             client.close(crash)
-        except SystemExit:  # The parent's TERM must not cut the goodbye off.
+        except SystemExit:  # The parent's TERM must not cut the shutdown report off.
             client.close(crash)
             raise
 

@@ -1,4 +1,4 @@
-"""The membership of a process in the fleet: its id, its reports and its goodbye, one request at a time."""
+"""A process as an instance of the fleet: its id, its reports and its shutdown, one request at a time."""
 
 import json
 import os
@@ -22,7 +22,7 @@ INTERVAL_MS_MIN = 250
 REPORT_SECONDS = patient(5)
 CHECK_WAIT_SECONDS = 1
 CLOSE_SECONDS = patient(1.9)
-#: The rest of `CLOSE_SECONDS` belongs to the goodbye.
+#: The rest of `CLOSE_SECONDS` belongs to the shutdown report.
 LAST_REPORT_SECONDS = CLOSE_SECONDS / 2
 VERSION_2_FIELDS = ("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash")
 INVALID_STATUSES = (400, 413, 422)
@@ -80,7 +80,7 @@ class Reporter:
         self._wake.set()
 
     def stop(self, crash: str | None = None) -> None:
-        """Make the thread say goodbye, or report the masked reason of a crash, and end."""
+        """Make the thread report the shutdown, or the masked reason of a crash, and end."""
         if not self._stopped.is_set():
             self._crash = crash
             self._stopped_at = time.monotonic()
@@ -135,7 +135,7 @@ class Reporter:
         if self._can_send(body) and has_news and time.monotonic() < deadline:
             self._send(body, deadline)
         if self._api_key is not None:
-            self._say_goodbye()
+            self._report_shutdown()
 
     def _report_crash(self, body: Report) -> None:
         self._send(body, time.monotonic() + LAST_REPORT_SECONDS)
@@ -153,7 +153,7 @@ class Reporter:
             # Each API key has its own instances, so the one of a replaced key would look lost.
             api_key = self._credential.api_key
             if self._api_key not in (None, api_key):
-                self._say_goodbye()
+                self._report_shutdown()
             self._api_key = api_key
             after_ms = self._put(body, deadline)
             self._reported_counts = _sum_of_counts(body)
@@ -191,7 +191,7 @@ class Reporter:
             self._version = report_version(response)
             return header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
 
-    def _say_goodbye(self) -> None:
+    def _report_shutdown(self) -> None:
         count = len(self._settings.servers)
         deadline = time.monotonic() + CLOSE_SECONDS
         for attempt in range(count):

@@ -75,14 +75,14 @@ class Shapes:
             raise TypeError(f"the SDK cannot check the InitVar of {model.__name__}")
         fields = [field for field in dataclasses.fields(model) if field.init]
         required = [field.name for field in fields if field.default is field.default_factory is dataclasses.MISSING]
-        members: dict[str, Shape] = {}
+        shapes: dict[str, Shape] = {}
 
         def convert(value: Any, path: str) -> Any:
             given = _exactly(dict, value, path)
-            for member in required:
-                if member not in given:
-                    raise _fault(f"{path}.{member}", "the member is missing")
-            known = {key: members[key].convert(item, f"{path}.{key}") for key, item in given.items() if key in members}
+            for key in required:
+                if key not in given:
+                    raise _fault(f"{path}.{key}", "the member is missing")
+            known = {key: shapes[key].convert(item, f"{path}.{key}") for key, item in given.items() if key in shapes}
             try:
                 return model(**known)
             except ValueError as error:
@@ -91,8 +91,8 @@ class Shapes:
         # A class that is used again, perhaps within itself, becomes a reference.
         self._references[model] = Shape(convert, {"$ref": f"#/$defs/{name}"})
         schema = self._schemas.setdefault(model, {"type": "object", "required": required})
-        members.update({field.name: self.of(hints[field.name]) for field in fields})
-        schema["properties"] = {key: shape.schema for key, shape in members.items()}
+        shapes.update({field.name: self.of(hints[field.name]) for field in fields})
+        schema["properties"] = {key: shape.schema for key, shape in shapes.items()}
         return Shape(convert, schema)
 
 
@@ -160,8 +160,8 @@ def _fixed_tuple(items: list[Shape]) -> Shape:
     return Shape(convert, {"type": "array", "prefixItems": schemas, "minItems": len(items), "maxItems": len(items)})
 
 
-def _mapping(member: Shape) -> Shape:
+def _mapping(value_shape: Shape) -> Shape:
     def convert(value: Any, path: str) -> Any:
-        return {key: member.convert(each, f"{path}.{key}") for key, each in _exactly(dict, value, path).items()}
+        return {key: value_shape.convert(each, f"{path}.{key}") for key, each in _exactly(dict, value, path).items()}
 
-    return Shape(convert, {"type": "object", "additionalProperties": member.schema})
+    return Shape(convert, {"type": "object", "additionalProperties": value_shape.schema})

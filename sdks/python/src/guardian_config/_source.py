@@ -91,7 +91,7 @@ class ClusterSource(Source):
         return self.engine.source != "cluster" or (lost_at is not None and time.monotonic() - lost_at >= OUTAGE_SECONDS)
 
     def save(self) -> None:
-        with self.engine.turn():
+        with self.engine.write_lock():
             self._cache.save(self.engine.cacheable_state(), self.engine.bound_versions())
 
     def forked_parent(self, forker: str) -> None:

@@ -19,10 +19,10 @@ __all__ = ["GuardianSettingsSource"]
 
 
 class GuardianSettingsSource(InitSettingsSource):
-    """Gives the members of a config to a settings class. Return it from `settings_customise_sources`.
+    """Gives the fields of a config to a settings class. Return it from `settings_customise_sources`.
 
     It reads like `Guardian.at_start`. The class validates each change, together with the values that its other sources
-    had at the start. Members that the class does not know are left out.
+    had at the start. Fields that the class does not know are left out.
 
     Raises:
         ConfigError: The config is missing, or is no object.
@@ -46,7 +46,7 @@ class GuardianSettingsSource(InitSettingsSource):
             with contextlib.suppress(Exception):
                 return self._validated(sources)
         engine.usage.read_at_start.add((self._key, self._document))
-        return self._members(self._document.text)
+        return self._fields(self._document.text)
 
     def __repr__(self) -> str:
         # That of the base class would show secret values.
@@ -58,10 +58,10 @@ class GuardianSettingsSource(InitSettingsSource):
         weaker = [self._values_of(source) for source in sources[position + 1 :]]
 
         def validate(text: str) -> dict[str, Any]:
-            values = reduce(_merge, [*stronger, self._members(text), *weaker])
+            values = reduce(_merge, [*stronger, self._fields(text), *weaker])
             # The class's own `__init__` would read all sources again.
             BaseModel.__init__(object.__new__(self.settings_cls), **values)
-            return self._members(text)
+            return self._fields(text)
 
         bound = BoundKey(self._key, without_input_in_errors(validate))
         with self._guardian._binding(self._key):
@@ -69,16 +69,16 @@ class GuardianSettingsSource(InitSettingsSource):
 
     @staticmethod
     def _values_of(source: Any) -> Any:
-        return source._members(source._document.text) if isinstance(source, GuardianSettingsSource) else source()
+        return source._fields(source._document.text) if isinstance(source, GuardianSettingsSource) else source()
 
-    def _members(self, text: str) -> dict[str, Any]:
-        members = json.loads(text)
-        if not isinstance(members, dict):
+    def _fields(self, text: str) -> dict[str, Any]:
+        fields = json.loads(text)
+        if not isinstance(fields, dict):
             raise ConfigError(f"{self._key}: the document must be an object")
         if self.settings_cls.model_config.get("extra") == "forbid":
             known = _input_names(self.settings_cls)
-            members = {name: value for name, value in members.items() if name in known}
-        return InitSettingsSource(self.settings_cls, members)()
+            fields = {name: value for name, value in fields.items() if name in known}
+        return InitSettingsSource(self.settings_cls, fields)()
 
 
 def _merge(stronger: Any, weaker: Any) -> Any:

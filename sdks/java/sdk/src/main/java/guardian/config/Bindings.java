@@ -20,7 +20,7 @@ final class Bindings {
   private static final Duration CALLBACK_TIME = Patience.of(Duration.ofSeconds(10));
 
   /** Held by whoever replaces the snapshot. Readers and callbacks never wait for it. */
-  final ReentrantLock turn = new ReentrantLock(true);
+  final ReentrantLock changeLock = new ReentrantLock(true);
 
   /** Where the configs are from, in words. It is set before the start. */
   String origin = "the fake";
@@ -31,7 +31,7 @@ final class Bindings {
   private final Map<String, String> unparsed = new HashMap<>();
   private volatile Snapshot current = new Snapshot(this, 0, Map.of(), new Object[0]);
 
-  /** The thread of the callback for which the turn waits. */
+  /** The thread of the callback for which the holder of the lock waits. */
   private volatile Thread awaited;
 
   Bindings(SecretMask mask) {
@@ -52,7 +52,7 @@ final class Bindings {
   }
 
   boolean isReentry() {
-    return isInTrial() || turn.isHeldByCurrentThread();
+    return isInTrial() || changeLock.isHeldByCurrentThread();
   }
 
   void forbidReentry(String method) {
@@ -226,12 +226,12 @@ final class Bindings {
 
     /** Returns the snapshot that a late callback still needs, or null once it has caught up. */
     private Snapshot missedSince(Snapshot given) {
-      turn.lock();
+      changeLock.lock();
       try {
         isHanging = given == null || !changedKeys(given, current).isEmpty();
         return isHanging ? current : null;
       } finally {
-        turn.unlock();
+        changeLock.unlock();
       }
     }
   }

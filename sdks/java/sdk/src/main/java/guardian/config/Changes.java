@@ -38,7 +38,7 @@ final class Changes {
   /** While a framework starts, a binding does not show that the application can use a config. */
   private volatile boolean isStarting;
 
-  // These change only during a turn of the bindings.
+  // These change only under the lock of the bindings.
   private final Map<Long, State.Candidate> running = new HashMap<>();
   private volatile State state = State.EMPTY;
   private volatile State accepted = State.EMPTY;
@@ -78,17 +78,17 @@ final class Changes {
 
   /** Returns the index of the new binding. A candidate on which it fails is rejected. */
   int bind(Binding binding) {
-    return inBindTurn(binding, () -> add(binding));
+    return underBindLock(binding, () -> add(binding));
   }
 
   /** Binds, and also requires that the stable configs parse while a candidate hides them. */
   void validate(Binding binding) {
-    inBindTurn(binding, () -> addStable(binding));
+    underBindLock(binding, () -> addStable(binding));
   }
 
   /** Returns the stable value of a binding, whose changes need a restart from now on. */
   Object atStart(Binding binding) {
-    return inBindTurn(
+    return underBindLock(
         binding,
         () -> {
           Object value = addStable(binding);
@@ -119,34 +119,34 @@ final class Changes {
   }
 
   void finishStart(Map<String, ? extends Integration.Usage> usages) {
-    bindings.turn.lock();
+    bindings.changeLock.lock();
     try {
       isStarting = false;
       usages.forEach(startValues::add);
       publish(false);
     } finally {
-      bindings.turn.unlock();
+      bindings.changeLock.unlock();
     }
     ledger.checkDue.wake();
   }
 
   /** Brings the application in line with the newest state, and with the rejections. */
   void settle() {
-    bindings.turn.lock();
+    bindings.changeLock.lock();
     try {
       if (!isStopped) {
         take(newest);
       }
     } finally {
-      bindings.turn.unlock();
+      bindings.changeLock.unlock();
     }
   }
 
   /** Reports a failure before it throws, because the process may end with it. */
-  private <T> T inBindTurn(Binding binding, BindStep<T> step) {
+  private <T> T underBindLock(Binding binding, BindStep<T> step) {
     bindings.forbidReentry("bind");
     Refusal failure;
-    bindings.turn.lock();
+    bindings.changeLock.lock();
     try {
       T result = step.run();
       ledger.bound(binding.keys());
@@ -155,7 +155,7 @@ final class Changes {
     } catch (Refusal refusal) {
       failure = refusal;
     } finally {
-      bindings.turn.unlock();
+      bindings.changeLock.unlock();
     }
 
     if (!binding.keys().isEmpty()) {
@@ -294,8 +294,8 @@ final class Changes {
     return Objects.equals(stable.configs().get(key), bindings.current().configs.get(key));
   }
 
-  private static void awaitReport(CompletableFuture<Void> receipt) {
-    receipt.completeOnTimeout(null, ANNOUNCE_TIME.toSeconds(), TimeUnit.SECONDS).join();
+  private static void awaitReport(CompletableFuture<Void> reportDone) {
+    reportDone.completeOnTimeout(null, ANNOUNCE_TIME.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private void takeStable() {

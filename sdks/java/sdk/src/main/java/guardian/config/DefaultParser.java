@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Converts a config, or returns a default while it is missing. It runs in a turn of the bindings.
+ * Converts a config, or returns a default while it is missing. It runs under the lock of the
+ * bindings.
  */
 final class DefaultParser<T> implements Guardian.Parser<T> {
   private final String key;

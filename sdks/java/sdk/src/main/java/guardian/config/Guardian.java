@@ -138,8 +138,9 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   }
 
   /**
-   * Says goodbye within 2 seconds. Values stay readable. It may be repeated, and also runs when the
-   * JVM shuts down. If an uncaught exception is ending the JVM, it reports a crash instead.
+   * Reports the shutdown within 2 seconds. Values stay readable. It may be repeated, and also runs
+   * when the JVM shuts down. If an uncaught exception is ending the JVM, it reports a crash
+   * instead.
    */
   @Override
   public void close() {

@@ -112,7 +112,7 @@ public final class Integration {
     changes.finishStart(usages);
   }
 
-  /** Closes the client, and reports a crash in place of the goodbye. */
+  /** Closes the client, and reports a crash in place of the shutdown. */
   public void crash(String reason) {
     guardian.link.crash(reason);
   }

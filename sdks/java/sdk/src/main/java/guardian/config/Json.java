@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import java.io.IOException;
 
-/** Jackson, set up to ignore unknown members and to lose nothing in a conversion. */
+/** Jackson, set up to ignore unknown fields and to lose nothing in a conversion. */
 final class Json {
   static final ObjectMapper MAPPER =
       JsonMapper.builder()

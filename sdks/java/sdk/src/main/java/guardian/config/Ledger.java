@@ -53,7 +53,7 @@ final class Ledger {
   private KeyLists keyLists = KeyLists.EMPTY;
   private Map<String, String> refused = Map.of();
   private Set<String> lastChange = Set.of();
-  private CompletableFuture<Void> receipt = new CompletableFuture<>();
+  private CompletableFuture<Void> reportDone = new CompletableFuture<>();
   private long revision = -1;
 
   /** Advances at the start and at the end of each change. */
@@ -86,7 +86,7 @@ final class Ledger {
     failedBindsExpiry = Deadline.after(FAILED_BIND_TIME);
     hasUnsentFailedBind = true;
     news.wake();
-    return receipt.copy();
+    return reportDone.copy();
   }
 
   synchronized void bound(List<String> keys) {
@@ -127,7 +127,7 @@ final class Ledger {
     verdicts.put(id, new Verdict(state.candidates().get(id).keys(), isHealthy));
     revision = hasRevision() ? revision : state.revision();
     news.wake();
-    return receipt.copy();
+    return reportDone.copy();
   }
 
   synchronized void taken(long id) {
@@ -233,8 +233,8 @@ final class Ledger {
   synchronized CompletableFuture<Void> describe(ObjectNode report) {
     report.setAll(preview());
     hasUnsentFailedBind = false;
-    CompletableFuture<Void> due = receipt;
-    receipt = new CompletableFuture<>();
+    CompletableFuture<Void> due = reportDone;
+    reportDone = new CompletableFuture<>();
     return due;
   }
 

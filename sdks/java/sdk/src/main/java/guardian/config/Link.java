@@ -19,7 +19,7 @@ interface Link {
     return null;
   }
 
-  /** Closes with a crash in place of the goodbye. The reason is not masked yet. */
+  /** Closes with a crash in place of the shutdown. The reason is not masked yet. */
   default void crash(String reason) {
     close();
   }

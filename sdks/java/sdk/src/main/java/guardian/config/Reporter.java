@@ -10,17 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Sends the reports, one at a time, and then the goodbye or the crash. */
+/** Sends the reports, one at a time, and then the shutdown or the crash. */
 final class Reporter {
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final long INTERVAL_MS_MIN = 50;
   private static final Duration REQUEST_TIME = Patience.of(Duration.ofSeconds(3));
   private static final Duration CHECK_WAIT = Duration.ofSeconds(1);
 
-  /** Half of the time to close, so that the rest is left for the goodbye. */
+  /** Half of the time to close, so that the rest is left for the shutdown report. */
   private static final Duration LAST_REPORT_TIME = Patience.of(Duration.ofMillis(900));
 
-  private static final List<String> VERSION_2_MEMBERS =
+  private static final List<String> VERSION_2_FIELDS =
       List.of("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash");
 
   private final Settings settings;
@@ -73,7 +73,8 @@ final class Reporter {
       reportCrash(stream);
       return;
     }
-    // The goodbye must not overtake a rejection, the last work, or a report that was waiting.
+    // The shutdown report must not overtake a rejection, the last work, or a report that was
+    // waiting.
     boolean hasNews =
         !reported.equals(ledger.rejectedCandidates())
             || measures.events() != reportedEvents
@@ -82,11 +83,11 @@ final class Reporter {
       report(stream.node());
     }
     if (node != null) {
-      sayGoodbye();
+      reportShutdown();
     }
   }
 
-  /** Takes the masked reason of a crash, or null for a goodbye. */
+  /** Takes the masked reason of a crash, or null for a shutdown. */
   void stop(String reason) {
     crash = reason;
     lastReportEnd = Deadline.after(reason == null ? LAST_REPORT_TIME : REQUEST_TIME);
@@ -125,7 +126,7 @@ final class Reporter {
     // Each API key has its own instances, so the one of a replaced key would count as lost.
     String streamKey = settings.credential.apiKey();
     if (apiKey != null && !apiKey.equals(streamKey)) {
-      sayGoodbye();
+      reportShutdown();
     }
     apiKey = streamKey;
     ObjectNode body = Json.object().put("boot_id", identity.bootId).put("sdk", Transport.CLIENT);
@@ -139,11 +140,11 @@ final class Reporter {
     }
     long events = measures.describe(body);
     ObjectNode verdicts = Json.object();
-    CompletableFuture<Void> receipt = ledger.describe(verdicts);
+    CompletableFuture<Void> reportDone = ledger.describe(verdicts);
     body.setAll(verdicts);
     try {
       Duration pause = putCompatibly(body);
-      receipt.complete(null);
+      reportDone.complete(null);
       ledger.delay.noteAccepted(verdicts);
       reportedEvents = events;
       isCrashReported = isCrash;
@@ -186,10 +187,10 @@ final class Reporter {
       }
     }
     Signals.fitVersion1((ObjectNode) body.get("signals"));
-    return putVersion1(body.remove(VERSION_2_MEMBERS));
+    return putVersion1(body.remove(VERSION_2_FIELDS));
   }
 
-  /** During an upgrade, a node may refuse the members that release 0.2 lacks. */
+  /** During an upgrade, a node may refuse the fields that release 0.2 lacks. */
   private Duration putVersion1(ObjectNode body) throws IOException, InterruptedException {
     try {
       return put(body);
@@ -213,7 +214,7 @@ final class Reporter {
     }
   }
 
-  private void sayGoodbye() throws InterruptedException {
+  private void reportShutdown() throws InterruptedException {
     for (int attempt = 0; attempt < settings.servers.size(); attempt++) {
       var request = transport.request(node, path() + "?boot_id=" + identity.bootId).DELETE();
       try {

@@ -107,10 +107,10 @@ final class SecretMask {
     for (int index = 0; node.has(index); index++) {
       collect(node.get(index), at + "/" + index, secrets, into);
     }
-    for (var member : node.properties()) {
-      into.add(member.getKey());
-      String step = member.getKey().replace("~", "~0").replace("/", "~1");
-      collect(member.getValue(), at + "/" + step, secrets, into);
+    for (var field : node.properties()) {
+      into.add(field.getKey());
+      String step = field.getKey().replace("~", "~0").replace("/", "~1");
+      collect(field.getValue(), at + "/" + step, secrets, into);
     }
   }
 

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Remembers how configs were read for the start. It is used only during a turn of the bindings. */
+/**
+ * Remembers how configs were read for the start. It is used only under the lock of the bindings.
+ */
 final class StartValues {
   private final Map<String, List<Integration.Usage>> usages = new HashMap<>();
 

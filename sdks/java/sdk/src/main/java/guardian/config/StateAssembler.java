@@ -40,7 +40,7 @@ final class StateAssembler {
     stable.delete().forEach(configs::remove);
     stable.keys().forEach(errors::remove);
     errors.putAll(stable.errors());
-    for (JsonNode item : member(part, "candidates", StateAssembler::isList)) {
+    for (JsonNode item : field(part, "candidates", StateAssembler::isList)) {
       collect(item, candidates.computeIfAbsent(number(item, "id"), id -> new State.Candidate()));
     }
   }
@@ -56,17 +56,17 @@ final class StateAssembler {
   }
 
   static long number(JsonNode object, String name) throws IOException {
-    return member(object, name, JsonNode::isIntegralNumber).asLong();
+    return field(object, name, JsonNode::isIntegralNumber).asLong();
   }
 
   private void collect(JsonNode part, State.Candidate into) throws IOException {
-    for (JsonNode item : member(part, "put", StateAssembler::isList)) {
+    for (JsonNode item : field(part, "put", StateAssembler::isList)) {
       into.put().put(key(item), config(item));
     }
-    for (JsonNode item : member(part, "delete", StateAssembler::isList)) {
+    for (JsonNode item : field(part, "delete", StateAssembler::isList)) {
       into.delete().add(key(item));
     }
-    for (JsonNode item : member(part, "errors", StateAssembler::isList)) {
+    for (JsonNode item : field(part, "errors", StateAssembler::isList)) {
       into.errors().put(key(item), item.path("detail").asText());
       needsOtherNode |= item.path("retry").asText().equals("next-node");
     }
@@ -80,7 +80,7 @@ final class StateAssembler {
       }
       secrets.add(pointer.asText());
     }
-    JsonNode content = member(item, "content", node -> !node.isMissingNode());
+    JsonNode content = field(item, "content", node -> !node.isMissingNode());
     JsonNode schema = item.path("schema");
     boolean isFlag =
         schema.path("name").asText().equals(FLAG_SCHEMA) && schema.path("version").asLong() == 0;
@@ -88,14 +88,14 @@ final class StateAssembler {
   }
 
   static String key(JsonNode item) throws IOException {
-    return member(item, "key", JsonNode::isTextual).asText();
+    return field(item, "key", JsonNode::isTextual).asText();
   }
 
   private static boolean isList(JsonNode node) {
     return node.isArray() || node.isMissingNode();
   }
 
-  private static JsonNode member(JsonNode object, String name, Predicate<JsonNode> isValid)
+  private static JsonNode field(JsonNode object, String name, Predicate<JsonNode> isValid)
       throws IOException {
     if (!isValid.test(object.path(name))) {
       throw new IOException("a state has an invalid member " + name);

@@ -74,7 +74,7 @@ final class WatchingLink implements Link {
     end(uncaught.fatalError());
   }
 
-  /** Says goodbye if the crash is null. */
+  /** Reports the shutdown if the crash is null. */
   private synchronized void end(String crash) {
     if (isClosed) {
       return;

@@ -34,19 +34,19 @@ class TypesTest {
 
   @Test
   void theContractSaysWhatTheParserAccepts() throws IOException {
-    for (String member :
+    for (String field :
         List.of(
             "'max_items': 2.0",
             "'new': 1",
             "'small': null",
             "'ids': [9007199254740993]",
             "'ids': [null]")) {
-      check(true, with(member));
+      check(true, with(field));
     }
     for (String max : List.of("0", "1.5", "null", "'1'", "true", "2147483648")) {
       check(false, with("'max_items': " + max));
     }
-    for (String member :
+    for (String field :
         List.of(
             "'on': 1",
             "'on': 'true'",
@@ -55,7 +55,7 @@ class TypesTest {
             "'name': null",
             "'small': 200",
             "'ids': [0.5]")) {
-      check(false, with(member));
+      check(false, with(field));
     }
     for (String required : List.of("max_items", "on", "name")) {
       check(false, with("").without(required));
@@ -89,8 +89,8 @@ class TypesTest {
     }
   }
 
-  private static ObjectNode with(String member) throws IOException {
-    var changed = (ObjectNode) Json.parse("{" + member.replace('\'', '"') + "}");
+  private static ObjectNode with(String field) throws IOException {
+    var changed = (ObjectNode) Json.parse("{" + field.replace('\'', '"') + "}");
     return Json.object().put("max_items", 1).put("on", true).put("name", "a").setAll(changed);
   }
 

@@ -58,11 +58,10 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
   private static void walk(JsonNode node, String name, Map<String, Object> into) {
     if (node.isObject()) {
       var spellings = new HashMap<String, Integer>();
-      node.fieldNames()
-          .forEachRemaining(member -> spellings.merge(relaxed(member), 1, Integer::sum));
-      for (var member : node.properties()) {
-        boolean hasTwin = spellings.get(relaxed(member.getKey())) > 1;
-        walk(member.getValue(), join(name, member.getKey(), hasTwin), into);
+      node.fieldNames().forEachRemaining(field -> spellings.merge(relaxed(field), 1, Integer::sum));
+      for (var field : node.properties()) {
+        boolean hasTwin = spellings.get(relaxed(field.getKey())) > 1;
+        walk(field.getValue(), join(name, field.getKey(), hasTwin), into);
       }
     } else if (!node.isEmpty()) {
       for (int index = 0; index < node.size(); index++) {
@@ -77,16 +76,16 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
   }
 
   /** Outside brackets, Spring drops punctuation, and confuses twins such as a-b and AB. */
-  private static String join(String name, String member, boolean hasTwin) {
-    if (name.isEmpty() || member.startsWith("[")) {
-      return name + member;
+  private static String join(String name, String field, boolean hasTwin) {
+    if (name.isEmpty() || field.startsWith("[")) {
+      return name + field;
     }
-    boolean hasBrackets = member.contains("[") || member.contains("]");
-    boolean needsBrackets = hasTwin || !member.matches("[\\w.-]*");
-    return needsBrackets && !hasBrackets ? name + "[" + member + "]" : name + "." + member;
+    boolean hasBrackets = field.contains("[") || field.contains("]");
+    boolean needsBrackets = hasTwin || !field.matches("[\\w.-]*");
+    return needsBrackets && !hasBrackets ? name + "[" + field + "]" : name + "." + field;
   }
 
-  private static String relaxed(String member) {
-    return member.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+  private static String relaxed(String field) {
+    return field.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
   }
 }

@@ -126,7 +126,7 @@ class ApplicationTest {
 
       assertRejected("{'limits.max': 13}", "Actuator's health is down: queue");
     }
-    assertTrue(node.hasGoodbye());
+    assertTrue(node.hasShutdown());
   }
 
   @Test
@@ -153,7 +153,7 @@ class ApplicationTest {
     node.set("{'shards': 0}");
     assertThrows(RuntimeException.class, this::start);
     assertContains(node.await(report -> report.has("crash")).get("crash"), "/ by zero");
-    assertFalse(node.hasGoodbye());
+    assertFalse(node.hasShutdown());
 
     for (String invalid : List.of("db.pool", "logging.level.shop", "limits.max")) {
       node.set("{'" + invalid + "': 'x'}");

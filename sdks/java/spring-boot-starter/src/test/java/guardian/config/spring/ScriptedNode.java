@@ -25,7 +25,7 @@ final class ScriptedNode implements AutoCloseable {
   private String stable;
   private byte[] event;
   private int revision;
-  private boolean hasGoodbye;
+  private boolean hasShutdown;
 
   ScriptedNode() throws IOException {
     server.createContext("/", this::answer);
@@ -50,8 +50,8 @@ final class ScriptedNode implements AutoCloseable {
     return request;
   }
 
-  synchronized boolean hasGoodbye() {
-    return hasGoodbye;
+  synchronized boolean hasShutdown() {
+    return hasShutdown;
   }
 
   /** Waits for a report on the newest state. */
@@ -105,8 +105,8 @@ final class ScriptedNode implements AutoCloseable {
       return;
     }
 
-    hasGoodbye = exchange.getRequestMethod().equals("DELETE");
-    if (!hasGoodbye) {
+    hasShutdown = exchange.getRequestMethod().equals("DELETE");
+    if (!hasShutdown) {
       report = JSON.readTree(body);
     }
     exchange.sendResponseHeaders(204, -1);

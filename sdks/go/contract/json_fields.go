@@ -1,4 +1,4 @@
-// Finds the members of a struct by the rules of encoding/json for tags and embedded structs.
+// Finds the JSON fields of a struct by the rules of encoding/json for tags and embedded structs.
 
 package contract
 
@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-type member struct {
+type jsonField struct {
 	name     string
 	kind     reflect.Type
 	required bool // by its tag
@@ -17,11 +17,11 @@ type member struct {
 	rank     int  // among fields of one name, the lowest wins: by depth, then a tag. After a tie, all are ignored
 }
 
-func members(t reflect.Type) []member {
+func jsonFields(t reflect.Type) []jsonField {
 	all := fields([]reflect.Type{t})
-	var winners []member
+	var winners []jsonField
 	for i, m := range all {
-		hides := func(other member) bool { return other.name == m.name && other.rank <= m.rank }
+		hides := func(other jsonField) bool { return other.name == m.name && other.rank <= m.rank }
 		if !slices.ContainsFunc(all[:i], hides) && !slices.ContainsFunc(all[i+1:], hides) {
 			winners = append(winners, m)
 		}
@@ -30,8 +30,8 @@ func members(t reflect.Type) []member {
 }
 
 // fields lists the fields of the last struct of a path, in which each embeds the next.
-func fields(path []reflect.Type) []member {
-	var found []member
+func fields(path []reflect.Type) []jsonField {
+	var found []jsonField
 	t := path[len(path)-1]
 	for i := range t.NumField() {
 		field := t.Field(i)
@@ -51,7 +51,7 @@ func fields(path []reflect.Type) []member {
 				}
 			}
 		default:
-			m := member{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
+			m := jsonField{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
 			m.required = slices.Contains(strings.Fields(strings.ReplaceAll(field.Tag.Get("guardian"), ",", " ")), "required")
 			m.indirect = kind != field.Type
 			if name == "" {

@@ -1,4 +1,4 @@
-// Finds the members of a struct by the rules of encoding/json for tags and embedded structs. The module contract
+// Finds the JSON fields of a struct by the rules of encoding/json for tags and embedded structs. The module contract
 // does not depend on this one, and has the same rules. A test compares the two.
 
 package guardian
@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-type member struct {
+type jsonField struct {
 	name     string
 	kind     reflect.Type
 	required bool // by its tag
@@ -18,11 +18,11 @@ type member struct {
 	rank     int  // among fields of one name, the lowest wins: by depth, then a tag. After a tie, all are ignored
 }
 
-func members(t reflect.Type) []member {
+func jsonFields(t reflect.Type) []jsonField {
 	all := fields([]reflect.Type{t})
-	var winners []member
+	var winners []jsonField
 	for i, m := range all {
-		hides := func(other member) bool { return other.name == m.name && other.rank <= m.rank }
+		hides := func(other jsonField) bool { return other.name == m.name && other.rank <= m.rank }
 		if !slices.ContainsFunc(all[:i], hides) && !slices.ContainsFunc(all[i+1:], hides) {
 			winners = append(winners, m)
 		}
@@ -31,8 +31,8 @@ func members(t reflect.Type) []member {
 }
 
 // fields lists the fields of the last struct of a path, in which each embeds the next.
-func fields(path []reflect.Type) []member {
-	var found []member
+func fields(path []reflect.Type) []jsonField {
+	var found []jsonField
 	t := path[len(path)-1]
 	for i := range t.NumField() {
 		field := t.Field(i)
@@ -52,7 +52,7 @@ func fields(path []reflect.Type) []member {
 				}
 			}
 		default:
-			m := member{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
+			m := jsonField{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
 			m.required = hasTag(field, tagRequired)
 			m.indirect = kind != field.Type
 			if name == "" {

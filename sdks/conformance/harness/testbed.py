@@ -25,7 +25,7 @@ LACKING = {
 }
 
 
-class Trial(contextlib.ExitStack):
+class Testbed(contextlib.ExitStack):
     """Owns the clients, drivers and scripted nodes of a case, and ends them."""
 
     def __init__(self, language: str, driver: Driver, home: Path, cluster: Callable[[], LiveCluster]) -> None:
@@ -85,7 +85,7 @@ def close(client: Client) -> None:
 @dataclass
 class Case:
     name: str
-    play: Callable[[list[Trial]], None]
+    play: Callable[[list[Testbed]], None]
     needs: str = ""
     awaits_sdk_limit: bool = False
     is_outage: bool = False
@@ -101,19 +101,19 @@ class Case:
 CASES: list[Case] = []
 
 
-def case(needs: str = "", awaits_sdk_limit: bool = False) -> Callable[[Callable[[Trial], None]], None]:
+def case(needs: str = "", awaits_sdk_limit: bool = False) -> Callable[[Callable[[Testbed], None]], None]:
     """Declares a case that runs beside all others.
 
     Its SDK never gives up on a request or a callback, so a stalled machine cannot fail it. With `awaits_sdk_limit`,
     the SDK has its real time limits, and the case must pass whenever they end.
     """
-    def declare(play: Callable[[Trial], None]) -> None:
-        CASES.append(Case(name_of(play), lambda trials: play(trials[0]), needs, awaits_sdk_limit))
+    def declare(play: Callable[[Testbed], None]) -> None:
+        CASES.append(Case(name_of(play), lambda beds: play(beds[0]), needs, awaits_sdk_limit))
 
     return declare
 
 
-def outage(play: Callable[[list[Trial]], None]) -> None:
+def outage(play: Callable[[list[Testbed]], None]) -> None:
     """Declares a case that harms the cluster. It runs after the others there, once for all languages."""
     CASES.append(Case(name_of(play), play, awaits_sdk_limit=True, is_outage=True))
 
