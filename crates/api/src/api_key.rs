@@ -193,10 +193,10 @@ pub struct CreatedApiKeyBody {
 /// The schema of a list of permissions.
 #[cfg(feature = "openapi")]
 pub(crate) fn permission_list() -> Array {
-    let one =
+    let item =
         ObjectBuilder::new().schema_type(Type::String).enum_values(Some(PERMISSIONS.iter().copied())).build();
     ArrayBuilder::new()
-        .items(one)
+        .items(item)
         .min_items(Some(1))
         .description(Some("The permissions. The caller must have all of them."))
         .build()
@@ -229,11 +229,11 @@ pub(crate) fn network_list() -> Array {
 /// The schema of a list of names with this pattern, or `null`.
 #[cfg(feature = "openapi")]
 fn names(description: &str, pattern: &str, bytes_max: usize) -> Array {
-    let one =
+    let item =
         ObjectBuilder::new().schema_type(Type::String).pattern(Some(pattern)).max_length(Some(bytes_max));
     ArrayBuilder::new()
         .schema_type(SchemaType::from_iter([Type::Array, Type::Null]))
-        .items(one.build())
+        .items(item.build())
         .max_items(Some(SCOPES_MAX))
         .description(Some(description))
         .build()

@@ -135,8 +135,8 @@ fn expected_version() -> Schema {
     let any = ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["any"]));
     let description = "The version that the config must have. 0: it must not exist, or exist only by \
                        inheritance. `\"any\"`: no precondition, for `put` and `delete` only.";
-    let one = OneOfBuilder::new().item(number.maximum(Some(i64::MAX)).build()).item(any.build());
-    Schema::OneOf(one.description(Some(description)).build())
+    let one_of = OneOfBuilder::new().item(number.maximum(Some(i64::MAX)).build()).item(any.build());
+    Schema::OneOf(one_of.description(Some(description)).build())
 }
 
 /// A rollback of a whole environment, without a precondition. [`EnvironmentRollbackBody`] has all options.

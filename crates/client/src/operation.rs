@@ -75,7 +75,8 @@ mod tests {
                 let Ok(method) = Method::from_bytes(method.as_bytes()) else { continue };
                 let header = "#/components/parameters/IdempotencyKeyHeader";
                 let parameters = operation["parameters"].as_sequence();
-                let takes = parameters.is_some_and(|all| all.iter().any(|one| one["$ref"] == header));
+                let takes =
+                    parameters.is_some_and(|all| all.iter().any(|parameter| parameter["$ref"] == header));
                 found.push((method, path.as_str().expect("a path").to_owned(), takes));
             }
         }

@@ -45,8 +45,9 @@ impl ServiceAccount {
         let body = stored_object(answer(response, KIND, name).await?, KIND, name)?;
         let metadata = &body["metadata"];
         let managers = metadata["managedFields"].as_array().into_iter().flatten();
-        let appliers = managers.filter(|one| one["operation"] == "Apply" && one["manager"] != FIELD_MANAGER);
-        let fields = appliers.filter_map(|one| one["fieldsV1"]["f:data"].as_object()).flatten();
+        let appliers =
+            managers.filter(|manager| manager["operation"] == "Apply" && manager["manager"] != FIELD_MANAGER);
+        let fields = appliers.filter_map(|manager| manager["fieldsV1"]["f:data"].as_object()).flatten();
         Ok(Some(StoredConfigMap {
             data: texts(&body["data"]),
             annotations: texts(&metadata["annotations"]),

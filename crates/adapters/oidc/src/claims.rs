@@ -48,7 +48,7 @@ impl ProfileClaims {
     /// provider's response bounds their number.
     fn groups(&self, name: &str) -> Option<Vec<String>> {
         let different: BTreeSet<&str> = match self.other.get(name)? {
-            Value::String(one) => [one.as_str()].into(),
+            Value::String(group) => [group.as_str()].into(),
             Value::Array(many) => many.iter().filter_map(Value::as_str).collect(),
             _ => BTreeSet::new(),
         };
@@ -157,7 +157,8 @@ mod tests {
 
     fn check(claims: &str, expected: Option<&[&str]>) {
         let claims: ProfileClaims = serde_json::from_str(claims).expect("claims");
-        let expected = expected.map(|groups| groups.iter().map(|one| (*one).to_owned()).collect::<Vec<_>>());
+        let expected =
+            expected.map(|groups| groups.iter().map(|group| (*group).to_owned()).collect::<Vec<_>>());
         assert_eq!(claims.groups("groups"), expected);
     }
 

@@ -66,8 +66,8 @@ impl Audience {
     /// client, because no other audience is trusted.
     fn is(&self, client_id: &str) -> bool {
         match self {
-            Self::One(one) => one == client_id,
-            Self::Many(many) => !many.is_empty() && many.iter().all(|one| one == client_id),
+            Self::One(audience) => audience == client_id,
+            Self::Many(many) => !many.is_empty() && many.iter().all(|audience| audience == client_id),
         }
     }
 }

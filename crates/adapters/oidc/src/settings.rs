@@ -143,17 +143,17 @@ mod tests {
     #[test]
     fn invalid_settings_are_refused() {
         const BACK: &str = "https://guardian.test/back/a";
-        let one = |name: &str, issuer: &str| vec![provider(name, issuer, BACK)];
-        check(one("a", "https://idp.test/realm"), false, "");
-        check(one("a", "idp.test"), false, "issuer must be");
-        check(one("a", "https://idp.test/?a=b"), false, "issuer must be");
-        check(one("a", "https://me@idp.test/"), false, "issuer must be");
-        check(one("a", "http://idp.test"), true, "issuer must be");
-        check(one("a", "http://127.0.0.1:8080"), false, "issuer must be");
-        check(one("a", "http://127.0.0.1:8080"), true, "");
-        check(one("a", "http://[::1]:8080"), true, "");
-        check(one("a", "http://localhost"), true, "");
-        check(one("a", "http://127.0.0.1.evil.test"), true, "issuer must be");
+        let single = |name: &str, issuer: &str| vec![provider(name, issuer, BACK)];
+        check(single("a", "https://idp.test/realm"), false, "");
+        check(single("a", "idp.test"), false, "issuer must be");
+        check(single("a", "https://idp.test/?a=b"), false, "issuer must be");
+        check(single("a", "https://me@idp.test/"), false, "issuer must be");
+        check(single("a", "http://idp.test"), true, "issuer must be");
+        check(single("a", "http://127.0.0.1:8080"), false, "issuer must be");
+        check(single("a", "http://127.0.0.1:8080"), true, "");
+        check(single("a", "http://[::1]:8080"), true, "");
+        check(single("a", "http://localhost"), true, "");
+        check(single("a", "http://127.0.0.1.evil.test"), true, "issuer must be");
         check(vec![provider("a", "https://idp.test", "javascript:alert(1)")], true, "redirect_uri must be");
         let a = provider("a", "https://a.test", BACK);
         let b = provider("b", "https://b.test", BACK);

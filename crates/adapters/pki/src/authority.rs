@@ -168,10 +168,10 @@ mod tests {
     #[test]
     fn a_certificate_is_valid_for_the_members_that_it_names_in_one_cluster() {
         let ca = ClusterCa::new(&ClusterId::parse("test").expect("an id"), NOW).expect("a CA");
-        let one = ca.issue("a").expect("credentials");
-        assert!(accepted(&ca, "test", "a", &one));
-        assert!(!accepted(&ca, "test", "b", &one), "another member");
-        assert!(!accepted(&ca, "other", "a", &one), "another cluster");
+        let credentials = ca.issue("a").expect("credentials");
+        assert!(accepted(&ca, "test", "a", &credentials));
+        assert!(!accepted(&ca, "test", "b", &credentials), "another member");
+        assert!(!accepted(&ca, "other", "a", &credentials), "another cluster");
         let all = ca.issue("*").expect("credentials");
         assert!(accepted(&ca, "test", "a", &all) && accepted(&ca, "test", "b", &all));
         assert!(!accepted(&ca, "other", "a", &all), "another cluster");

@@ -76,7 +76,7 @@ impl<'a> SecretSearch<'a> {
                         self.program
                             .resources
                             .iter()
-                            .filter_map(|one| one.anchored(name))
+                            .filter_map(|resource| resource.anchored(name))
                             .chain([*otherwise]),
                     );
                 }

@@ -19,27 +19,27 @@ enum DriverConnection {
 impl DriverConnection {
     async fn execute(&mut self, statement: Statement, values: &[Value]) -> Result<u64, sqlx::Error> {
         match self {
-            Self::Postgres(one) => {
+            Self::Postgres(connection) => {
                 let query = bind_all!(sqlx::query::<Postgres>(statement.postgres), values);
-                query.execute(&mut **one).await.map(|done| done.rows_affected())
+                query.execute(&mut **connection).await.map(|done| done.rows_affected())
             }
-            Self::Sqlite(one) => {
+            Self::Sqlite(connection) => {
                 let query = bind_all!(sqlx::query::<Sqlite>(statement.sqlite), values);
-                query.execute(&mut **one).await.map(|done| done.rows_affected())
+                query.execute(&mut **connection).await.map(|done| done.rows_affected())
             }
         }
     }
 
     async fn rows(&mut self, statement: Statement, values: &[Value]) -> Result<Vec<SqlRow>, sqlx::Error> {
         match self {
-            Self::Postgres(one) => {
+            Self::Postgres(connection) => {
                 let query = bind_all!(sqlx::query::<Postgres>(statement.postgres), values);
-                let rows = query.fetch_all(&mut **one).await?;
+                let rows = query.fetch_all(&mut **connection).await?;
                 Ok(rows.into_iter().map(SqlRow::Postgres).collect())
             }
-            Self::Sqlite(one) => {
+            Self::Sqlite(connection) => {
                 let query = bind_all!(sqlx::query::<Sqlite>(statement.sqlite), values);
-                let rows = query.fetch_all(&mut **one).await?;
+                let rows = query.fetch_all(&mut **connection).await?;
                 Ok(rows.into_iter().map(SqlRow::Sqlite).collect())
             }
         }
@@ -48,14 +48,14 @@ impl DriverConnection {
     /// Runs a statement that is planned for these values, and is not kept.
     async fn rows_once(&mut self, text: &str, values: &[Value]) -> Result<Vec<SqlRow>, sqlx::Error> {
         match self {
-            Self::Postgres(one) => {
+            Self::Postgres(connection) => {
                 let query = bind_all!(sqlx::query::<Postgres>(AssertSqlSafe(text)), values);
-                let rows = query.persistent(false).fetch_all(&mut **one).await?;
+                let rows = query.persistent(false).fetch_all(&mut **connection).await?;
                 Ok(rows.into_iter().map(SqlRow::Postgres).collect())
             }
-            Self::Sqlite(one) => {
+            Self::Sqlite(connection) => {
                 let query = bind_all!(sqlx::query::<Sqlite>(AssertSqlSafe(text)), values);
-                let rows = query.persistent(false).fetch_all(&mut **one).await?;
+                let rows = query.persistent(false).fetch_all(&mut **connection).await?;
                 Ok(rows.into_iter().map(SqlRow::Sqlite).collect())
             }
         }
@@ -63,8 +63,8 @@ impl DriverConnection {
 
     fn close_on_drop(&mut self) {
         match self {
-            Self::Postgres(one) => one.close_on_drop(),
-            Self::Sqlite(one) => one.close_on_drop(),
+            Self::Postgres(connection) => connection.close_on_drop(),
+            Self::Sqlite(connection) => connection.close_on_drop(),
         }
     }
 }

@@ -72,6 +72,6 @@ impl ExternalIdentityStore for Database {
         let row = transaction.row(take, &values![*state]).await?;
         transaction.commit().await?;
         let taken = row.as_ref().map(pending).transpose()?;
-        Ok(taken.filter(|one| one.expires_at > at))
+        Ok(taken.filter(|sign_in| sign_in.expires_at > at))
     }
 }

@@ -122,9 +122,9 @@ pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
 async fn migrate_server(connection: &mut PgConnection) -> Result<(), OpenError> {
     let table = sqlx::query(HAS_TABLE.postgres).fetch_optional(&mut *connection).await;
     if table.map_err(SqlError::from)?.is_some() {
-        repair::postgres(connection, first_checksums(|one| one.postgres)).await?;
+        repair::postgres(connection, first_checksums(|migration| migration.postgres)).await?;
     }
-    migrator(|one| one.postgres).run_direct(None, connection, false).await.map_err(meaning)
+    migrator(|migration| migration.postgres).run_direct(None, connection, false).await.map_err(meaning)
 }
 
 /// Migrates a SQLite file in one transaction. SQLite allows one writer, so concurrent migrations wait and then find
@@ -146,7 +146,7 @@ async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), Op
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await.map_err(SqlError::from)?;
     let table = sqlx::query(HAS_TABLE.sqlite).fetch_optional(&mut *transaction).await;
     if table.map_err(SqlError::from)?.is_some() {
-        repair::sqlite(&mut transaction, first_checksums(|one| one.sqlite)).await?;
+        repair::sqlite(&mut transaction, first_checksums(|migration| migration.sqlite)).await?;
     }
     run_within(&mut *transaction).await?;
     transaction.commit().await.map_err(SqlError::from)?;
@@ -155,7 +155,7 @@ async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), Op
 }
 
 async fn run_within(connection: &mut impl Migrate) -> Result<(), OpenError> {
-    migrator(|one| one.sqlite).run_direct(None, connection, false).await.map_err(meaning)
+    migrator(|migration| migration.sqlite).run_direct(None, connection, false).await.map_err(meaning)
 }
 
 /// Creates the file if it does not exist, readable only by its owner: it contains session and password

@@ -82,9 +82,14 @@ impl PersonalDataStore for Database {
             let mut transaction = self.begin().await?;
             // An erasure takes the same lock, so it misses no value.
             audit::hold(&mut transaction).await?;
-            for one in batch {
-                let row =
-                    values![one.digest(), one.owner.as_str(), one.salt, one.value.as_str(), one.used_at];
+            for personal in batch {
+                let row = values![
+                    personal.digest(),
+                    personal.owner.as_str(),
+                    personal.salt,
+                    personal.value.as_str(),
+                    personal.used_at
+                ];
                 transaction.execute(KEEP, &row).await?;
             }
             transaction.commit().await?;

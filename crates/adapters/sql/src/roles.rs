@@ -229,7 +229,7 @@ impl RoleStore for Database {
                    VALUES ($1, $2, $3, $4)
                    ON CONFLICT (name) DO UPDATE SET description = excluded.description,
                        permissions = excluded.permissions, updated_at = excluded.updated_at";
-        let permissions = list(role.permissions.iter().map(|one| one.as_str()));
+        let permissions = list(role.permissions.iter().map(|permission| permission.as_str()));
         let values = values![role.name.as_str(), role.description.as_str(), permissions, role.updated_at];
         transaction.execute(put, &values).await?;
         if transaction.count("SELECT COUNT(*) AS n FROM custom_roles", &[]).await? > ROLES_MAX {

@@ -102,7 +102,7 @@ impl Http {
 
 /// Counts a request if its series exists. Returns whether the series exists.
 fn count(series: &[RequestSeries], method: &str, status: u16, seconds: f64) -> bool {
-    let found = series.iter().find(|one| one.status == status && one.method == method);
+    let found = series.iter().find(|known| known.status == status && known.method == method);
     if let Some(found) = found {
         found.requests.inc();
         found.duration.observe(seconds);

@@ -47,7 +47,11 @@ impl Registry {
             help: help.to_owned(),
             labels: Vec::new(),
         };
-        let declared = process.desc().into_iter().map(|one| of_process(&one.fq_name, &one.help)).collect();
+        let declared = process
+            .desc()
+            .into_iter()
+            .map(|description| of_process(&description.fq_name, &description.help))
+            .collect();
         metrics.register(process)?;
         Ok(Self { metrics, declared: Mutex::new(declared) })
     }

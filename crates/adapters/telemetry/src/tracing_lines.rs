@@ -114,10 +114,11 @@ pub fn log_filter_irregularity(filter: &str) -> Option<String> {
         return Some(format!("it has more than {FILTER_BYTES_MAX} bytes"));
     }
     // Directives with spans and fields are checked by `parse`.
-    let irregular = filter.split(',').map(str::trim).filter(|one| !one.contains('[')).find(|directive| {
-        let (module, level) = directive.rsplit_once('=').unwrap_or(("any", directive));
-        module.is_empty() || level.is_empty() || level.parse::<LevelFilter>().is_err()
-    })?;
+    let irregular =
+        filter.split(',').map(str::trim).filter(|directive| !directive.contains('[')).find(|directive| {
+            let (module, level) = directive.rsplit_once('=').unwrap_or(("any", directive));
+            module.is_empty() || level.is_empty() || level.parse::<LevelFilter>().is_err()
+        })?;
     Some(format!("{irregular:?} is neither a level (off, error, warn, info, debug, trace) nor module=level"))
 }
 
@@ -202,7 +203,7 @@ mod tests {
             };
             let both = layer(format, LevelFilter::INFO, Mutex::new(own.clone())).and_then(reference);
             tracing::subscriber::with_default(tracing_subscriber::registry().with(both), || {
-                for text in ('\0'..='\u{ff}').map(|one| format!("a{one}")) {
+                for text in ('\0'..='\u{ff}').map(|character| format!("a{character}")) {
                     tracing::info!(target: "access", text, client = %"::1", status = 200_u16, duration_ms = 0.25);
                 }
                 tracing::info_span!("request").in_scope(|| tracing::info!(target: "access", code = ""));

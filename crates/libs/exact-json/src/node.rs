@@ -62,8 +62,8 @@ impl JsonNode<'_> {
             JsonNode::Scalar(text) => text.len(),
             JsonNode::Array(items) => items.iter().map(JsonNode::bytes).sum::<usize>() + between(items.len()),
             JsonNode::Object(members) => {
-                let one = |member: &JsonMember<'_>| member.written.len() + 1 + member.value.bytes();
-                members.iter().map(one).sum::<usize>() + between(members.len())
+                let member_bytes = |member: &JsonMember<'_>| member.written.len() + 1 + member.value.bytes();
+                members.iter().map(member_bytes).sum::<usize>() + between(members.len())
             }
         }
     }

@@ -50,7 +50,12 @@ impl<'a> Scan<'a> {
     }
 
     /// Parses the items between brackets, separated by commas.
-    fn list(&mut self, depth: usize, end: u8, mut one: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
+    fn list(
+        &mut self,
+        depth: usize,
+        end: u8,
+        mut read_item: impl FnMut(&mut Self) -> Option<()>,
+    ) -> Option<()> {
         if depth > NESTING_MAX {
             return None;
         }
@@ -59,7 +64,7 @@ impl<'a> Scan<'a> {
             return Some(());
         }
         loop {
-            one(self)?;
+            read_item(self)?;
             if self.take(b',').is_none() {
                 return self.take(end);
             }

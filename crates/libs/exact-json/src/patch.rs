@@ -96,7 +96,7 @@ impl<'a> JsonOperations<'a> {
                 format!("has {} operations, at most {operations_max} are allowed", operations.len());
             return Err(malformed(None, "", message));
         }
-        let parsed = operations.into_iter().enumerate().map(|(at, operation)| one(at, operation));
+        let parsed = operations.into_iter().enumerate().map(|(at, operation)| parse_operation(at, operation));
         parsed.collect::<Result<_, _>>().map(Self)
     }
 }
@@ -110,7 +110,7 @@ impl<'a> IntoIterator for JsonOperations<'a> {
     }
 }
 
-fn one(at: usize, operation: JsonNode<'_>) -> Result<JsonOperation<'_>, PatchError> {
+fn parse_operation(at: usize, operation: JsonNode<'_>) -> Result<JsonOperation<'_>, PatchError> {
     let JsonNode::Object(mut members) = operation else {
         return Err(malformed(Some(at), "", "must be an object".to_owned()));
     };

@@ -76,9 +76,11 @@ impl<'a> JsonNode<'a> {
             value.strings_below(path, each)
         };
         match self {
-            Self::Object(members) => members.iter().try_for_each(|one| inner(&one.name(), &one.value)),
+            Self::Object(members) => {
+                members.iter().try_for_each(|member| inner(&member.name(), &member.value))
+            }
             Self::Array(items) => {
-                items.iter().enumerate().try_for_each(|(at, one)| inner(&at.to_string(), one))
+                items.iter().enumerate().try_for_each(|(at, item)| inner(&at.to_string(), item))
             }
             Self::Scalar(text) if text.starts_with('"') => each(path, &decoded(text)),
             Self::Scalar(_) => Ok(()),

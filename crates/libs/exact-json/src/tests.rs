@@ -17,11 +17,11 @@ fn compacted(text: &str) -> String {
 }
 
 fn patch_text(changes: &[JsonChange]) -> String {
-    let one = |change: &JsonChange| {
+    let operation = |change: &JsonChange| {
         let value = change.value.as_ref().map(|value| format!(",\"value\":{value}")).unwrap_or_default();
         format!("{{\"op\":\"{}\",\"path\":{}{value}}}", change.op, Value::from(change.path.as_str()))
     };
-    format!("[{}]", changes.iter().map(one).collect::<Vec<_>>().join(","))
+    format!("[{}]", changes.iter().map(operation).collect::<Vec<_>>().join(","))
 }
 
 fn operate(document: &str, patch: &str) -> Result<String, PatchError> {
@@ -79,10 +79,10 @@ fn check_merge(document: &str, patch: &str, expected: &str) {
 fn the_examples_of_rfc_6902_pass() {
     let a = r#"{"foo":"bar"}"#;
     check(a, r#"[{"op":"add","path":"/baz","value":"qux"}]"#, r#"{"foo":"bar","baz":"qux"}"#);
-    let one = r#"{"foo":["bar","baz"]}"#;
-    check(one, r#"[{"op":"add","path":"/foo/1","value":"qux"}]"#, r#"{"foo":["bar","qux","baz"]}"#);
+    let document = r#"{"foo":["bar","baz"]}"#;
+    check(document, r#"[{"op":"add","path":"/foo/1","value":"qux"}]"#, r#"{"foo":["bar","qux","baz"]}"#);
     check(r#"{"baz":"qux","foo":"bar"}"#, r#"[{"op":"remove","path":"/baz"}]"#, a);
-    check(r#"{"foo":["bar","qux","baz"]}"#, r#"[{"op":"remove","path":"/foo/1"}]"#, one);
+    check(r#"{"foo":["bar","qux","baz"]}"#, r#"[{"op":"remove","path":"/foo/1"}]"#, document);
     let replaced = r#"{"baz":"boo","foo":"bar"}"#;
     check(r#"{"baz":"qux","foo":"bar"}"#, r#"[{"op":"replace","path":"/baz","value":"boo"}]"#, replaced);
     check(

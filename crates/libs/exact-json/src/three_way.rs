@@ -196,7 +196,8 @@ mod tests {
             let versions =
                 ThreeVersions { base: base.as_ref(), theirs: theirs.as_ref(), ours: ours.as_ref() };
             let merged = merge.merge(versions).map_or_else(String::new, |node| node.text());
-            let conflicts: Vec<String> = merge.take_conflicts().into_iter().map(|one| one.pointer).collect();
+            let conflicts: Vec<String> =
+                merge.take_conflicts().into_iter().map(|conflict| conflict.pointer).collect();
             (merged, conflicts.join(" "))
         }
 

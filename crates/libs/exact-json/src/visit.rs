@@ -62,7 +62,9 @@ fn descend(
     match value {
         JsonNode::Object(members) => {
             let others: BTreeMap<_, _> = match other {
-                Some(JsonNode::Object(others)) => others.iter().map(|one| (one.name(), &one.value)).collect(),
+                Some(JsonNode::Object(others)) => {
+                    others.iter().map(|member| (member.name(), &member.value)).collect()
+                }
                 _ => BTreeMap::new(),
             };
             for member in members {

@@ -41,7 +41,7 @@ fn misread(operation: &WrittenOperation<'_>) -> Option<String> {
         // In an `if`, every second operand is a result.
         let conditions = operands.chunks_exact(if name == "if" { 2 } else { 1 });
         let mark =
-            conditions.filter_map(|one| string(&one[0])).find(|text| text.starts_with(SEGMENT_MARK))?;
+            conditions.filter_map(|branch| string(&branch[0])).find(|text| text.starts_with(SEGMENT_MARK))?;
         let mark = quoted(&mark);
         return Some(format!("{mark} alone is true for everyone; write {{\"if\": [{mark}, false, false]}}"));
     }

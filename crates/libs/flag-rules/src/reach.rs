@@ -162,7 +162,7 @@ impl ReachAnalysis {
         tried: TriedValue<'_>,
     ) -> Vec<PossibleResult> {
         // Of a condition and its negation, one is decisive.
-        let negates_another = |one| negated(one).is_some_and(|inner| operands.contains(inner));
+        let negates_another = |operand| negated(operand).is_some_and(|inner| operands.contains(inner));
         if operands.len() <= RESULTS_MAX && operands.iter().any(negates_another) {
             return vec![PossibleResult::Any(decisive)];
         }
@@ -171,7 +171,7 @@ impl ReachAnalysis {
         for (index, operand) in operands.iter().enumerate() {
             let own = self.results(operand, tried);
             let is_last = index + 1 == operands.len() || !can_be(&own, !decisive);
-            results.extend(own.into_iter().filter(|one| is_last || one.truth() == decisive));
+            results.extend(own.into_iter().filter(|result| is_last || result.truth() == decisive));
             if is_last {
                 break;
             }
@@ -230,15 +230,17 @@ impl ReachAnalysis {
         tried: TriedValue<'_>,
     ) -> Vec<PossibleResult> {
         let operands: Vec<Vec<PossibleResult>> = match given {
-            TargetingRule::List(operands) => operands.iter().map(|one| self.results(one, tried)).collect(),
+            TargetingRule::List(operands) => {
+                operands.iter().map(|operand| self.results(operand, tried)).collect()
+            }
             TargetingRule::Constant(value) => {
-                items(value).iter().map(|one| vec![PossibleResult::Exactly(one.clone())]).collect()
+                items(value).iter().map(|item| vec![PossibleResult::Exactly(item.clone())]).collect()
             }
             bare => vec![self.results(bare, tried)],
         };
         self.spend(operands.len() * VALUE_BYTES);
         let is_text = |operand: &[PossibleResult], test: fn(&str) -> bool| {
-            operand.iter().all(|one| one.value().and_then(RuleValue::as_text).is_some_and(test))
+            operand.iter().all(|result| result.value().and_then(RuleValue::as_text).is_some_and(test))
         };
 
         match (function, &operands[..]) {
@@ -252,8 +254,8 @@ impl ReachAnalysis {
             }
             (RuleFunction::Var | RuleFunction::Missing | RuleFunction::MissingSome, _) => anything(),
             (RuleFunction::Test(test @ (RuleTest::Not | RuleTest::Truthy)), [operand]) => {
-                let truth = |one: &PossibleResult| one.truth() == (test == RuleTest::Truthy);
-                operand.iter().map(|one| PossibleResult::Exactly(RuleValue::Bool(truth(one)))).collect()
+                let truth = |result: &PossibleResult| result.truth() == (test == RuleTest::Truthy);
+                operand.iter().map(|result| PossibleResult::Exactly(RuleValue::Bool(truth(result)))).collect()
             }
             (RuleFunction::Test(RuleTest::StartsWith | RuleTest::EndsWith), [_, part])
                 if is_text(part, str::is_empty) =>
@@ -266,7 +268,7 @@ impl ReachAnalysis {
                 }
                 RuleFunction::Test(_) => booleans(),
                 RuleFunction::Cat
-                    if operands.iter().any(|one| is_text(one, |text| !text.trim().is_empty())) =>
+                    if operands.iter().any(|operand| is_text(operand, |text| !text.trim().is_empty())) =>
                 {
                     vec![PossibleResult::Any(true)]
                 }
@@ -281,9 +283,9 @@ impl ReachAnalysis {
         function: RuleFunction,
         operands: &[Vec<PossibleResult>],
     ) -> Option<Vec<PossibleResult>> {
-        let count = operands
-            .iter()
-            .try_fold(1, |count, one| Some(count * one.len()).filter(|count| *count <= RESULTS_MAX))?;
+        let count = operands.iter().try_fold(1, |count, operand| {
+            Some(count * operand.len()).filter(|count| *count <= RESULTS_MAX)
+        })?;
         let mut results = Vec::new();
         for combination in 0..count {
             let mut rest = combination;
@@ -328,7 +330,7 @@ fn booleans() -> Vec<PossibleResult> {
 }
 
 fn can_be(results: &[PossibleResult], truth: bool) -> bool {
-    results.iter().any(|one| one.truth() == truth)
+    results.iter().any(|result| result.truth() == truth)
 }
 
 /// A constant, and a value from each range next to it, both as a number and as text.
@@ -371,7 +373,7 @@ fn comparison(rule: &TargetingRule) -> Option<(&str, &[TargetingRule])> {
             false
         }
         RuleTest::In => operands.get(1).and_then(constant).is_some_and(|list| list.as_list().is_some()),
-        _ => operands.iter().all(|one| constant(one).is_some() || attribute(one) == Some(path)),
+        _ => operands.iter().all(|operand| constant(operand).is_some() || attribute(operand) == Some(path)),
     };
     is_comparison.then_some((path, operands))
 }

@@ -46,7 +46,7 @@ pub fn sections(text: &str) -> Result<Vec<Vec<Property>>, ReadError> {
 /// One object of strings. Dots in names have no meaning.
 pub(crate) fn to_json(text: &str) -> Result<String, ReadError> {
     let sections = sections(text)?;
-    let is_condition = |one: &&Property| CONDITIONS.iter().any(|start| one.name.starts_with(start));
+    let is_condition = |property: &&Property| CONDITIONS.iter().any(|start| property.name.starts_with(start));
     if let Some(condition) = sections.iter().skip(1).flatten().find(is_condition) {
         let cause = "the file has sections for Spring's profiles; use `guardian import --from spring`";
         return Err(ReadError::new(cause).on_line(condition.line));

@@ -45,7 +45,7 @@ pub fn load_with(
         Ok(_) => Err(SettingsError::Faults(faults)),
         Err(others) => {
             // Invalid settings were removed above. They must not be reported a second time, as missing.
-            let is_new = |fault: &Fault| faults.iter().all(|one| one.key != fault.key);
+            let is_new = |fault: &Fault| faults.iter().all(|known| known.key != fault.key);
             let others: Vec<Fault> = others.into_iter().filter(is_new).collect();
             faults.extend(others);
             Err(SettingsError::Faults(faults))

@@ -205,9 +205,10 @@ impl RunningAgent {
         for group in groups(&targets) {
             let reload = group[0].1.reload.as_ref();
             let reloader =
-                reload.and_then(|reload| self.reloaders.iter().find(|one| one.does(reload))).cloned();
-            reloaders
-                .extend(reloader.clone().filter(|own| !reloaders.iter().any(|one| Arc::ptr_eq(one, own))));
+                reload.and_then(|reload| self.reloaders.iter().find(|known| known.does(reload))).cloned();
+            reloaders.extend(
+                reloader.clone().filter(|own| !reloaders.iter().any(|known| Arc::ptr_eq(known, own))),
+            );
             let kept = |(index, target): (usize, _)| {
                 KeptTarget::new(target, index, entries.borrow()[index].applied.clone())
             };

@@ -198,7 +198,9 @@ impl CandidateJudge {
     fn changes_target(&self, next: &Replica, is_of_kind: fn(&AgentTarget) -> bool) -> bool {
         let targets = self.targets.iter().filter(|(_, target)| is_of_kind(target));
         let patterns = targets.flat_map(|(_, target)| &target.patterns);
-        documents_differ(self.participant.taken(), next, |key| patterns.clone().any(|one| one.matches(key)))
+        documents_differ(self.participant.taken(), next, |key| {
+            patterns.clone().any(|pattern| pattern.matches(key))
+        })
     }
 
     /// The new candidates in a target whose application could not be reloaded, and the reason.

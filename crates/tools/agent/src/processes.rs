@@ -94,7 +94,9 @@ impl RealProcesses {
         loop {
             // The wait cannot fail, because `board` has the sender.
             drop(
-                entries.wait_for(|all| all.iter().all(|one| one.status.state == TargetState::Applied)).await,
+                entries
+                    .wait_for(|all| all.iter().all(|entry| entry.status.state == TargetState::Applied))
+                    .await,
             );
             if reloaders.iter().all(|reloader| reloader.is_settled()) {
                 return self.filter.withholds.store(false, Ordering::SeqCst);

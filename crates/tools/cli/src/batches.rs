@@ -59,8 +59,8 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
     total.environments.dedup();
     total.policies.extend(next.policies);
     // Exceptions make the demands of one policy differ between transactions. The strictest one stays.
-    total.policies.sort_by_key(|one| {
-        (one.environment.clone(), Reverse(one.approvals_required), one.min_plan.is_none())
+    total.policies.sort_by_key(|policy| {
+        (policy.environment.clone(), Reverse(policy.approvals_required), policy.min_plan.is_none())
     });
     total.policies.dedup_by(|a, b| a.environment == b.environment);
 }

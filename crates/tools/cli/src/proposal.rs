@@ -104,9 +104,11 @@ pub async fn brief_request(
 pub async fn warn_of_earlier_steps(project: &ProjectClient, review: &ReviewArgs) {
     let Some(time) = &review.at else { return };
     let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
-    let is_earlier = |one: &&ChangeRequestBody| {
-        let start = one.not_before.as_deref().and_then(parse_time);
-        !one.stale && review.replaces != Some(one.id) && start.is_some_and(|start| start <= time.instant())
+    let is_earlier = |request: &&ChangeRequestBody| {
+        let start = request.not_before.as_deref().and_then(parse_time);
+        !request.stale
+            && review.replaces != Some(request.id)
+            && start.is_some_and(|start| start <= time.instant())
     };
     if let Some(earlier) = open.all().await.unwrap_or_default().iter().find(is_earlier) {
         note(&format!(

@@ -101,7 +101,7 @@ impl ChangedConfigs {
         };
         let mut bases: BTreeMap<&String, Option<&String>> =
             self.keys.keys().flatten().map(|name| (name, None)).collect();
-        bases.extend(environments.iter().map(|one| (&one.name, one.base.as_ref())));
+        bases.extend(environments.iter().map(|environment| (&environment.name, environment.base.as_ref())));
         let mut reach = BTreeMap::new();
         for &name in bases.keys() {
             let below = std::iter::successors(Some(name), |name| bases.get(name).copied().flatten());
@@ -364,29 +364,35 @@ pub fn crash_text(instance: &InstanceBody) -> Option<String> {
 }
 
 impl ReaderAnswers {
-    fn add(&mut self, one: &InstanceBody, place: &str, keys: Option<&BTreeSet<String>>, has_answered: bool) {
-        let line = |text: &str| inert(&format!("{} in {place}: {text}", one.id));
+    fn add(
+        &mut self,
+        instance: &InstanceBody,
+        place: &str,
+        keys: Option<&BTreeSet<String>>,
+        has_answered: bool,
+    ) {
+        let line = |text: &str| inert(&format!("{} in {place}: {text}", instance.id));
         let is_changed = |key: &String| keys.is_none_or(|keys| keys.contains(key));
-        if let Some(crash) = crash_text(one) {
+        if let Some(crash) = crash_text(instance) {
             let lines = if has_answered { &mut self.rejected } else { &mut self.lost };
             lines.push(line(&crash));
             return;
         }
 
-        self.may_report_restart |= !has_answered && one.measures.is_some();
-        match one.rejected.iter().find(|rejected| is_changed(&rejected.key)) {
+        self.may_report_restart |= !has_answered && instance.measures.is_some();
+        match instance.rejected.iter().find(|rejected| is_changed(&rejected.key)) {
             Some(rejected) if has_answered && is_held_back(rejected) => {
                 self.held_back.push(line(&key_and_reason(rejected)));
             }
             Some(rejected) if has_answered => {
                 self.rejected.push(line(&format!("rejected {}", key_and_reason(rejected))));
             }
-            None if has_answered && one.needs_restart.iter().any(is_changed) => {
-                self.reached.needing_restart.push(format!("{} in {place}", one.id));
+            None if has_answered && instance.needs_restart.iter().any(is_changed) => {
+                self.reached.needing_restart.push(format!("{} in {place}", instance.id));
             }
             None if has_answered => self.reached.applied += 1,
-            _ if one.state == "lost" => self.lost.push(line("lost")),
-            _ if one.health.as_ref().is_some_and(|health| health.state == HealthStateBody::Failing) => {
+            _ if instance.state == "lost" => self.lost.push(line("lost")),
+            _ if instance.health.as_ref().is_some_and(|health| health.state == HealthStateBody::Failing) => {
                 self.sick.push(line("unhealthy since before the change"));
             }
             _ => self.pending.push(line("no answer")),

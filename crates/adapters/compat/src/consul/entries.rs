@@ -59,7 +59,9 @@ pub(super) async fn found(
             Some((&keys[at], config.content.as_ref()?))
         });
         match form {
-            KvForm::Raw => Ok(documents.next().map(|(_, one)| value(one).into_owned()).unwrap_or_default()),
+            KvForm::Raw => {
+                Ok(documents.next().map(|(_, document)| value(document).into_owned()).unwrap_or_default())
+            }
             KvForm::Keys { separator } => json(&listed(keys, &name, &separator), is_pretty),
             KvForm::Entry | KvForm::Entries => {
                 let entries = documents.map(|(selected, document)| entry(selected, document, &name));

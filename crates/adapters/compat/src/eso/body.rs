@@ -95,7 +95,9 @@ impl SecretData {
 
 fn child<'n, 'a>(node: &'n JsonNode<'a>, token: &str) -> Option<&'n JsonNode<'a>> {
     match node {
-        JsonNode::Object(members) => members.iter().find(|one| one.name() == token).map(|one| &one.value),
+        JsonNode::Object(members) => {
+            members.iter().find(|member| member.name() == token).map(|member| &member.value)
+        }
         JsonNode::Array(items) => items.get(token.parse().ok().filter(|at: &usize| at.to_string() == token)?),
         JsonNode::Scalar(_) => None,
     }

@@ -45,12 +45,12 @@ async fn a_request_has_one_signature_for_each_secret() {
 #[test]
 fn secrets_are_32_random_bytes() {
     let (egress, _) = MemoryDialer::default().egress(&[]);
-    let one = egress.secret();
+    let secret = egress.secret();
     let other = egress.secret();
     let key = base64::engine::general_purpose::STANDARD
-        .decode(one.expose().strip_prefix("whsec_").expect("a prefix"));
+        .decode(secret.expose().strip_prefix("whsec_").expect("a prefix"));
     assert_eq!(key.expect("Base64").len(), 32);
-    assert_ne!(one.expose(), other.expose());
+    assert_ne!(secret.expose(), other.expose());
 }
 
 #[tokio::test(start_paused = true)]

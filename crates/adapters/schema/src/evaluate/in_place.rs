@@ -29,7 +29,7 @@ impl<'a> Evaluation<'a> {
                 Ok(valid)
             }
             KeywordCheck::AnyOf(all) => self.any(node, all, value, seen),
-            KeywordCheck::OneOf(all) => self.one(node, all, value, seen),
+            KeywordCheck::OneOf(all) => self.one_of(node, all, value, seen),
             KeywordCheck::Not(schema) => {
                 let valid = !self.quietly(*schema, value, None)?;
                 if !valid {
@@ -94,7 +94,7 @@ impl<'a> Evaluation<'a> {
         Ok(valid)
     }
 
-    fn one(
+    fn one_of(
         &mut self,
         node: usize,
         all: &[usize],

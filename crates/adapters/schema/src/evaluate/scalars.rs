@@ -105,8 +105,8 @@ impl<'a> Evaluation<'a> {
     }
 
     fn is_one_of(&mut self, value: &Json, all: &[Json]) -> Result<bool, Stop> {
-        for one in all {
-            if self.equal(one, value)? {
+        for allowed in all {
+            if self.equal(allowed, value)? {
                 return Ok(true);
             }
         }

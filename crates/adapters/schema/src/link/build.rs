@@ -208,9 +208,9 @@ impl Linker<'_> {
         if !any.is_empty() {
             rules.push(KeywordRule { keyword: "anyOf", check: KeywordCheck::AnyOf(any) });
         }
-        let one = self.list(at, "oneOf");
-        if !one.is_empty() {
-            rules.push(KeywordRule { keyword: "oneOf", check: KeywordCheck::OneOf(one) });
+        let one_of = self.list(at, "oneOf");
+        if !one_of.is_empty() {
+            rules.push(KeywordRule { keyword: "oneOf", check: KeywordCheck::OneOf(one_of) });
         }
         if let Some(not) = self.in_place(at, "/not") {
             rules.push(KeywordRule { keyword: "not", check: KeywordCheck::Not(not) });

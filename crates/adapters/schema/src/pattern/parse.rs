@@ -258,7 +258,7 @@ impl Parser<'_> {
                 Ok(Hir::empty())
             }
             _ => Ok(match self.escape()? {
-                Escape::Point(one) => point(one),
+                Escape::Point(code_point) => point(code_point),
                 Escape::Class(found) => class(found),
             }),
         }
@@ -267,7 +267,7 @@ impl Parser<'_> {
     /// Parses an escape after its backslash, inside or outside a class.
     fn escape(&mut self) -> Result<Escape, PatternFault> {
         let start = self.at;
-        let one = |sign: char| Ok(Escape::Point(u32::from(sign)));
+        let literal = |sign: char| Ok(Escape::Point(u32::from(sign)));
         match self.next() {
             Some('d') => Ok(Escape::Class(classes::digits())),
             Some('D') => Ok(Escape::Class(classes::negated(classes::digits()))),
@@ -277,19 +277,19 @@ impl Parser<'_> {
             Some('S') => Ok(Escape::Class(classes::negated(classes::spaces()))),
             Some('p') => self.property().map(Escape::Class),
             Some('P') => self.property().map(classes::negated).map(Escape::Class),
-            Some('f') => one('\u{c}'),
-            Some('n') => one('\n'),
-            Some('r') => one('\r'),
-            Some('t') => one('\t'),
-            Some('v') => one('\u{b}'),
-            Some('0') if !self.peek().is_some_and(|next| next.is_ascii_digit()) => one('\0'),
+            Some('f') => literal('\u{c}'),
+            Some('n') => literal('\n'),
+            Some('r') => literal('\r'),
+            Some('t') => literal('\t'),
+            Some('v') => literal('\u{b}'),
+            Some('0') if !self.peek().is_some_and(|next| next.is_ascii_digit()) => literal('\0'),
             Some('c') => match self.next() {
                 Some(letter) if letter.is_ascii_alphabetic() => Ok(Escape::Point(u32::from(letter) % 32)),
                 _ => Err(self.wrong("a control escape without a letter")),
             },
             Some('x') => self.hex(2).map(Escape::Point),
             Some('u') => self.unicode().map(Escape::Point),
-            Some(sign) if "^$\\.*+?()[]{}|/".contains(sign) => one(sign),
+            Some(sign) if "^$\\.*+?()[]{}|/".contains(sign) => literal(sign),
             _ => {
                 self.at = start;
                 Err(self.wrong("an unknown escape"))

@@ -15,15 +15,17 @@ pub(super) fn metric(family: &MetricFamily, time: &Range<u64>) -> Option<Metric>
     let aggregation_temporality = AggregationTemporality::Cumulative.into();
     let data = match family.get_field_type() {
         MetricType::COUNTER => Data::Sum(Sum {
-            data_points: series.map(|one| number(one, one.get_counter().get_value(), time)).collect(),
+            data_points: series
+                .map(|metric| number(metric, metric.get_counter().get_value(), time))
+                .collect(),
             aggregation_temporality,
             is_monotonic: true,
         }),
         MetricType::GAUGE => Data::Gauge(Gauge {
-            data_points: series.map(|one| number(one, one.get_gauge().get_value(), time)).collect(),
+            data_points: series.map(|metric| number(metric, metric.get_gauge().get_value(), time)).collect(),
         }),
         MetricType::HISTOGRAM => Data::Histogram(Histogram {
-            data_points: series.map(|one| histogram(one, time)).collect(),
+            data_points: series.map(|metric| histogram(metric, time)).collect(),
             aggregation_temporality,
         }),
         MetricType::SUMMARY | MetricType::UNTYPED => return None,

@@ -137,11 +137,15 @@ mod tests {
     fn check(variables: &str, expected: &str) {
         let all = variables.replace('*', "OTEL_EXPORTER_OTLP_");
         let variable = |name: &str| {
-            all.split(' ').find_map(|one| Some(one.strip_prefix(name)?.strip_prefix('=')?.to_owned()))
+            all.split(' ')
+                .find_map(|assignment| Some(assignment.strip_prefix(name)?.strip_prefix('=')?.to_owned()))
         };
         let found = match OtlpTarget::read(&variable) {
-            Some(one) => {
-                format!("{} {:?} every {:?} within {:?}", one.url, one.headers, one.interval, one.timeout)
+            Some(target) => {
+                format!(
+                    "{} {:?} every {:?} within {:?}",
+                    target.url, target.headers, target.interval, target.timeout
+                )
             }
             None => "off".to_owned(),
         };

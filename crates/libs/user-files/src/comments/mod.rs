@@ -18,7 +18,7 @@ pub struct CommentedText {
 /// The lines, from 1, on which comments begin. In an invalid text, whatever looks like a comment counts.
 pub fn lines(text: &str, syntax: Syntax) -> Vec<usize> {
     let mut lines: Vec<_> =
-        search::comments(&with_line_feeds(text), syntax).iter().map(|one| one.line).collect();
+        search::comments(&with_line_feeds(text), syntax).iter().map(|comment| comment.line).collect();
     lines.dedup();
     lines
 }
@@ -67,9 +67,16 @@ fn merged(old: &str, new: &str, syntax: Syntax) -> Option<CommentedText> {
     for (at, line) in new.lines().enumerate() {
         let comments = placed.remove(&(at + 1)).unwrap_or_default();
         let indent = &line[..line.len() - line.trim_start_matches(' ').len()];
-        text.extend(comments.iter().filter(|one| one.starts_line).flat_map(|one| [indent, one.text, "\n"]));
+        text.extend(
+            comments
+                .iter()
+                .filter(|comment| comment.starts_line)
+                .flat_map(|comment| [indent, comment.text, "\n"]),
+        );
         text.push_str(line);
-        text.extend(comments.iter().filter(|one| !one.starts_line).flat_map(|one| [" ", one.text]));
+        text.extend(
+            comments.iter().filter(|comment| !comment.starts_line).flat_map(|comment| [" ", comment.text]),
+        );
         text.push('\n');
     }
     lost_lines.dedup();

@@ -54,7 +54,7 @@ impl ValueOutline {
 
     /// `breaks` has the positions of the line breaks in `source`.
     fn of_json(node: &Value<'_>, source: &str, breaks: &[usize]) -> Self {
-        let line = |at: usize| breaks.partition_point(|one| *one < at) + 1;
+        let line = |at: usize| breaks.partition_point(|line_break| *line_break < at) + 1;
         let mut outline = Self { line: line(node.start()), ..Self::default() };
         match node {
             Value::Object(object) => outline.parts.extend(object.properties.iter().map(|member| Self {

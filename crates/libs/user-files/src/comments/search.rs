@@ -35,7 +35,7 @@ pub(super) fn comments(text: &str, syntax: Syntax) -> Vec<FileComment<'_>> {
         let before = text[..at].trim_end_matches([' ', '\t']);
         found.push(FileComment {
             text: text[at..end].trim_end(),
-            line: breaks.partition_point(|one| *one < at) + 1,
+            line: breaks.partition_point(|line_break| *line_break < at) + 1,
             starts_line: before.is_empty() || before.ends_with('\n'),
         });
     }

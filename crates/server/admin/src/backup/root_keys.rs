@@ -52,7 +52,7 @@ impl BackupRootKeys {
 }
 
 fn has_secret_configs(state: &State, seed: &ProjectSeed) -> bool {
-    state.environments(&seed.project).any(|one| state.marked_in(&one.id).next().is_some())
+    state.environments(&seed.project).any(|environment| state.marked_in(&environment.id).next().is_some())
 }
 
 /// One line for each root key that the state needs.

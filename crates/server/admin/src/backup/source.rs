@@ -34,11 +34,11 @@ pub(crate) async fn prepare(
                 "{from} is a pipe or a device, but a backup is read more than once: save it in a file first"
             );
         }
-        return one(wanted, decrypted(Path::new(from), keys.as_deref(), work)?);
+        return single_file(wanted, decrypted(Path::new(from), keys.as_deref(), work)?);
     }
     let (files, single) = place(from, keys)?;
     if let Some(single) = single {
-        return one(wanted, fetch(&files, &single, work).await?);
+        return single_file(wanted, fetch(&files, &single, work).await?);
     }
     let heads = FileStore::new(files.clone(), adapter_raft::read_backup_head, String::new());
     let mut names = list(&files, &heads, wanted).await?;
@@ -100,7 +100,7 @@ async fn apply(
 }
 
 /// Uses a single backup file. It holds only one state, so a target revision or time is refused.
-fn one(wanted: &WantedState, file: PathBuf) -> anyhow::Result<PathBuf> {
+fn single_file(wanted: &WantedState, file: PathBuf) -> anyhow::Result<PathBuf> {
     if wanted.incarnation.is_some() {
         bail!("--incarnation needs a backup folder or bucket, not a single backup file");
     }

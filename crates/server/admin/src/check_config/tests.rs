@@ -90,7 +90,8 @@ fn wrong_transit_settings_are_errors_and_unreadable_keys_are_warnings() {
     let wrong = load("transit = { url = 'http://vault.test', mount = 'a/../b', key = 'a@b' }");
     assert_eq!(fault_keys(wrong), ["key", "mount", "token_file"].map(|key| format!("secrets.transit.{key}")));
     let valid = load("key_dir = 'none'\ntransit = { url = 'http://vault.test', token_file = 'none' }");
-    let warned: Vec<String> = valid.expect("valid").warnings().into_iter().map(|one| one.key).collect();
+    let warned: Vec<String> =
+        valid.expect("valid").warnings().into_iter().map(|warning| warning.key).collect();
     assert_eq!(warned, ["secrets.key_dir", "secrets.transit", "secrets.transit.url"]);
 }
 

@@ -201,8 +201,9 @@ fn read_nodes(dir: &Path, prometheus: &[PrometheusEntry]) -> anyhow::Result<Vec<
         let egress = &settings.values.egress;
         let mut overrides = vec![("http.public_url".to_owned(), public_url.clone())];
         overrides.extend(egress.allow.is_empty().then(|| ("egress.allow".to_owned(), LOOPBACK.to_owned())));
-        overrides
-            .extend(prometheus.iter().zip(egress.prometheus.len()..).flat_map(|(one, at)| one.overrides(at)));
+        overrides.extend(
+            prometheus.iter().zip(egress.prometheus.len()..).flat_map(|(source, at)| source.overrides(at)),
+        );
         nodes.push(DevNode {
             public_url,
             has_console: http.console,

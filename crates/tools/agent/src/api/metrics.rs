@@ -22,10 +22,10 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
     registry.register(Box::new(repairs.clone()))?;
     for target in &status.targets {
         repairs.with_label_values(&[&target.path]).inc_by(target.repairs);
-        for one in TargetState::ALL {
+        for possible in TargetState::ALL {
             state
-                .with_label_values(&[target.path.as_str(), one.name()])
-                .set(f64::from(u8::from(one == target.state)));
+                .with_label_values(&[target.path.as_str(), possible.name()])
+                .set(f64::from(u8::from(possible == target.state)));
         }
         revision.with_label_values(&[&target.path]).set(number(target.revision));
     }

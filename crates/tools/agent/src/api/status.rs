@@ -103,7 +103,8 @@ pub fn targets(source: &Source) -> Vec<TargetStatus> {
         let Replica { state, trouble, .. } = followed.replica.borrow().clone();
         for at in &followed.targets {
             let mut errors = state.iter().flat_map(|state| state.unreadable.values());
-            if errors.any(|one| one.is_forbidden() && targets[*at].reason.as_ref() == Some(&one.detail)) {
+            if errors.any(|error| error.is_forbidden() && targets[*at].reason.as_ref() == Some(&error.detail))
+            {
                 targets[*at].state = TargetState::Unauthorized;
             }
         }

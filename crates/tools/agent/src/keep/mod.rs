@@ -295,7 +295,8 @@ impl KeptTarget {
         };
         let needs_all = changes && self.target.is_all_or_nothing();
         let mut errors = state.unreadable_among(&self.target.patterns);
-        let error = errors.find(|one| needs_all || !(state.has_document(&one.key) || may_lack(&one.key)))?;
+        let error =
+            errors.find(|error| needs_all || !(state.has_document(&error.key) || may_lack(&error.key)))?;
         Some(error.detail.clone())
     }
 

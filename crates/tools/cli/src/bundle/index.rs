@@ -245,7 +245,7 @@ pub fn children<'n, 'a>(node: &'n JsonNode<'a>) -> Vec<(String, &'n JsonNode<'a>
         JsonNode::Scalar(_) => Vec::new(),
         JsonNode::Array(items) => items.iter().enumerate().map(|(at, item)| (at.to_string(), item)).collect(),
         JsonNode::Object(members) => {
-            members.iter().map(|one| (one.name().into_owned(), &one.value)).collect()
+            members.iter().map(|member| (member.name().into_owned(), &member.value)).collect()
         }
     }
 }
@@ -254,7 +254,9 @@ pub fn member<'n, 'a>(node: &'n JsonNode<'a>, name: &str) -> Option<&'n JsonNode
     match node {
         JsonNode::Scalar(_) => None,
         JsonNode::Array(items) => items.get(name.parse::<usize>().ok()?),
-        JsonNode::Object(members) => members.iter().find(|one| one.name() == name).map(|one| &one.value),
+        JsonNode::Object(members) => {
+            members.iter().find(|member| member.name() == name).map(|member| &member.value)
+        }
     }
 }
 

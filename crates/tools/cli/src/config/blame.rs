@@ -44,7 +44,7 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         let failure = Failure::new(exit::NOT_FOUND, format!("{key} has no value at {pointer}"));
         return Err(failure.advise("an array of scalars counts as one value"));
     }
-    name_approvers(invocation, changes.iter_mut().filter_map(|one| one.review.as_mut())).await;
+    name_approvers(invocation, changes.iter_mut().filter_map(|change| change.review.as_mut())).await;
     let lines: Vec<BlameLine> = values
         .into_iter()
         .map(|value| BlameLine {
@@ -58,20 +58,23 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         .column("VALUE", |line| line.preview.clone())
         .column("LAYER", |line| line.environment.clone())
         .column("WHEN", |line| {
-            line.change.as_ref().map_or_else(|| "earlier".to_owned(), |one| ago(&one.item.created_at))
+            line.change.as_ref().map_or_else(|| "earlier".to_owned(), |change| ago(&change.item.created_at))
         })
         .column("BY", |line| {
             line.change
                 .as_ref()
-                .map(|one| author(&one.item, one.created_by_name.as_ref()))
+                .map(|change| author(&change.item, change.created_by_name.as_ref()))
                 .unwrap_or_default()
         })
         .column("MESSAGE", |line| {
-            line.change.as_ref().map(|one| one.item.message.clone()).unwrap_or_default()
+            line.change.as_ref().map(|change| change.item.message.clone()).unwrap_or_default()
         });
-    let reviewed = |line: &BlameLine| review(line.change.as_ref().and_then(|one| one.review.as_ref()));
-    let table =
-        if changes.iter().any(|one| one.review.is_some()) { table.column("REVIEW", reviewed) } else { table };
+    let reviewed = |line: &BlameLine| review(line.change.as_ref().and_then(|change| change.review.as_ref()));
+    let table = if changes.iter().any(|change| change.review.is_some()) {
+        table.column("REVIEW", reviewed)
+    } else {
+        table
+    };
     invocation.out.list(&lines, &table)?;
     if more {
         note("The document has more values. Select a part with --pointer.");

@@ -68,8 +68,10 @@ impl EnvironmentRollbackRun<'_> {
         }
         let own = format!("{}/{name}/", self.environment.project());
         let effects = &plan.answer.dry_run.effects;
-        let deleted =
-            effects.iter().filter(|one| one.action == "delete" && one.name.starts_with(&own)).count();
+        let deleted = effects
+            .iter()
+            .filter(|effect| effect.action == "delete" && effect.name.starts_with(&own))
+            .count();
         if deleted > 0 {
             let configs = counted(&deleted, "config");
             note(&format!(

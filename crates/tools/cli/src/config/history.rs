@@ -50,9 +50,11 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
         effective = true;
     }
     let mut versions = suggest(&environment, &key, versions).await?;
-    name_approvers(invocation, versions.iter_mut().filter_map(|one| one.review.as_mut())).await;
-    invocation.out.list(&versions, &table(effective, versions.iter().any(|one| one.review.is_some())))?;
-    let versions: Vec<HistoryItem> = versions.into_iter().map(|one| one.item).collect();
+    name_approvers(invocation, versions.iter_mut().filter_map(|version| version.review.as_mut())).await;
+    invocation
+        .out
+        .list(&versions, &table(effective, versions.iter().any(|version| version.review.is_some())))?;
+    let versions: Vec<HistoryItem> = versions.into_iter().map(|version| version.item).collect();
     if !effective && let Some(oldest) = versions.last() {
         mention(invocation, &environment, &key, oldest.version, &[]).await;
     } else if let Some(last) = versions.first().filter(|last| is_from_base(&environment, last)) {
@@ -66,18 +68,22 @@ async fn newest(history: Call, limit: usize) -> Result<Vec<Authored<HistoryItem>
 }
 
 fn table(effective: bool, reviewed: bool) -> ListTable<Authored<HistoryItem>> {
-    let table =
-        ListTable::new("versions", "VERSION", |one: &Authored<HistoryItem>| one.item.version.to_string())
-            .column("CHANGE", |one| kind(&one.item));
-    let table =
-        if effective { table.column("ENVIRONMENT", |one| origin(&one.item).to_owned()) } else { table };
+    let table = ListTable::new("versions", "VERSION", |version: &Authored<HistoryItem>| {
+        version.item.version.to_string()
+    })
+    .column("CHANGE", |version| kind(&version.item));
+    let table = if effective {
+        table.column("ENVIRONMENT", |version| origin(&version.item).to_owned())
+    } else {
+        table
+    };
     let table = table
-        .column("WHEN", |one| ago(&one.item.created_at))
-        .column("BY", |one| author(&one.item, one.created_by_name.as_ref()))
-        .minor_column("SCHEMA", |one| schema(one.item.schema.as_ref()))
-        .minor_column("REVISION", |one| one.item.revision.to_string())
-        .column("MESSAGE", |one| one.item.message.clone());
-    if reviewed { table.column("REVIEW", |one| review(one.review.as_ref())) } else { table }
+        .column("WHEN", |version| ago(&version.item.created_at))
+        .column("BY", |version| author(&version.item, version.created_by_name.as_ref()))
+        .minor_column("SCHEMA", |version| schema(version.item.schema.as_ref()))
+        .minor_column("REVISION", |version| version.item.revision.to_string())
+        .column("MESSAGE", |version| version.item.message.clone());
+    if reviewed { table.column("REVIEW", |version| review(version.review.as_ref())) } else { table }
 }
 
 /// One version with its review. [`Authored`] cannot read an item that has a document.
@@ -120,7 +126,7 @@ async fn one_version(
             let review = member
                 .review
                 .as_ref()
-                .map(|one| format!("\nReview: {}", review(Some(one))))
+                .map(|outcome| format!("\nReview: {}", review(Some(outcome))))
                 .unwrap_or_default();
             format!("Version {}, {} {}{review}\n\n{document}", item.version, kind(item), circumstances(item))
         },

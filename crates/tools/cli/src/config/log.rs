@@ -51,8 +51,8 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     let pages =
         call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages::<Authored<ActivityItem>>();
     let mut changes: Vec<Authored<ActivityItem>> =
-        pages.take(limit).try_take_while(|one| ready(Ok(is_recent(&one.item)))).try_collect().await?;
-    name_approvers(invocation, changes.iter_mut().filter_map(|one| one.review.as_mut())).await;
+        pages.take(limit).try_take_while(|change| ready(Ok(is_recent(&change.item)))).try_collect().await?;
+    name_approvers(invocation, changes.iter_mut().filter_map(|change| change.review.as_mut())).await;
     if args.diff && !changes.is_empty() {
         return print_diffs(invocation, changes, args.all_envs).await;
     }
@@ -63,10 +63,11 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     .column("KEY", |Authored { item, .. }| item.key.clone().unwrap_or_default())
     .column("CHANGE", |Authored { item, .. }| what(item))
     .column("WHEN", |Authored { item, .. }| ago(&item.change.created_at))
-    .column("BY", |one| author(&one.item.change, one.created_by_name.as_ref()))
+    .column("BY", |change| author(&change.item.change, change.created_by_name.as_ref()))
     .column("MESSAGE", |Authored { item, .. }| item.change.message.clone());
-    let is_reviewed = changes.iter().any(|one| one.review.is_some());
-    let table = if is_reviewed { table.column("REVIEW", |one| review(one.review.as_ref())) } else { table };
+    let is_reviewed = changes.iter().any(|change| change.review.is_some());
+    let table =
+        if is_reviewed { table.column("REVIEW", |change| review(change.review.as_ref())) } else { table };
     invocation.out.list(&changes, &table)
 }
 
@@ -119,7 +120,7 @@ async fn print_diffs(
     if invocation.out.is_text() {
         return invocation.out.long_text(&diffs.iter().map(LoggedDiff::text).collect::<Vec<_>>().join("\n"));
     }
-    let revision = |one: &LoggedDiff| one.change.item.change.revision.to_string();
+    let revision = |diff: &LoggedDiff| diff.change.item.change.revision.to_string();
     invocation.out.list(&diffs, &ListTable::new("changes", "REVISION", revision))
 }
 

@@ -72,10 +72,10 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
         if key_matches {
             hits.push(ProjectHit { key: key.clone(), environments, pointer: None, preview: None });
         }
-        for one in matches {
-            let pointer = Some(one.pointer);
-            let preview = Some(masked(&one.preview));
-            hits.push(ProjectHit { key: key.clone(), environments: one.environments, pointer, preview });
+        for matched in matches {
+            let pointer = Some(matched.pointer);
+            let preview = Some(masked(&matched.preview));
+            hits.push(ProjectHit { key: key.clone(), environments: matched.environments, pointer, preview });
         }
     }
     let table = ListTable::new("matches", "KEY", |hit: &ProjectHit| hit.key.clone())

@@ -264,7 +264,8 @@ impl FlagChange<'_> {
         if operations.is_empty() {
             return Ok(false);
         }
-        let names = operations.iter().map(|one| one.environment.as_str()).collect::<Vec<_>>().join(", ");
+        let names =
+            operations.iter().map(|operation| operation.environment.as_str()).collect::<Vec<_>>().join(", ");
         if self.args.change.review.at.is_some() {
             note(&format!("warning: with --at, this does not reach {names}; schedule it there too"));
             return Ok(false);

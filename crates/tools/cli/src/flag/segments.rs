@@ -49,7 +49,7 @@ impl SegmentBranches {
 
     /// Gives a segment a variant. The server fills in the copy of a new one.
     pub fn set(&mut self, segment: &str, variant: &str) {
-        if let Some(known) = self.0.iter_mut().find(|one| one.segment == segment) {
+        if let Some(known) = self.0.iter_mut().find(|branch| branch.segment == segment) {
             variant.clone_into(&mut known.variant);
             return;
         }
@@ -65,13 +65,13 @@ impl SegmentBranches {
     }
 
     pub fn position(&self, segment: &str) -> Option<usize> {
-        self.0.iter().position(|one| one.segment == segment)
+        self.0.iter().position(|branch| branch.segment == segment)
     }
 
     /// Returns whether the segment had a branch.
     pub fn remove(&mut self, segment: &str) -> bool {
         let before = self.0.len();
-        self.0.retain(|one| one.segment != segment);
+        self.0.retain(|branch| branch.segment != segment);
         self.0.len() < before
     }
 
@@ -82,7 +82,7 @@ impl SegmentBranches {
             return rest.map(str::to_owned);
         }
         let mut operands: Vec<_> =
-            self.0.iter().flat_map(|one| [one.copy.clone(), quoted(&one.variant)]).collect();
+            self.0.iter().flat_map(|branch| [branch.copy.clone(), quoted(&branch.variant)]).collect();
         let own = flag.object(TARGETING);
         match own.get("if").and_then(parse) {
             Some(JsonNode::Array(more)) if copied_segment(&more).is_none() => {
@@ -98,7 +98,7 @@ impl SegmentBranches {
 impl fmt::Display for SegmentBranches {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let terms: Vec<_> =
-            self.0.iter().map(|one| format!("{} to segment {}", one.variant, one.segment)).collect();
+            self.0.iter().map(|branch| format!("{} to segment {}", branch.variant, branch.segment)).collect();
         f.write_str(&terms.join(", "))
     }
 }

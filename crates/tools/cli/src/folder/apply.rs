@@ -125,7 +125,9 @@ impl Plan {
         if review.rollout.plan.is_none() {
             return Ok(());
         }
-        for EnvironmentDifference { name, .. } in self.environments.iter().filter(|one| one.changes_base()) {
+        for EnvironmentDifference { name, .. } in
+            self.environments.iter().filter(|environment| environment.changes_base())
+        {
             let text =
                 format!("a change of the base of {name} cannot be staged: it reaches all instances at once");
             match project.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await {
@@ -143,7 +145,10 @@ _ => return Err(Failure::usage(text).detail("nothing was changed").advise(format
     /// proposed one after the other, each once the one before it was applied.
     fn require_proposable(&self, review: &ReviewArgs) -> Result {
         let environments = |step: fn(&EnvironmentDifference) -> Option<PlanStepBody>| {
-            self.environments.iter().filter(move |one| step(one).is_some()).map(EnvironmentDifference::place)
+            self.environments
+                .iter()
+                .filter(move |environment| step(environment).is_some())
+                .map(EnvironmentDifference::place)
         };
         let steps: Vec<String> = environments(EnvironmentDifference::preparation)
             .chain(self.schemas.iter().map(|schema| format!("schema {}", schema.name)))

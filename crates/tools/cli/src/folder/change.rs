@@ -221,9 +221,10 @@ impl PlannedChange {
     }
 
     fn suspects(&self) -> Vec<Suspect> {
-        let is_sealed = |one: &Suspect| self.secrets.iter().any(|secret| is_within(&one.pointer, secret));
+        let is_sealed =
+            |suspect: &Suspect| self.secrets.iter().any(|secret| is_within(&suspect.pointer, secret));
         let found = self.after.iter().flat_map(|after| suspect::find(&self.key, after));
-        found.filter(|one| one.reason.is_encrypted() || !is_sealed(one)).collect()
+        found.filter(|suspect| suspect.reason.is_encrypted() || !is_sealed(suspect)).collect()
     }
 
     /// Whether the config is in an environment with a base.

@@ -154,7 +154,9 @@ impl Plan {
                 }
             };
         }
-        for environment in self.environments.iter().filter(|one| !completes && one.completion().is_some()) {
+        for environment in
+            self.environments.iter().filter(|environment| !completes && environment.completion().is_some())
+        {
             note(&format!(
                 "warning: the plan is too large for one check, so the documents of {} are checked only at the end of \
                  `apply`",
@@ -189,7 +191,9 @@ impl Plan {
 
     fn steps<'a>(&self, group: &[ConfigBatch<'a>], completes: bool) -> Vec<(PlanStepBody, StepSource<'a>)> {
         let environments = |step: fn(&EnvironmentDifference) -> Option<PlanStepBody>| {
-            self.environments.iter().filter_map(move |one| Some((step(one)?, StepSource::Place(one.place()))))
+            self.environments.iter().filter_map(move |environment| {
+                Some((step(environment)?, StepSource::Place(environment.place())))
+            })
         };
         let mut steps: Vec<_> = environments(EnvironmentDifference::preparation).collect();
         for schema in &self.schemas {

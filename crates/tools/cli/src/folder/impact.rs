@@ -24,9 +24,11 @@ impl Plan {
         if protected.is_empty() {
             return;
         }
-        let existing = self.environments.iter().filter(|one| !one.is_new);
-        let environments = existing
-            .flat_map(|one| [one.preparation(), one.completion()].map(|step| one.call(project, step, None)));
+        let existing = self.environments.iter().filter(|environment| !environment.is_new);
+        let environments = existing.flat_map(|environment| {
+            [environment.preparation(), environment.completion()]
+                .map(|step| environment.call(project, step, None))
+        });
         let calls = environments.flatten().chain(self.schemas.iter().map(|schema| schema.call(project)));
         let mut impacts = Vec::new();
         for call in calls {

@@ -74,7 +74,7 @@ async fn outdated(
     stored: &ServerConfig,
     file: &Document,
 ) -> Vec<String> {
-    let value = |document: &Document, pointer: &str| at(document, pointer).map(|one| compact(one.as_str()));
+    let value = |document: &Document, pointer: &str| at(document, pointer).map(|part| compact(part.as_str()));
     let sealed = mask::sealed_pointers(file);
     let (mut found, mut plain): (Vec<_>, Vec<_>) = stored
         .content

@@ -67,7 +67,7 @@ impl Plan {
             return;
         }
         let bases: BTreeSet<String> =
-            self.environments.iter().filter_map(|one| one.new_base().cloned()).collect();
+            self.environments.iter().filter_map(|environment| environment.new_base().cloned()).collect();
         for base in bases {
             self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
         }
@@ -109,10 +109,15 @@ impl Plan {
 
     async fn try_configs(&self, project: &ProjectClient) -> PlanTrial {
         let mut trial = PlanTrial::default();
-        let has_new_bases = self.environments.iter().any(|one| !one.is_new && one.new_base().is_some());
+        let has_new_bases = self
+            .environments
+            .iter()
+            .any(|environment| !environment.is_new && environment.new_base().is_some());
         for batch in self.batches() {
             let mut transaction = body(batch, None);
-            let is_new = |name: &str| self.environments.iter().any(|one| one.is_new && one.name == name);
+            let is_new = |name: &str| {
+                self.environments.iter().any(|environment| environment.is_new && environment.name == name)
+            };
             transaction.operations.retain(|operation| !is_new(&operation.environment));
             let is_refused = trial.add(project, &transaction).await.is_none();
             if is_refused || has_new_bases {

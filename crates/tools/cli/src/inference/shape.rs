@@ -174,7 +174,7 @@ fn value_count(node: &JsonNode<'_>) -> usize {
 
 fn one_or_list<S: Serializer>(names: &[&str], serializer: S) -> std::result::Result<S::Ok, S::Error> {
     match names {
-        [one] => one.serialize(serializer),
+        [only] => only.serialize(serializer),
         _ => names.serialize(serializer),
     }
 }

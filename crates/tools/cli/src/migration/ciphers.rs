@@ -22,7 +22,9 @@ pub fn keep_entered(
         let Some(stored) = present.own.get(key).map(|config| &config.content) else { continue };
         let suspects = suspect::find(key, &file.content);
         for secret in stored.secrets() {
-            if suspects.iter().any(|one| one.reason.is_encrypted() && is_within(&one.pointer, secret))
+            if suspects
+                .iter()
+                .any(|suspect| suspect.reason.is_encrypted() && is_within(&suspect.pointer, secret))
                 && let Some(ciphertext) = at(stored, secret)
             {
                 let mut named = file.content.secrets().to_vec();

@@ -48,7 +48,8 @@ pub async fn run(invocation: &Invocation, verb: AccessVerb) -> Result {
         let table = ListTable::new(what, "NAME", name)
             .column("GRANT", source)
             .column("THROUGH BASE", |grant| {
-                let bases: BTreeSet<&str> = grant.through_bases.iter().map(|one| one.base.as_str()).collect();
+                let bases: BTreeSet<&str> =
+                    grant.through_bases.iter().map(|inherited| inherited.base.as_str()).collect();
                 Vec::from_iter(bases).join(" ")
             })
             .minor_column("PRINCIPAL", |grant| grant.principal.clone());
@@ -109,11 +110,14 @@ fn source(grant: &AccessGrantBody) -> String {
 fn paragraph(grant: &AccessGrantBody) -> String {
     let mut lines = vec![format!("{}: {}", inert(&name(grant)), source(grant))];
     lines.extend(grant.permissions.iter().cloned());
-    lines.extend(grant.through_bases.iter().map(|one| {
-        if one.base == one.environment {
-            format!("{} in {}, through an environment above it", one.permission, one.environment)
+    lines.extend(grant.through_bases.iter().map(|inherited| {
+        if inherited.base == inherited.environment {
+            format!("{} in {}, through an environment above it", inherited.permission, inherited.environment)
         } else {
-            format!("{} in {}, through its base {}", one.permission, one.environment, one.base)
+            format!(
+                "{} in {}, through its base {}",
+                inherited.permission, inherited.environment, inherited.base
+            )
         }
     }));
     lines.join("\n  ")

@@ -82,11 +82,16 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
     match command {
         ContractVerb::List { key } => {
             let call = invocation.environment()?.call(Method::GET, &["contracts"]).query_if("key", key);
-            let table = ListTable::new("contracts", "CONSUMER", |one: &ContractBody| inert(&one.consumer))
-                .column("KEY", |one| inert(&one.key))
-                .column("STATE", |one| if one.suspended { "suspended" } else { "in force" }.to_owned())
-                .column("KEPT", |one| if one.permanent { "always" } else { "while in use" }.to_owned())
-                .column("CHANGED", |one| ago(&one.updated_at));
+            let table =
+                ListTable::new("contracts", "CONSUMER", |contract: &ContractBody| inert(&contract.consumer))
+                    .column("KEY", |contract| inert(&contract.key))
+                    .column("STATE", |contract| {
+                        if contract.suspended { "suspended" } else { "in force" }.to_owned()
+                    })
+                    .column("KEPT", |contract| {
+                        if contract.permanent { "always" } else { "while in use" }.to_owned()
+                    })
+                    .column("CHANGED", |contract| ago(&contract.updated_at));
             out.list(&call.pages().all().await?, &table)
         }
         ContractVerb::Get(name) => {

@@ -187,17 +187,23 @@ fn health(instance: &InstanceBody) -> String {
 }
 
 fn problems(instance: &InstanceBody) -> Vec<String> {
-    let (held_back, rejected): (Vec<_>, Vec<_>) = instance.rejected.iter().partition(|one| is_held_back(one));
-    let configs = rejected.into_iter().map(|one| format!("rejects {}", key_and_reason(one)));
-    let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Rejected);
-    let candidates = candidates.map(|one| {
-        format!("rejects change request {}: {}", one.id, one.reason.as_deref().unwrap_or("no reason"))
+    let (held_back, rejected): (Vec<_>, Vec<_>) =
+        instance.rejected.iter().partition(|rejection| is_held_back(rejection));
+    let configs = rejected.into_iter().map(|rejection| format!("rejects {}", key_and_reason(rejection)));
+    let candidates =
+        instance.changes.iter().filter(|candidate| candidate.state == CandidateStateBody::Rejected);
+    let candidates = candidates.map(|candidate| {
+        format!(
+            "rejects change request {}: {}",
+            candidate.id,
+            candidate.reason.as_deref().unwrap_or("no reason")
+        )
     });
     let duplicate = instance.duplicate.then(|| "two processes report with this id".to_owned());
     let reason = instance.health.as_ref().and_then(|health| health.reason.as_ref());
     let unhealthy = reason.map(|reason| format!("unhealthy: {reason}"));
     let others = [
-        named(held_back.iter().map(|one| one.key.clone())).map(|keys| format!("holds back {keys}")),
+        named(held_back.iter().map(|config| config.key.clone())).map(|keys| format!("holds back {keys}")),
         crash_text(instance),
         unhealthy,
         duplicate,
@@ -210,7 +216,8 @@ fn problems(instance: &InstanceBody) -> Vec<String> {
 fn page(instance: &InstanceBody) -> String {
     let prefixes = instance.prefixes.iter().map(|prefix| format!("{prefix}*"));
     let reads: Vec<String> = instance.keys.iter().cloned().chain(prefixes).collect();
-    let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Applied);
+    let candidates =
+        instance.changes.iter().filter(|candidate| candidate.state == CandidateStateBody::Applied);
     let enrolled = if instance.enrolled { " (enrolled)" } else { "" };
     let mut facts = vec![
         ("Labels", label_terms(&instance.labels).join(" ")),
@@ -223,7 +230,9 @@ fn page(instance: &InstanceBody) -> String {
         ("Boot id", instance.boot_id.clone()),
         ("Restarts", format!("{} without a goodbye", instance.restarts)),
     ];
-    facts.extend(candidates.map(|one| ("Runs", format!("the candidate of change request {}", one.id))));
+    facts.extend(
+        candidates.map(|candidate| ("Runs", format!("the candidate of change request {}", candidate.id))),
+    );
     facts.extend(instance.measures.iter().flat_map(measure_facts));
     for (name, counts) in &instance.signals {
         facts.push(("Signal", format!("{name}: {} bad of {}", counts.bad, counted(&counts.total, "event"))));

@@ -10,11 +10,11 @@ pub async fn list(invocation: &Invocation) -> Result {
     let limited: LimitedListBody =
         invocation.call(Method::GET, &["cluster", "limited-principals"])?.json().await?;
     let what = "principal was limited in the last hour";
-    let table = ListTable::new(what, "PRINCIPAL", |one: &LimitedPrincipalBody| one.principal.clone())
-        .column("PROJECT", |one| one.project.clone().unwrap_or_default())
-        .column("LIMIT", |one| one.limit.clone())
-        .column("REFUSED", |one| one.refused.to_string())
-        .column("LAST", |one| ago(&one.last_refused_at));
+    let table = ListTable::new(what, "PRINCIPAL", |limited: &LimitedPrincipalBody| limited.principal.clone())
+        .column("PROJECT", |limited| limited.project.clone().unwrap_or_default())
+        .column("LIMIT", |limited| limited.limit.clone())
+        .column("REFUSED", |limited| limited.refused.to_string())
+        .column("LAST", |limited| ago(&limited.last_refused_at));
     invocation.out.list(&limited.items, &table)?;
     if limited.unreported_members > 0 {
         note(&format!(

@@ -421,7 +421,8 @@ fn describe(policy: &PolicyBody) -> String {
     });
     let rule = format!("A change to {} needs {approvals}{from}.", policy.environment);
     let facts = policy.min_plan.iter().flat_map(plan_lines);
-    let exceptions = policy.exceptions.iter().map(|one| policy_exception::describe(one, policy.approvals));
+    let exceptions =
+        policy.exceptions.iter().map(|exception| policy_exception::describe(exception, policy.approvals));
     let plan =
         policy.min_plan.as_ref().map(|_| "Documents need a rollout, at least as careful as this:".to_owned());
     [rule]

@@ -91,7 +91,7 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
     let wanted = options_text(&matched.body());
     let edit = |policy: &mut PolicyPut| {
         let exceptions = policy.exceptions.get_or_insert_default();
-        let found = exceptions.iter().position(|one| options_text(one) == wanted);
+        let found = exceptions.iter().position(|exception| options_text(exception) == wanted);
         let ExceptionVerb::Set(args) = command else {
             let missing = Failure::new(exit::NOT_FOUND, format!("{name} has no exception for {wanted}"));
             exceptions.remove(

@@ -131,7 +131,8 @@ async fn list(invocation: &Invocation, args: RolloutListArgs) -> Result {
     let project = invocation.project()?;
     let call = whole(project.call(Method::GET, &["changes"]));
     let requests = call.query_if("environment", invocation.target.explicit_environment()).pages();
-    let is_listed = |one: &ChangeRequestBody| ready(is_in_progress(one) || args.all && one.stage.is_some());
+    let is_listed =
+        |request: &ChangeRequestBody| ready(is_in_progress(request) || args.all && request.stage.is_some());
     let mut rollouts: Vec<_> = requests.try_filter(is_listed).take(args.limit).try_collect().await?;
     // The items of a list have no progress.
     for request in rollouts.iter_mut().filter(|request| is_in_progress(request)) {

@@ -162,7 +162,7 @@ fn remarks(members: &[MemberKeysBody]) -> impl Iterator<Item = &'static str> {
     let differ = members
         .iter()
         .zip(members.iter().skip(1))
-        .any(|(one, next)| one.current_root_key != next.current_root_key);
+        .any(|(member, next)| member.current_root_key != next.current_root_key);
     let differing = differ.then_some(
         "The members have different current keys. Copy one key file to all of them, under the highest number, and \
          overwrite no key.",

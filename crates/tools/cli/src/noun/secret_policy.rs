@@ -44,9 +44,9 @@ fn text(project: &str, policy: &SecretPolicyBody) -> String {
     if policy.overdue.is_empty() {
         return rule;
     }
-    let table = ListTable::new("values", "KEY", |one: &OverdueSecretBody| one.key.clone())
-        .column("ENVIRONMENT", |one| one.environment.clone())
-        .column("POINTER", |one| inert(&one.pointer))
-        .column("WRITTEN", |one| ago(&one.written_at));
+    let table = ListTable::new("values", "KEY", |secret: &OverdueSecretBody| secret.key.clone())
+        .column("ENVIRONMENT", |secret| secret.environment.clone())
+        .column("POINTER", |secret| inert(&secret.pointer))
+        .column("WRITTEN", |secret| ago(&secret.written_at));
     format!("{rule} These are older:\n{}", table.render(&policy.overdue, None))
 }

@@ -17,7 +17,11 @@ pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Re
         }
         Some(Code::ChangeStale)
             if verb == "retry"
-                && invocation.project()?.change_request(id).await.is_ok_and(|one| one.state == "open") =>
+                && invocation
+                    .project()?
+                    .change_request(id)
+                    .await
+                    .is_ok_and(|request| request.state == "open") =>
         {
             of_stale(id)
         }
@@ -28,7 +32,7 @@ pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Re
                 _ => None,
             };
             match request.as_ref().filter(|_| verb != "retry").and_then(way_back) {
-                _ if verb == "retry" && request.as_ref().is_some_and(|one| one.stale) => of_stale(id),
+                _ if verb == "retry" && request.as_ref().is_some_and(|request| request.stale) => of_stale(id),
                 Some(other) => format!("to take it back: guardian change {other} {id}"),
                 None => format!("see its state: {show}"),
             }

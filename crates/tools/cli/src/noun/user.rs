@@ -169,7 +169,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
         UserCommand::Confirm(UserArg { user }) => {
             let id = id(invocation, &user).await?;
             // A caller who may confirm users may lack the permission to list them.
-            let was_free = locked(invocation).await.is_ok_and(|all| all.iter().all(|one| one.id != id));
+            let was_free = locked(invocation).await.is_ok_and(|all| all.iter().all(|user| user.id != id));
             call(Method::POST, &[&id, "confirm"]).send().await?;
             out.text(&if was_free { format!("{user} is not locked.") } else { format!("Unlocked {user}.") })
         }

@@ -76,14 +76,14 @@ pub fn sparkline(values: impl Iterator<Item = Option<f64>>, floor: f64, highest:
 /// The measurements as bars, the oldest first, with their range. `None` for fewer than two.
 pub fn history_line(history: &[MeasurementBody], show: fn(f64) -> String) -> Option<String> {
     let [first, .., last] = history else { return None };
-    let values = history.iter().filter_map(|one| one.value);
+    let values = history.iter().filter_map(|sample| sample.value);
     let lowest = values.clone().reduce(f64::min)?;
     let highest = values.reduce(f64::max)?;
     // The scale includes 0, so that noise does not look like a rise.
     let floor = lowest.min(0.0);
-    let bars = sparkline(history.iter().map(|one| one.value), floor, highest);
+    let bars = sparkline(history.iter().map(|sample| sample.value), floor, highest);
     let time = span((parse_time(&last.at)? - parse_time(&first.at)?).whole_seconds().unsigned_abs());
-    let failing = history.iter().filter(|one| one.failing).count();
+    let failing = history.iter().filter(|sample| sample.failing).count();
     Some(format!(
         "  {bars}  over {time}: {} to {}, {failing} of {} out of bounds",
         show(lowest),

@@ -58,10 +58,10 @@ impl Printer {
     fn lines<T>(&mut self, ends: [char; 2], parts: &[T], part: impl Fn(&mut Self, &T)) {
         self.out.push(ends[0]);
         self.depth += 1;
-        for (at, one) in parts.iter().enumerate() {
+        for (at, item) in parts.iter().enumerate() {
             self.out += if at > 0 { ",\n" } else { "\n" };
             self.out += &INDENT.repeat(self.depth);
-            part(self, one);
+            part(self, item);
         }
         self.depth -= 1;
         if !parts.is_empty() {

@@ -27,7 +27,8 @@ pub fn cohort(stage: &StageBody) -> String {
 
 /// The stages of a plan, in the syntax of `--stages`.
 pub fn stages_text(plan: &RolloutPlanBody) -> String {
-    let stages = plan.stages.iter().map(|one| format!("{}+{}", cohort(one), span(one.bake_seconds.into())));
+    let stages =
+        plan.stages.iter().map(|stage| format!("{}+{}", cohort(stage), span(stage.bake_seconds.into())));
     stages.collect::<Vec<_>>().join(",")
 }
 
@@ -98,17 +99,17 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
     lines.extend(detection_lines(&readers.detection));
     lines.extend(unstaged_lines(readers));
     lines.extend(unpermitted_line(readers));
-    lines.extend(readers.contracts.iter().map(|one| {
-        let verb = if one.result == "satisfied" { "is" } else { "would be" };
-        let place = format!("{}/{}", one.environment, one.key);
-        inert(&format!("The contract of {} for {place} {verb} {}.", one.consumer, one.result))
+    lines.extend(readers.contracts.iter().map(|contract| {
+        let verb = if contract.result == "satisfied" { "is" } else { "would be" };
+        let place = format!("{}/{}", contract.environment, contract.key);
+        inert(&format!("The contract of {} for {place} {verb} {}.", contract.consumer, contract.result))
     }));
     lines
 }
 
 /// Names the changed configs that no instance reads.
 pub fn untested_line(untested: &[UntestedKeyBody]) -> Option<String> {
-    let configs = named(untested.iter().map(|one| format!("{}/{}", one.environment, one.key)))?;
+    let configs = named(untested.iter().map(|config| format!("{}/{}", config.environment, config.key)))?;
     Some(format!("Untested: no instance uses {configs}."))
 }
 

@@ -90,7 +90,7 @@ impl<'a> RolloutView<'a> {
             [
                 (at + 1).to_string(),
                 planned(at).map(cohort).unwrap_or_default(),
-                planned(at).map(|one| span(one.bake_seconds.into())).unwrap_or_default(),
+                planned(at).map(|stage| span(stage.bake_seconds.into())).unwrap_or_default(),
                 if has_begun_or_will { stage.expected.to_string() } else { String::new() },
                 inert(&stage.state),
             ]
@@ -114,7 +114,7 @@ impl<'a> RolloutView<'a> {
         lines.extend(group_lines(&self.rollout.groups, counts_heading));
         lines.extend(self.counts_line("Instances"));
         for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
-            lines.extend(self.instances(states).iter().map(|one| format!("  {one}")));
+            lines.extend(self.instances(states).iter().map(|line| format!("  {line}")));
         }
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());
@@ -133,12 +133,20 @@ impl<'a> RolloutView<'a> {
 
     /// Names the instances that have not returned after an abort or an undo.
     pub fn still_running(self) -> Option<String> {
-        let names = self.rollout.still_running.iter().map(|one| format!("{} in {}", one.id, one.environment));
+        let names = self
+            .rollout
+            .still_running
+            .iter()
+            .map(|instance| format!("{} in {}", instance.id, instance.environment));
         named(names).map(|names| format!("Still running the change: {names}."))
     }
 
     fn not_recovered(self) -> Option<String> {
-        let names = self.rollout.not_recovered.iter().map(|one| format!("{} in {}", one.id, one.environment));
+        let names = self
+            .rollout
+            .not_recovered
+            .iter()
+            .map(|instance| format!("{} in {}", instance.id, instance.environment));
         named(names).map(|names| format!("Still failing or hanging without the change: {names}."))
     }
 
@@ -155,7 +163,8 @@ impl<'a> RolloutView<'a> {
     /// The instances, signals and checks that did not succeed, and what follows.
     pub fn failures(self) -> Vec<String> {
         let mut lines = self.instances(&["rejected", "lost", "restarted", "pending"]);
-        let checks = self.rollout.checks.iter().filter(|one| matches!(&*one.state, "failing" | "no_data"));
+        let checks =
+            self.rollout.checks.iter().filter(|check| matches!(&*check.state, "failing" | "no_data"));
         lines.extend(checks.map(|check| format!("check {}", self.check(check))));
         lines.extend(self.failing_signals());
         lines.extend(self.worse_measures());
@@ -173,11 +182,12 @@ impl<'a> RolloutView<'a> {
     }
 
     fn instances(self, states: &[&str]) -> Vec<String> {
-        let found = self.rollout.instances.iter().filter(|one| states.contains(&one.state.as_str()));
+        let found =
+            self.rollout.instances.iter().filter(|instance| states.contains(&instance.state.as_str()));
         let mut lines: Vec<String> = found
-            .map(|one| {
-                let reason = one.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
-                inert(&format!("{} in {}: {}{reason}", one.id, one.environment, one.state))
+            .map(|instance| {
+                let reason = instance.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+                inert(&format!("{} in {}: {}{reason}", instance.id, instance.environment, instance.state))
             })
             .collect();
         if lines.len() > INSTANCES_SHOWN_MAX {

@@ -56,7 +56,8 @@ impl<'a> SuspectReport<'a> {
         let warn = |Suspect { pointer, reason, .. }: &Suspect| {
             note(&inert(&format!("warning: {environment}/{key}: {} {}", place(pointer), reason.text())));
         };
-        let (ciphers, plain): (Vec<_>, Vec<_>) = suspects.iter().partition(|one| one.reason.is_encrypted());
+        let (ciphers, plain): (Vec<_>, Vec<_>) =
+            suspects.iter().partition(|suspect| suspect.reason.is_encrypted());
         plain.into_iter().for_each(warn);
         if !pointers.is_empty() {
             let options: Vec<&str> = pointers.iter().flat_map(|pointer| ["--seal", pointer]).collect();

@@ -42,8 +42,8 @@ pub fn sealable(suspects: &[Suspect]) -> Vec<String> {
 
 /// The name of the value in `{"name": …, "value": …}`.
 fn pair_name(previous: Option<&Leaf>, leaf: &Leaf) -> Option<String> {
-    let previous =
-        previous.filter(|one| one.names().last() == Some("name") && leaf.names().last() == Some("value"))?;
+    let previous = previous
+        .filter(|sibling| sibling.names().last() == Some("name") && leaf.names().last() == Some("value"))?;
     (previous.path.split_last()?.1 == leaf.path.split_last()?.1).then(|| previous.plain())
 }
 

@@ -15,8 +15,10 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, bases: &BTr
     let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
     let all = list.pages::<EnvironmentDetail>().all().await.unwrap_or_default();
     let base_of =
-        |name: &str| all.iter().find(|one| one.environment.name == name)?.environment.base.as_deref();
-    for name in all.iter().filter(|one| one.secrets_withheld).map(|one| one.environment.name.as_str()) {
+        |name: &str| all.iter().find(|listed| listed.environment.name == name)?.environment.base.as_deref();
+    for name in
+        all.iter().filter(|listed| listed.secrets_withheld).map(|listed| listed.environment.name.as_str())
+    {
         let Some(base) = base_of(name) else { continue };
         if successors(Some(base), |name| base_of(name)).take(all.len()).any(|below| bases.contains(below)) {
             note(&format!(

@@ -39,7 +39,7 @@ fn empty_cohort(request: &ChangeRequestBody, readers: &ReadersBody) -> Option<St
             "start one, or run {end} and let the policy allow the change: `guardian policy set {0} --allow-untested \
              --propose --wait`, or `guardian policy exception set {0} --key {1} --propose --wait`",
             policy.environment,
-            readers.untested.first().map_or("KEY", |one| &one.key)
+            readers.untested.first().map_or("KEY", |config| &config.key)
         ),
     };
     Some(format!("warning: no instance is in the first stage, which cannot pass without one; {next}"))

@@ -68,13 +68,14 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
         EnrolmentVerb::List => {
             let all =
                 whole(invocation.project()?.call(Method::GET, &["enrolled-instances"])).pages().all().await?;
-            let table =
-                ListTable::new("enrolled instances", "ID", |one: &EnrolledInstanceBody| one.id.clone())
-                    .column("ENROLLED", |one| ago(&one.enrolled_at))
-                    .column("JOIN TOKEN", |one| one.join_token.clone())
-                    .minor_column("ENVIRONMENTS", |one| environments(&one.access))
-                    .column_if_used(&all, "PREFIXES", |one| prefixes(&one.access))
-                    .minor_column("LABELS", |one| labels(&one.access));
+            let table = ListTable::new("enrolled instances", "ID", |instance: &EnrolledInstanceBody| {
+                instance.id.clone()
+            })
+            .column("ENROLLED", |instance| ago(&instance.enrolled_at))
+            .column("JOIN TOKEN", |instance| instance.join_token.clone())
+            .minor_column("ENVIRONMENTS", |instance| environments(&instance.access))
+            .column_if_used(&all, "PREFIXES", |instance| prefixes(&instance.access))
+            .minor_column("LABELS", |instance| labels(&instance.access));
             out.list(&all, &table)
         }
         EnrolmentVerb::Deregister { id, change } => {
@@ -92,7 +93,7 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
                 Failure::usage("the folder has the enrolment of another instance")
                     .advise("use another folder")
             };
-            let enrolled = folder.enrolment()?.filter(|one| one.id == id).ok_or_else(other)?;
+            let enrolled = folder.enrolment()?.filter(|enrolment| enrolment.id == id).ok_or_else(other)?;
             out.value(&enrolled, &id, || format!("Enrolled {id} in the project {}.", enrolled.access.project))
         }
         EnrolmentVerb::Token(folder) => {
