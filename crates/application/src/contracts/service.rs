@@ -47,14 +47,18 @@ impl Contracts {
                 .await?;
             ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
             require_environment(&view, &id.config.environment_id())?;
+
             if let Some(earlier) = self.writer.replayed(ctx).await? {
                 return earlier.changed();
             }
+
             let is_same = |old: &&Contract| {
                 (old.digest, old.is_permanent, old.is_suspended) == (schema.digest(), is_permanent, false)
             };
-            if let Some(same) =
-                view.state.contract(&id).filter(is_same).filter(|_| !ctx.dry_run && ctx.idempotency.is_none())
+            // A request with an idempotency key is committed anyway, so that its response is stored for retries.
+            let is_plain_write = !ctx.dry_run && ctx.idempotency.is_none();
+            if let Some(same) = view.state.contract(&id).filter(is_same)
+                && is_plain_write
             {
                 return Ok(ChangeResult::new(
                     Receipt::Contract(Box::new(same.clone())),
@@ -62,6 +66,7 @@ impl Contracts {
                     CommitMode::Committed,
                 ));
             }
+
             let validator = self.checks.compile_contract(&view, &id, &schema).await?;
             self.require_satisfied(ctx, &view, &id, &*validator).await?;
             let new = ContractRegistration {
@@ -72,6 +77,8 @@ impl Contracts {
             };
             self.committer.commit(ctx, Command::Contract(ContractCommand::Register(new))).await
         };
+
+        // `Attempts` itself retries if `decide` finds that the config has changed since the check.
         Attempts::repeat(&self.writer, ctx, attempt, |_| false).await?.map(|receipt| match receipt {
             Receipt::Contract(contract) => Ok(*contract),
             _ => Err(Error::unexpected_receipt()),
@@ -102,12 +109,15 @@ impl Contracts {
                 served.push((candidate.config(ctx, view, config).await?, Some(candidate.number)));
             }
         }
-        for (found, candidate) in served {
-            let violations = match found.and_then(|found| found.config.content) {
+
+        for (resolved, candidate) in served {
+            let violations = match resolved.and_then(|resolved| resolved.config.content) {
                 Some(document) => {
+                    // The caller chooses the schema, and could use it to test guesses of a secret.
                     self.secrets.require_secrets(ctx, view, document.has_secrets().then_some(config))?;
                     self.secrets.stored_violations(ctx, view, config, &document, validator).await?
                 }
+                // A config that does not exist yet breaks no contract, but a candidate that lacks it does.
                 None => candidate.map(|_| absence_violation()).into_iter().collect(),
             };
             if !violations.is_empty() {
@@ -163,8 +173,9 @@ impl Contracts {
                 })?,
         }
         require_environment(&view, environment)?;
-        let is_wanted = |one: &&Contract| {
-            key.is_none_or(|key| one.id.config.key == *key) && reads(&one.id.config).is_ok()
+
+        let is_wanted = |contract: &&Contract| {
+            key.is_none_or(|key| contract.id.config.key == *key) && reads(&contract.id.config).is_ok()
         };
         Ok(AtRevision::new(view.state.contracts_in(environment).filter(is_wanted).cloned().collect(), &view))
     }

@@ -41,11 +41,11 @@ impl Contracts {
 impl ContractJob {
     /// The suspended contracts whose documents may have changed without a write.
     fn untried<'a>(&self, state: &'a State) -> Vec<&'a Contract> {
-        let has_news = |one: &Contract| {
-            let mark = state.rollout_mark(&one.id.config.environment_id());
-            mark > one.revision && self.tried.get(&one.id) != Some(&mark)
+        let has_news = |contract: &Contract| {
+            let mark = state.rollout_mark(&contract.id.config.environment_id());
+            mark > contract.revision && self.tried.get(&contract.id) != Some(&mark)
         };
-        state.all_contracts().filter(|one| one.is_suspended && has_news(one)).collect()
+        state.all_contracts().filter(|contract| contract.is_suspended && has_news(contract)).collect()
     }
 
     /// Notes which contracts have a live instance, and returns those to retire.
@@ -53,23 +53,27 @@ impl ContractJob {
         let mut before = std::mem::take(&mut self.seen);
         let mut live = None;
         let mut unused = Vec::new();
-        for contract in state.all_contracts().filter(|one| !one.is_permanent) {
+        for contract in state.all_contracts().filter(|contract| !contract.is_permanent) {
             let id = &contract.id;
             let environment = contract.id.config.environment_id();
+            // Neighbouring contracts of one environment share one look at its instances.
             live.take_if(|(loaded, _)| *loaded != environment);
             let (_, instances) = live
                 .get_or_insert_with(|| (environment.clone(), self.own.fleet.instances(state, &environment)));
-            let is_used = instances.iter().filter(|one| one.silent < LOST_AFTER).any(|one| {
-                let consumers = &one.report.consumers;
-                one.report.reads.covers(&id.config.key)
+            let is_used = instances.iter().filter(|instance| instance.silent < LOST_AFTER).any(|instance| {
+                let consumers = &instance.report.consumers;
+                instance.report.reads.covers(&id.config.key)
                     && (consumers.is_empty() || consumers.contains(&id.consumer))
             });
+
+            // The time without an instance starts again when the contract is used or registered anew.
             let earlier =
                 before.remove(id).filter(|(revision, _)| *revision == contract.revision && !is_used);
             let since = earlier.map_or(time.uptime, |(_, since)| since);
             unused.extend(time.left(since, RETIRED_AFTER).is_zero().then_some(contract));
             self.seen.insert(id.clone(), (contract.revision, since));
         }
+
         self.swept = time.uptime;
         unused
     }
@@ -117,6 +121,8 @@ impl Job for ContractJob {
             let view = self.own.replica.view(Freshness::STALE).await?;
             let ctx = self.own.replica.system_context();
             let state = &view.state;
+
+            // Followers sweep too, so that a new leader does not begin the wait for a retirement again.
             let unused = if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
                 self.sweep(state, time)
             } else {
@@ -125,7 +131,8 @@ impl Job for ContractJob {
             if time.term.is_none() || state.header().read_only {
                 return Ok(None);
             }
-            self.tried.retain(|id, _| state.contract(id).is_some_and(|one| one.is_suspended));
+
+            self.tried.retain(|id, _| state.contract(id).is_some_and(|contract| contract.is_suspended));
             let mut failure = None;
             for contract in self.untried(state) {
                 match self.resume(&ctx, &view, contract).await {
@@ -140,14 +147,15 @@ impl Job for ContractJob {
                     Err(error) => failure = Some(error),
                 }
             }
+
             for Contract { id, revision, .. } in &unused {
+                // The precondition spares a contract that was registered again after the view.
                 let retire = ContractCommand::Delete { id: id.clone(), expected: Some(*revision) };
                 failure = self.own.committer.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
             }
-            failure.map_or(
-                Ok((!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()))),
-                |error| Err(error.into()),
-            )
+
+            let done = (!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()));
+            failure.map_or(Ok(done), |error| Err(error.into()))
         })
     }
 }

@@ -81,6 +81,7 @@ impl Projects {
         if base.is_none() && !is_abstract && description.is_empty() {
             return self.writer.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }
+
         let expected = Version(0);
         let new = EnvironmentDefinition {
             id: id.clone(),
@@ -105,19 +106,21 @@ impl Projects {
         let permission = Permission::EnvironmentRead;
         let resource = Resource::Environment(id);
         self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
+
         let current = |view: &View| {
-            let found = view.state.environment(id).ok_or_else(|| Error::no_environment(id))?;
+            let stored = view.state.environment(id).ok_or_else(|| Error::no_environment(id))?;
             // Compare the versions here, because the command would treat an expected version of 0 as a creation.
-            match request.expected.filter(|expected| *expected != found.version) {
+            match request.expected.filter(|expected| *expected != stored.version) {
                 Some(expected) => {
                     let id = id.clone();
-                    let current = found.version;
+                    let current = stored.version;
                     Err(Error::Rejected(Rejection::EnvironmentVersionConflict { id, expected, current }))
                 }
-                None if matches!(request.base, BaseChange::Keep) => Ok(request.of(found)),
-                None => Ok(self.with_secrets(ctx, view, request.of(found))),
+                None if matches!(request.base, BaseChange::Keep) => Ok(request.of(stored)),
+                None => Ok(self.with_secrets(ctx, view, request.of(stored))),
             }
         };
+
         // Without a precondition, a concurrent change causes a retry instead of a conflict error.
         let is_outdated: fn(&Rejection) -> bool = match request.expected {
             None => |rejection| matches!(rejection, Rejection::EnvironmentVersionConflict { .. }),
@@ -151,6 +154,7 @@ impl Projects {
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             return earlier.map(environment);
         }
+
         let permission = Permission::EnvironmentWrite;
         let resource = Resource::Environment(id);
         let mut attempts = Attempts::linearizable(&self.writer, ctx);
@@ -168,6 +172,7 @@ impl Projects {
                 // This attempt checked only the changes since the previous attempt, so keep the earlier results.
                 effects.unbound.append(&mut unbound);
             }
+
             checked = Some(view.state.revision());
             let changed = self.writer.commit(ctx, command).await;
             if let Some(changed) = attempts.committed(changed, is_outdated).await? {
@@ -196,6 +201,7 @@ impl Projects {
                 return Err(Error::EnvironmentInherits(id));
             }
         }
+
         self.writer.commit(ctx, Command::DeleteEnvironment { id }).await?.map(|_| Ok(()))
     }
 
@@ -227,13 +233,15 @@ impl Projects {
         let view =
             self.replica.authorized_view(ctx, freshness, Permission::EnvironmentRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+
         let now = self.replica.now();
         let visible = view
             .state
             .environments(project)
-            .filter(|e| page.after.as_ref().is_none_or(|after| e.id.name > *after))
-            .filter(|e| {
-                ctx.require(&view, Permission::EnvironmentRead, Resource::Environment(&e.id), now).is_ok()
+            .filter(|environment| page.after.as_ref().is_none_or(|after| environment.id.name > *after))
+            .filter(|environment| {
+                ctx.require(&view, Permission::EnvironmentRead, Resource::Environment(&environment.id), now)
+                    .is_ok()
             })
             .cloned();
         Ok(Page::take(visible, page.size, &view, |environment| environment.id.name.clone()))

@@ -81,6 +81,7 @@ impl Projects {
         let ChangeProject { name, display_name, quotas, retention } = request;
         let is_readable =
             self.replica.permits(ctx, Permission::ProjectRead, Resource::Project(&name)).await?;
+
         let mut update = ProjectUpdate { name, display_name, quotas, retention, kept: ctx.kept.clone() };
         if !update.kept.is_empty() {
             // A change request shows these values, and an older format version stores them.
@@ -92,6 +93,7 @@ impl Projects {
                 update.kept.0.clear();
             }
         }
+
         let command = Command::ChangeProject(update);
         self.writer.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Project(project) => Ok(ChangedProject { project, is_readable }),
@@ -161,6 +163,7 @@ impl Projects {
                 self.replica.authorized_view(ctx, freshness, permission, Resource::Platform).await?
             }
         };
+
         let visible = view
             .state
             .projects_after(page.after.as_ref())

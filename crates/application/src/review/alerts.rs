@@ -32,6 +32,7 @@ impl Alerts {
         let now = self.replica.now();
         let view = self.replica.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+
         let is_listed = |alert: &&Alert| {
             page.after.is_none_or(|after| alert.id.number < after)
                 && state.is_none_or(|state| alert.state == state)
@@ -39,9 +40,9 @@ impl Alerts {
                     .environment()
                     .is_none_or(|id| ctx.require(&view, read, Resource::Environment(&id), now).is_ok())
         };
-        let found = view.state.alerts(project).rev().filter(is_listed);
-        let found = found.map(|alert| VisibleAlert::of(alert, ctx, &view.state, now));
-        Ok(Page::take(found, page.size, &view, |shown| shown.alert.id.number))
+        let alerts = view.state.alerts(project).rev().filter(is_listed);
+        let alerts = alerts.map(|alert| VisibleAlert::of(alert, ctx, &view.state, now));
+        Ok(Page::take(alerts, page.size, &view, |shown| shown.alert.id.number))
     }
 
     /// Changes nothing if the alert is no longer open.

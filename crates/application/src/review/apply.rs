@@ -24,10 +24,12 @@ impl ChangeRequests {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let ctx = RequestContext { route: ChangeRoute::Apply(id.clone()), ..ctx.clone() };
         let before = self.get(&ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+
         let changed = match self.writer.replayed(&ctx).await? {
             Some(earlier) => earlier.changed()?,
             None => self.check_and_commit(&ctx, id).await?,
         };
+
         let state = changed.state_after(&self.replica).await?;
         let now = self.replica.now();
         // The request may have deleted its own project.
@@ -36,18 +38,21 @@ impl ChangeRequests {
         let end =
             Some(ChangeEnd { ending: Ending::Applied, reason: Message::default(), by, at: now, revision });
         let applied = domain::ChangeRequest { end, ..before };
+
         let mut view = View { state, ..self.replica.view(Freshness::STALE).await? };
+        // The leader needs no cohort size when it applies a scheduled request, and a dry run places no cohort.
         if !ctx.dry_run && ctx.actor != domain::Actor::System {
             view = self.placed(view, id).await;
         }
-        let found = self.with_progress(&ctx, &view, view.state.change(id).unwrap_or(&applied)).await?;
-        changed.map(|_| Ok(found))
+
+        let summary = self.with_progress(&ctx, &view, view.state.change(id).unwrap_or(&applied)).await?;
+        changed.map(|_| Ok(summary))
     }
 
     /// Waits briefly until the leader has placed the first cohort of a rollout, so that the caller can read its size.
     async fn placed(&self, mut view: View, id: &ChangeRequestId) -> View {
-        let is_unplaced = |one: &domain::ChangeRequest| {
-            one.is_rolling() && one.rollout.as_ref().is_some_and(|rollout| rollout.stages.is_empty())
+        let is_unplaced = |request: &domain::ChangeRequest| {
+            request.is_rolling() && request.rollout.as_ref().is_some_and(|rollout| rollout.stages.is_empty())
         };
         let until = self.replica.env.clock.steady() + PLACEMENT_WAIT;
         while view.state.change(id).is_some_and(is_unplaced) && self.replica.env.clock.steady() < until {
@@ -82,6 +87,7 @@ impl ChangeRequests {
         if let Err(rejection) = self.admissible(ctx, &view, id) {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
+
         let command = stored_command(&view, id)?;
         let view = ScheduledView::of(ctx, view, &command.layers(), self.replica.now()).await?.view;
         let command = Box::pin(self.unseal_if_due(ctx, &view, id, command)).await?;
@@ -118,19 +124,24 @@ impl ChangeRequests {
                 if compiled.uses != update.uses {
                     return Err(stale(id));
                 }
+
+                // In ratchet mode, existing documents need not satisfy the new version.
                 let mode = update.mode.or(view.state.schema(&update.id).map(|schema| schema.mode));
                 if mode != Some(SchemaMode::Ratchet) {
-                    let found =
+                    let broken =
                         self.schemas.breaks(ctx, &view, &update.id, &*compiled.validator, None).await?;
-                    if found.total > 0 {
-                        return Err(Error::SchemaBreaksDocuments(found));
+                    if broken.total > 0 {
+                        return Err(Error::SchemaBreaksDocuments(broken));
                     }
                 }
+
+                // A dry run commits nothing, so the highest revision keeps concurrent writes from outdating its check.
                 update.checked = if ctx.dry_run { domain::Revision(u64::MAX) } else { view.state.revision() };
             }
             // `decide` refuses a command whose check is missing or outdated.
             _ => {}
         }
+
         self.writer.checks.check_layers(ctx, &view, command, None).await
     }
 
@@ -147,6 +158,7 @@ impl ChangeRequests {
                 Ok(())
             };
         }
+
         state.may_apply(ctx.principal(), request, now)?;
         state.require_applicable(request, now)?;
         if request.is_rolling() && matches!(ctx.route, ChangeRoute::Apply(_)) {
@@ -167,6 +179,7 @@ impl ChangeRequests {
             // Effects and violations would quote it.
             self.writer.checks.secrets.reveal_stored(ctx, view, &write.id)?;
         }
+
         let sealer = self.writer.sealer(ctx, view);
         // The schemas of a rollout are locked, and new contracts have met its candidates.
         if !Box::pin(sealer.restamp(write)).await?
@@ -174,6 +187,7 @@ impl ChangeRequests {
         {
             return Err(stale(id));
         }
+
         if !view.state.is_layered(&write.id.environment_id()) {
             write.checked = self.writer.checks.check_document(ctx, view, write).await?;
         }

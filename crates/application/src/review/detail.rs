@@ -69,9 +69,11 @@ impl ChangeRequests {
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
+
         let mut summary = self.with_progress(ctx, &view, request).await?;
         let mut command = stored_command(&view, id)?;
         let is_hidden = self.hide_plaintext(ctx, &view, &mut command)?;
+
         // The dry run would quote the documents of the earlier steps.
         let is_unreadable = |number| {
             view.state
@@ -89,29 +91,35 @@ impl ChangeRequests {
                 Ok(tried) => {
                     summary.warnings = tried.warnings;
                     summary.impact.readers = tried.impact.and_then(|impact| impact.readers);
-                    effects = if let CommitMode::DryRun(found) = tried.mode { Some(found) } else { None };
+                    if let CommitMode::DryRun(previewed) = tried.mode {
+                        effects = Some(previewed);
+                    }
                     Ok(())
                 }
                 Err(error) if is_about_change(&error) => Err(error),
                 Err(error) => return Err(error),
             });
         }
+
+        // Without a successful dry run, the diffs compare the stored command with the versions at its submission.
         let is_tried = effects.is_some();
         let mut effects = effects.map_or_else(|| written(ctx, &view, request, &command, now), Ok)?;
         if !is_tried {
             add_differences(ctx, &mut effects).await?;
         }
         label_effects(ctx, &mut effects, &mut command).await?;
-        effects.retain(|one| {
-            matches!(one.kind, ResourceKind::Config | ResourceKind::Schema) || one.unreadable > 0
+        effects.retain(|effect| {
+            matches!(effect.kind, ResourceKind::Config | ResourceKind::Schema) || effect.unreadable > 0
         });
-        let reads = |one: &ChangeTarget| may_read(ctx, &view, one, now);
+
+        let reads = |target: &ChangeTarget| may_read(ctx, &view, target, now);
         let before =
             (summary.ending.is_none() && request.targets.iter().all(reads)).then(|| view.state.clone());
         let is_readable = |cause: &ChangeSubject| {
             ctx.require(&view, cause.read_permission(), cause.resource(), now).is_ok()
         };
         let stale_cause = view.state.stale_cause(request).filter(is_readable);
+
         let offers = offers(ctx, &view, &summary, now);
         Ok(AtRevision::new(
             ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now },
@@ -143,6 +151,7 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
         && (summary.ending == Some(domain::Ending::Aborted) || request.is_undone());
     let may_undo = if request.is_guarded() { may_stop } else { state.may_apply(who, request, now).is_ok() };
     let is_paused = request.rollout.as_ref().is_some_and(|rollout| rollout.is_paused);
+
     let all = [
         (
             ChangeOffer::Approve,
@@ -183,37 +192,43 @@ fn written(
     let mut effects = Vec::new();
     let mut bytes = 0;
     let planned = planned_documents(ctx, view, request, now)?;
+
     for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
         let is_readable = planned.is_some() && may_read(ctx, view, target, now);
         let is_too_large = is_readable && bytes >= EARLIER_BYTES_MAX;
         let is_shown = is_readable && !is_too_large;
+
+        // `before` is `None` if the earlier version is not shown, and `Some(None)` if that version has no document.
         let (kind, name, before) = match &target.subject {
             ChangeSubject::Config(id) => {
                 // The version that an earlier step did not make may be that of another change.
-                let found = match planned.as_ref().and_then(|planned| planned.get(id)) {
+                let earlier = match planned.as_ref().and_then(|planned| planned.get(id)) {
                     _ if !is_shown => None,
                     Some(document) => Some(document.clone()),
-                    None => {
-                        view.archive.config_revision(id, Version(target.version))?.map(|found| found.content)
-                    }
+                    None => view
+                        .archive
+                        .config_revision(id, Version(target.version))?
+                        .map(|stored| stored.content),
                 };
-                (ResourceKind::Config, id.to_string(), found)
+                (ResourceKind::Config, id.to_string(), earlier)
             }
             ChangeSubject::Schema(id) => {
-                let found = if is_shown {
+                let earlier = if is_shown {
                     view.archive.schema_revision(id, SchemaVersion(target.version))?
                 } else {
                     None
                 };
-                (ResourceKind::Schema, id.to_string(), found.map(|found| Some(found.schema)))
+                (ResourceKind::Schema, id.to_string(), earlier.map(|stored| Some(stored.schema)))
             }
             ChangeSubject::Environment(_) | ChangeSubject::Policy(_) | ChangeSubject::Project(_) => continue,
         };
+
         let from_version =
             (before.is_some() || (is_shown && target.version == 0)).then_some(Version(target.version));
         let before = before.flatten();
         let after = proposed(command, number).cloned();
         bytes += before.as_ref().map_or(0, |before| before.as_str().len());
+
         let action = match (&after, target.version) {
             (None, _) => EffectAction::Delete,
             (Some(_), 0) => EffectAction::Create,
@@ -243,6 +258,8 @@ fn planned_documents(
     let mut unknown: BTreeSet<_> = request.layers().collect();
     let mut planned = BTreeMap::new();
     let mut bytes = 0;
+
+    // The newest step comes first, because the last write of a layer is the one that the request builds on.
     for earlier in request.follows.iter().rev().filter(|step| step.applied.is_none()) {
         let id = ChangeRequestId { number: earlier.number, ..request.id.clone() };
         let Ok(step) = view.state.visible_change(ctx.principal(), &id, now) else { return Ok(None) };

@@ -97,13 +97,17 @@ impl ChangeRequests {
             // A dry run, or a transaction that changes nothing.
             WriteOutcome::Changed(tried) => tried,
         };
-        let changed = tried.item.results.iter().find(|one| one.step != StepKind::Check && !one.unchanged);
+
+        let changed =
+            tried.item.results.iter().find(|result| result.step != StepKind::Check && !result.unchanged);
         let (Some(changed), Some(after)) = (changed, tried.after.clone()) else {
             return Err(Error::Invalid {
                 field: "operations",
                 message: "the operations change nothing".to_owned(),
             });
         };
+
+        // The dry run has submitted the request to a copy of the state, where it is the newest one.
         let request = after.changes(&changed.id.project).next_back().ok_or_else(Error::unexpected_receipt)?;
         tried.map(|_| Ok(summary(&ctx, &after, request, self.replica.now())))
     }
@@ -176,8 +180,8 @@ impl ChangeRequests {
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
         let view = View { state: state.clone(), ..self.replica.view(Freshness::STALE).await? };
-        let found = self.with_progress(ctx, &view, request).await?;
-        changed.map(|()| Ok(found))
+        let summary = self.with_progress(ctx, &view, request).await?;
+        changed.map(|()| Ok(summary))
     }
 
     /// The summary of a request with the progress of its rollout.
@@ -218,15 +222,16 @@ impl ChangeRequests {
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         view.state.may_list_changes(ctx.principal(), project, now).map_err(Error::Rejected)?;
-        let found = view
+
+        let requests = view
             .state
             .changes(project)
             .rev()
-            .filter(|one| page.after.is_none_or(|after| one.id.number < after))
-            .filter(|one| filter.selects(one, one.ending_at(now)))
-            .filter(|one| view.state.may_read_change(ctx.principal(), one, now));
-        Ok(Page::take(found, page.size, &view, |one| one.id.number)
-            .map(|one| summary(ctx, &view.state, one, now)))
+            .filter(|request| page.after.is_none_or(|after| request.id.number < after))
+            .filter(|request| filter.selects(request, request.ending_at(now)))
+            .filter(|request| view.state.may_read_change(ctx.principal(), request, now));
+        Ok(Page::take(requests, page.size, &view, |request| request.id.number)
+            .map(|request| summary(ctx, &view.state, request, now)))
     }
 
     /// The open requests of all projects that lack an approval which the caller can give. Empty for an API key.
@@ -239,27 +244,28 @@ impl ChangeRequests {
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let Actor::User(user) = &ctx.actor else { return Ok(AtRevision::new(Vec::new(), &view)) };
+
         let state = &view.state;
         let who = ctx.principal();
         let waits = |request: &&ChangeRequest| {
             let given = request.approvals.iter().find(|approval| approval.user == *user);
-            let is_candidate =
-                request.ending_at(now).is_none() && state.may_comment(who, request, now).is_ok();
-            is_candidate
-                && state.approval_by(who, request, now).is_ok_and(|approval| {
-                    let helps = |demand: &domain::PolicyDemand| {
-                        demand.missing() > 0
-                            && given
-                                .is_none_or(|given| !given.environments.contains(&demand.environment.name))
-                            && approval.environments.contains(&demand.environment.name)
-                            && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
-                    };
-                    (request.lacks_writer() && approval.covers_targets)
-                        || state.impact_of_change(request, now).demands.iter().any(helps)
-                })
-                && !state.is_stale(request)
+            if request.ending_at(now).is_some() || state.may_comment(who, request, now).is_err() {
+                return false;
+            }
+            let Ok(approval) = state.approval_by(who, request, now) else { return false };
+
+            let helps = |demand: &domain::PolicyDemand| {
+                demand.missing() > 0
+                    && given.is_none_or(|given| !given.environments.contains(&demand.environment.name))
+                    && approval.environments.contains(&demand.environment.name)
+                    && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
+            };
+            let is_needed = (request.lacks_writer() && approval.covers_targets)
+                || state.impact_of_change(request, now).demands.iter().any(helps);
+            is_needed && !state.is_stale(request)
         };
-        let found = state.open_changes().filter(waits).take(INBOX_MAX);
-        Ok(AtRevision::new(found.map(|request| summary(ctx, state, request, now)).collect(), &view))
+
+        let requests = state.open_changes().filter(waits).take(INBOX_MAX);
+        Ok(AtRevision::new(requests.map(|request| summary(ctx, state, request, now)).collect(), &view))
     }
 }

@@ -39,7 +39,12 @@ impl Policies {
         if expected.is_some() {
             return attempt().await;
         }
-        let is_conflict = |rejection: &Rejection| matches!(rejection, Rejection::Review(refusal) if matches!(**refusal, ReviewRefusal::PolicyConflict(_)));
+
+        // The caller has set no precondition, so a conflict comes from the one that `set_once` adds.
+        let is_conflict = |rejection: &Rejection| match rejection {
+            Rejection::Review(refusal) => matches!(**refusal, ReviewRefusal::PolicyConflict(_)),
+            _ => false,
+        };
         Attempts::repeat(&self.writer, ctx, attempt, is_conflict).await
     }
 
@@ -51,15 +56,16 @@ impl Policies {
     /// The warnings about exceptions that an earlier one keeps from applying.
     pub async fn order_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
         let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
-        let found = unreachable_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
-        found.into_iter().map(|warning| warning.message).collect()
+        let warnings =
+            unreachable_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
+        warnings.into_iter().map(|warning| warning.message).collect()
     }
 
     /// The warnings about exceptions that match no config. Empty unless the caller may read all configs there.
     pub async fn unmatched_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
         let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
-        let found = unmatched_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
-        found.into_iter().map(|warning| warning.message).collect()
+        let warnings = unmatched_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
+        warnings.into_iter().map(|warning| warning.message).collect()
     }
 
     /// The warning that too few users may approve. Only for a caller who may set the policy, and only while the identity
@@ -94,8 +100,11 @@ impl Policies {
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::PolicyWrite, resource)
             .await?;
         rules.plans().try_for_each(|plan| self.writer.check_plan(&id.project, Some(plan)))?;
+
+        // An older client omits the fields that it does not know, so they keep their stored values. The stored policy
+        // then becomes the precondition, or the write could undo a concurrent change to those fields.
         if view.state.header().active_version < COHORT_FORMAT_VERSION {
-            rules.exceptions.take_if(|all| all.is_empty());
+            rules.exceptions.take_if(|exceptions| exceptions.is_empty());
         } else if rules.exceptions.is_none() || rules.weekly_freezes.is_none() {
             let old = view.state.policy(&id);
             if rules.exceptions.is_none() {
@@ -104,18 +113,23 @@ impl Policies {
             rules.weekly_freezes = rules.weekly_freezes.or_else(|| old?.rules.weekly_freezes.clone());
             expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
         }
-        rules.weekly_freezes.take_if(|all| all.is_empty());
+        rules.weekly_freezes.take_if(|freezes| freezes.is_empty());
+
+        // The same holds for the measures that a minimum plan ignores.
         let ignoring =
             view.state.policy(&id).filter(|old| old.rules.plans().any(|plan| plan.ignore.is_some()));
         rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
+
         if let Some(fault) = rules.min_plan.as_ref().and_then(domain::RolloutPlan::fault) {
             return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });
         }
+
         let known =
             view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
         let added: BTreeSet<_> =
             rules.approvers.iter().flatten().filter(|user| !known.contains(user)).cloned().collect();
+        // `decide` refuses a longer list, so it is not looked up.
         if !added.is_empty() && added.len() <= domain::limits::APPROVERS_MAX {
             self.users
                 .as_ref()
@@ -123,6 +137,7 @@ impl Policies {
                 .require_users("approvers", &added)
                 .await?;
         }
+
         let command = Command::Policy(PolicyCommand { id: id.clone(), rules: Some(rules.clone()), expected });
         self.writer.commit(ctx, command).await?.and_then(|changed| {
             let revision = changed.revision;
@@ -173,8 +188,9 @@ impl Policies {
         let now = self.replica.now();
         let view = self.replica.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+
         let is_visible =
-            |one: &&Policy| ctx.require(&view, read, Resource::Environment(&one.id), now).is_ok();
+            |policy: &&Policy| ctx.require(&view, read, Resource::Environment(&policy.id), now).is_ok();
         Ok(AtRevision::new(view.state.policies(project).filter(is_visible).cloned().collect(), &view))
     }
 }

@@ -37,6 +37,7 @@ impl ChangeRequests {
         };
         let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
         ctx.origin.message.get_or_insert(old.message);
+
         let outcome = if let Some(earlier) = self.writer.replayed(&ctx).await? {
             earlier
         } else {
@@ -48,6 +49,7 @@ impl ChangeRequests {
                 attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
             outcome.with_layers(checked.effects)
         };
+
         let tried = match outcome {
             WriteOutcome::Proposed(request) => return Ok(*request),
             // A dry run, or a command that changes nothing.
@@ -68,12 +70,14 @@ impl ChangeRequests {
         let now = self.replica.now();
         let old = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
         require_retryable(ctx, &view, old, now)?;
+
         let mut command = stored_command(&view, id)?;
         // A later step has no preconditions, because the earlier ones have no versions yet.
         let is_refreshed = view.state.stale_cause(old).is_some() && old.awaited().next().is_none();
         if is_refreshed || old.ending_at(now) == Some(Ending::Applied) {
             expect_present(&view.state, &mut command);
         }
+
         let view = ScheduledView::of(ctx, view, &command.layers(), now).await?.view;
         Box::pin(self.check_again(ctx, view, id, command)).await.map(Preparation::Ready)
     }
@@ -141,7 +145,7 @@ fn has_only_outdated_copies(view: &View, old: &ChangeRequest, now: Timestamp) ->
             return Ok(false);
         }
         for environment in state.near(&id.environment_id()) {
-            if state.environment(&environment).is_none_or(|found| found.linked() > old.revision) {
+            if state.environment(&environment).is_none_or(|stored| stored.linked() > old.revision) {
                 return Ok(false);
             }
             let layer = environment.config(&id.key);

@@ -66,6 +66,7 @@ impl ChangeRequests {
             Error::Rejected(_) => "the present state refuses it",
             _ => "a document or a schema no longer passes validation",
         };
+
         self.report_missed(request, cause).await?;
         let text = format!("Not applied on schedule: {cause}. The checks of the request have the details.");
         let last = request.comments.iter().rfind(|comment| comment.by == Actor::System);
@@ -89,8 +90,11 @@ impl ScheduleJob {
                 && (request.awaited().next().is_none() || state.is_stale(request))
                 && state.impact_of_change(request, time.now).refusal(true).is_none()
         };
+
         let mut due: Vec<_> = state.open_changes().filter(is_due).collect();
         due.sort_by_key(|request| request.window.not_before);
+
+        // The projects take turns, so that many requests of one project do not delay the others.
         let mut turns: BTreeMap<&ProjectName, usize> = BTreeMap::new();
         due.sort_by_cached_key(|request| {
             *turns.entry(&request.id.project).and_modify(|turn| *turn += 1).or_default()
@@ -100,7 +104,8 @@ impl ScheduleJob {
     }
 
     fn projects_with_expiries(&self, state: &State, time: JobTime) -> BTreeSet<ProjectName> {
-        let mut projects: BTreeSet<_> = expired(state, time.now).map(|one| one.id.project.clone()).collect();
+        let mut projects: BTreeSet<_> =
+            expired(state, time.now).map(|request| request.id.project.clone()).collect();
         if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
             let old = state
                 .projects_with_changes()
@@ -117,9 +122,9 @@ fn is_unreported(state: &State, request: &ChangeRequest) -> bool {
 
 /// The scheduled requests that are stale, and have no alert yet.
 fn newly_stale(state: &State) -> impl Iterator<Item = &ChangeRequest> {
-    state
-        .open_changes()
-        .filter(|one| one.window.not_before.is_some() && state.is_stale(one) && is_unreported(state, one))
+    state.open_changes().filter(|request| {
+        request.window.not_before.is_some() && state.is_stale(request) && is_unreported(state, request)
+    })
 }
 
 fn expired(state: &State, now: Timestamp) -> impl Iterator<Item = &ChangeRequest> {
@@ -139,6 +144,7 @@ impl Job for ScheduleJob {
             || expired(&state, time.now).next().is_some()
             || newly_stale(&state).next().is_some()
             || !self.due_requests(&state, time).is_empty();
+
         let starts = state.open_changes().filter_map(|request| request.window.not_before);
         let next = starts.filter(|start| *start > time.now).min();
         let until_next =
@@ -153,6 +159,7 @@ impl Job for ScheduleJob {
             let due = self.due_requests(&state, time);
             let mut applied = 0;
             let mut failure = None;
+
             for request in newly_stale(&state).collect::<Vec<_>>() {
                 let reason = match state.lost_step(request) {
                     Some(step) => format!("it follows change request {step}, which cannot be applied"),
@@ -162,6 +169,7 @@ impl Job for ScheduleJob {
                 };
                 failure = self.own.report_missed(request, &reason).await.err().or(failure);
             }
+
             for (request, done) in due.iter().zip(0..) {
                 handle.report(done, Some(due.len() as u64), "change requests");
                 // One request that fails must not hold up the others.
@@ -174,6 +182,7 @@ impl Job for ScheduleJob {
                     Err(error) => failure = Some(error),
                 }
             }
+
             for request in state.rollouts() {
                 if request.is_forgotten(time.now) {
                     let report =
@@ -183,22 +192,17 @@ impl Job for ScheduleJob {
                         self.own.committer.commit(&ctx, Command::Rollout(report)).await.err().or(failure);
                 }
             }
+
             for project in self.projects_with_expiries(&state, time) {
-                self.own
-                    .committer
-                    .commit(
-                        &self.own.replica.system_context(),
-                        Command::Change(ChangeCommand::Tidy { project }),
-                    )
-                    .await?;
+                let ctx = self.own.replica.system_context();
+                self.own.committer.commit(&ctx, Command::Change(ChangeCommand::Tidy { project })).await?;
             }
             if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
                 self.swept = time.uptime;
             }
-            failure
-                .map_or(Ok((applied > 0).then(|| format!("change requests applied: {applied}"))), |error| {
-                    Err(error.into())
-                })
+
+            let done = (applied > 0).then(|| format!("change requests applied: {applied}"));
+            failure.map_or(Ok(done), |error| Err(error.into()))
         })
     }
 }

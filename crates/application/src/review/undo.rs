@@ -25,6 +25,7 @@ impl ChangeRequests {
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
+
         let mut routed = ctx.on_way_back();
         if request.is_guarded()
             && !ctx.route.is_proposal()
@@ -34,11 +35,13 @@ impl ChangeRequests {
             let findings = StageFindings::default();
             routed.route = ChangeRoute::Undo(Box::new(GuardUndo { id: id.clone(), reason, findings }));
         }
+
         let outcome = match self.writer.replayed(ctx).await? {
             Some(earlier) => earlier.map(|_| Ok(()))?,
             None => self.write_earlier(&routed, &view, id).await?,
         };
         let mut outcome = outcome.and_then_async(|changed| self.request_after(ctx, id, changed)).await?;
+
         // A dry run shows the impact of the undo in place of that of the request.
         if let WriteOutcome::Changed(changed) = &mut outcome
             && let Some(impact) = changed.impact.take()
@@ -65,6 +68,7 @@ impl ChangeRequests {
             ctx.require(view, Permission::DocumentRead, Resource::Config(layer), now)?;
         }
         require_undoable(view, request)?;
+
         let mut steps = Vec::new();
         let mut bytes = 0;
         for target in &request.targets {
@@ -84,6 +88,7 @@ impl ChangeRequests {
             steps.push(step);
             yield_now().await;
         }
+
         let reason = ctx.origin.message.as_ref().filter(|reason| !reason.is_empty());
         let reason = reason.map(|reason| format!(": {}", reason.as_str())).unwrap_or_default();
         let text = format!("undo change request {}{reason}", id.number);
@@ -99,6 +104,7 @@ pub(super) fn require_undoable(view: &View, request: &ChangeRequest) -> Result<(
     let (Err(ReviewRefusal::ChangedSince { number, .. }), Some(end)) = (&checked, &request.end) else {
         return checked.map_err(|refusal| Error::Rejected(refusal.into()));
     };
+
     let is_known = |revision| revision <= end.revision;
     for id in request.changed_layers() {
         if !view.state.layer_changed(id).is_none_or(is_known) && !is_only_refreshed(view, id, is_known)? {
@@ -118,10 +124,12 @@ fn earlier_step(view: &View, id: &ConfigId, target: &ChangeTarget, knows_pin: bo
     if target.version == 0 {
         return Ok(Step::Delete { id: id.clone(), expected });
     }
+
     let from = Version(target.version);
     let oldest = view.state.oldest_retained(id);
     let earlier = view.archive.config_revision(id, from)?.filter(|_| from >= oldest);
     let earlier = earlier.ok_or_else(|| Error::HistoryPruned { config: id.clone(), oldest })?;
+
     let present = current.and_then(|layer| layer.binding.as_ref());
     let binding = match earlier.schema {
         _ if earlier.inherits_binding => BindingChange::Inherit,
@@ -133,6 +141,7 @@ fn earlier_step(view: &View, id: &ConfigId, target: &ChangeTarget, knows_pin: bo
             pinned: target.was_pinned.then_some(schema.version),
         })),
     };
+
     let kind = if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
     let content = earlier.content.unwrap_or_else(Content::empty);
     Ok(Step::Put { id: id.clone(), content, mode: Some(earlier.mode), binding, expected, kind })

@@ -17,17 +17,20 @@ impl ChangeRequests {
         id: &ChangeRequestId,
         mut command: Command,
     ) -> Result<Command, Error> {
-        let starts_rollout = view.state.change(id).is_some_and(|one| one.plan.is_some() && !one.is_rolling());
+        let starts_rollout =
+            view.state.change(id).is_some_and(|request| request.plan.is_some() && !request.is_rolling());
         if ctx.dry_run
             || starts_rollout
             || command.writes_mut().iter().all(|write| write.sealing.deferred.is_none())
         {
             return Ok(command);
         }
+
         // Schemas and contracts quote ordinary values, so they first check the sealed documents.
         let review = RequestContext { dry_run: true, route: ChangeRoute::Review(id.clone()), ..ctx.clone() };
         let checked = self.check_again(&review, view.clone(), id, command.clone()).await?;
         self.writer.commit(&review, checked.command).await?;
+
         for write in command.writes_mut() {
             self.writer.sealer(ctx, view).unseal_deferred(write).await?;
         }

@@ -15,6 +15,7 @@ impl Schemas {
         let dialect = Dialect::Draft202012;
         let at = project.created_at;
         let revision = Revision::default();
+
         let schema = Schema {
             id: id.clone(),
             latest: BUILT_IN_VERSION,
@@ -30,6 +31,7 @@ impl Schemas {
             bytes: 0,
             gaps: NumberGaps::default(),
         };
+
         let version = SchemaRevision {
             id: id.clone(),
             version: BUILT_IN_VERSION,
@@ -40,6 +42,7 @@ impl Schemas {
             by: Actor::System,
             uses: Vec::new(),
         };
+
         Some(SchemaDetail {
             schema,
             version,

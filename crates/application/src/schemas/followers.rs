@@ -84,6 +84,7 @@ impl FollowerCheck<'_> {
     ) -> Box<dyn Iterator<Item = FollowingDocument> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
+
         // Checking only the changed keys is not enough if a base was set or removed after `since`, or if an environment
         // stopped being abstract. This also applies if the project has no bases now.
         let keys_since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
@@ -93,21 +94,23 @@ impl FollowerCheck<'_> {
                 Some(since) => Box::new(state.followers_since(self.schema, since).map(follower)),
             };
         }
+
         let changed = match keys_since {
             Some(since) => Some(self.keys_changed_after(since).await),
             None => None,
         };
-        let mut found = BTreeSet::new();
+        let mut ids = BTreeSet::new();
         for layer in state.followers_after(self.schema, None) {
             if changed.as_ref().is_some_and(|changed| !changed.contains(&layer.id.key)) {
                 continue;
             }
             let bound = state.bound_by(layer).into_iter().filter(|id| after.is_none_or(|after| id > after));
-            found.extend(bound.filter(|id| since.is_none_or(|since| changed_after(state, id, since))));
+            ids.extend(bound.filter(|id| since.is_none_or(|since| changed_after(state, id, since))));
             yield_now().await;
         }
+
         let version = |id: &ConfigId| state.config(id).map(|layer| layer.version).unwrap_or_default();
-        Box::new(found.into_iter().map(move |id| (id.clone(), version(&id))))
+        Box::new(ids.into_iter().map(move |id| (id.clone(), version(&id))))
     }
 
     /// The keys whose layers changed after the revision. A repeated check visits only these keys. It must be fast,
@@ -163,6 +166,7 @@ impl FollowerCheck<'_> {
             let batch: Vec<FollowingDocument> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
             let Some(last) = batch.last().map(|(id, _)| id) else { return Ok(stretch) };
             seen += batch.len();
+
             let failing = self.check(&batch).await?;
             for mut failure in failing {
                 if !(self.may_read)(&failure.id) {
@@ -175,11 +179,13 @@ impl FollowerCheck<'_> {
                     break;
                 }
             }
+
             if stretch.failures.len() == size || seen >= most {
+                // A full page ends at its last failure, because the rest of the batch may have more of them.
                 let listed = stretch.failures.last().filter(|_| stretch.failures.len() == size);
                 let at = listed.map_or(last, |failure| &failure.id).clone();
-                let rest = at != *last || followers.peek().is_some();
-                stretch.more_after = rest.then_some(at);
+                let has_more = at != *last || followers.peek().is_some();
+                stretch.more_after = has_more.then_some(at);
                 return Ok(stretch);
             }
         }
@@ -193,9 +199,10 @@ impl FollowerCheck<'_> {
         let effective = EffectiveArchive::new(view.clone(), self.replica.merged.clone(), opener);
         let is_as_stored = !self.is_layered() && state.seed(&self.schema.project).is_none();
         let archive: Arc<dyn Archive> = if is_as_stored { view.archive.clone() } else { effective.clone() };
-        let found = survey(self.validator, &archive, batch).await?;
+        let results = survey(self.validator, &archive, batch).await?;
+
         let mut failures = Vec::new();
-        for ((id, version), violations) in batch.iter().zip(found) {
+        for ((id, version), violations) in batch.iter().zip(results) {
             let violations = effective.redacted(id, violations.ok_or(Error::Contended)?);
             if !violations.is_empty() {
                 let layers = if state.is_layered(&id.environment_id()) {

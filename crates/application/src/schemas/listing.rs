@@ -22,6 +22,7 @@ impl Schemas {
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
+
         if version.is_none_or(|version| version == BUILT_IN_VERSION)
             && let Some(built_in) = self.built_in(&view, id)
         {
@@ -44,9 +45,11 @@ impl Schemas {
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
+
         if let Some(built_in) = self.built_in(&view, id) {
             return Ok(Page::take([built_in].into_iter(), page.size, &view, |_| BUILT_IN_VERSION));
         }
+
         let schema = view.state.schema(id).ok_or_else(|| Error::no_schema(id))?;
         let below = page.after.unwrap_or(SchemaVersion(u64::MAX));
         let versions = schema.all_versions().rev().filter(|version| *version < below);
@@ -73,6 +76,7 @@ impl Schemas {
         if !view.state.is_built_in(id) {
             view.state.schema(id).ok_or_else(|| Error::no_schema(id))?;
         }
+
         let after = page.after.as_ref().filter(|after| after.project == id.project);
         let may_read = self.may_read(ctx, &view);
         let bound = view.state.bound_after(id, after).filter(|config| may_read(&config.id));

@@ -143,10 +143,12 @@ impl Schemas {
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
+
         let stored = view.state.schema(id).map(|schema| schema.latest);
         let version = stored.or(view.state.is_built_in(id).then_some(domain::BUILT_IN_VERSION));
         let version = version.ok_or_else(|| Error::no_schema(id))?;
         let validator = self.engine.committed(id, version, &*view.archive).await?;
+
         let may_read = self.may_read(ctx, &view);
         let Self { replica, secrets, .. } = self;
         let check = FollowerCheck {
@@ -159,6 +161,7 @@ impl Schemas {
         };
         let after = page.after.as_ref().filter(|after| after.project == id.project);
         let stretch = check.stretch(after, page.size, FAILURES_SCANNED_MAX).await?;
+
         let revision = view.state.revision();
         let stale_for_ms = view.stale_for_ms;
         let page = Page { items: stretch.failures, next: stretch.more_after, revision, stale_for_ms };
@@ -186,6 +189,7 @@ impl Schemas {
         let resource = Resource::Project(project);
         let view = self.replica.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+
         let schemas = view
             .state
             .schemas(project)

@@ -22,6 +22,7 @@ impl Schemas {
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             return earlier.and_then_async(|earlier| self.read_back(earlier)).await;
         }
+
         let resource = Resource::Project(&id.project);
         let mut attempts = Attempts::linearizable(&self.writer, ctx);
         loop {
@@ -31,6 +32,7 @@ impl Schemas {
             let CompiledSchema { dialect, uses, validator } =
                 self.engine.compile(&id, &schema, &view).await?;
             let warnings = self.admit_schema(ctx, &view, &id, &validator).await?;
+
             let body = Body { schema: schema.clone(), uses: uses.clone(), warnings };
             let id = id.clone();
             let schema = schema.clone();
@@ -65,6 +67,7 @@ impl Schemas {
 
     /// Blocks or unblocks writes of documents that follow the schema.
     async fn hold(&self, ctx: &RequestContext, id: &SchemaId, hold: bool) -> Result<(), Error> {
+        // The idempotency key belongs to the new version. The hold is another command, and must not use it up.
         let ctx = RequestContext { idempotency: None, ..ctx.clone() };
         self.writer.commit(&ctx, Command::HoldSchema { id: id.clone(), hold }).await.map(drop)
     }
@@ -80,6 +83,7 @@ impl Schemas {
             let earlier = earlier.and_then_async(|earlier| self.read_back(earlier)).await?;
             return earlier.map(|detail| Ok(UpdatedSchema { detail, breaks: None }));
         }
+
         let resource = Resource::Project(&id.project);
         let mut view = self
             .replica
@@ -87,6 +91,7 @@ impl Schemas {
             .await?;
         let mut offered = self.engine.compile(&id, &schema, &view).await?;
         let mut warnings = self.admit_schema(ctx, &view, &id, &offered.validator).await?;
+
         let mut checked = None;
         let mut attempts = Attempts::linearizable(&self.writer, ctx);
         loop {
@@ -94,16 +99,18 @@ impl Schemas {
             let Some(current) = view.state.schema(&id) else {
                 return Err(Error::no_schema(&id));
             };
+            // The caller chooses the schema, and could use it to test guesses of a secret.
             self.secrets.require_secrets(ctx, &view, view.state.secrets_checked_by(&id))?;
+
             let strict = mode.unwrap_or(current.mode) == SchemaMode::Strict;
             let mut breaks = None;
             if strict || ctx.dry_run {
-                let found = self.breaks(ctx, &view, &id, &*offered.validator, checked).await?;
-                if strict && found.total > 0 {
-                    return Err(Error::SchemaBreaksDocuments(found));
+                let broken = self.breaks(ctx, &view, &id, &*offered.validator, checked).await?;
+                if strict && broken.total > 0 {
+                    return Err(Error::SchemaBreaksDocuments(broken));
                 }
                 checked = Some(view.state.revision());
-                breaks = ctx.dry_run.then_some(found);
+                breaks = ctx.dry_run.then_some(broken);
             }
 
             let body =
@@ -125,6 +132,7 @@ impl Schemas {
                 let changed = changed.and_then_async(|changed| self.detailed(changed, body)).await?;
                 return changed.map(|detail| Ok(UpdatedSchema { detail, breaks }));
             }
+
             if attempts.needs_hold() {
                 self.hold(ctx, &id, true).await?;
                 *held = true;
@@ -173,6 +181,7 @@ impl Schemas {
         let revision = earlier.revision;
         let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };
         let view = self.replica.view(freshness).await?;
+
         let mut warnings = SchemaWarnings::default();
         // The change is committed, so a busy engine costs only the warnings.
         if let Receipt::Schema { schema, .. } = &earlier.item
@@ -180,6 +189,7 @@ impl Schemas {
         {
             warnings = validator.warnings();
         }
+
         earlier.map(|receipt| {
             let Receipt::Schema { schema, bound_documents } = receipt else {
                 return Err(Error::unexpected_receipt());

@@ -26,8 +26,10 @@ impl Schemas {
         if !schema.marks_secrets() {
             return Ok(warnings);
         }
+
         let mut warn = |message| {
             warnings.total += 1;
+            // These warnings come first, so that the limit drops others before them.
             warnings.listed.insert(
                 0,
                 SchemaWarning {
@@ -39,6 +41,7 @@ impl Schemas {
             );
             warnings.listed.truncate(SchemaWarnings::LISTED_MAX);
         };
+
         if view.state.header().active_version < SECRETS_FORMAT_VERSION {
             warn(format!(
                 "x-secret seals nothing in a version from before format version {SECRETS_FORMAT_VERSION}"
@@ -48,17 +51,19 @@ impl Schemas {
         if self.writer.sealer(ctx, view).needs_seed(&id.project).await? {
             self.writer.create_seed(ctx, &id.project).await?;
         }
+
         let followers = view.state.followers_after(id, None).flat_map(|layer| view.state.bound_by(layer));
         let followers: Vec<ConfigId> = followers.take(SEARCHED_MAX + 1).collect();
         let mut is_partial = followers.len() > SEARCHED_MAX;
         for config in followers.iter().take(SEARCHED_MAX) {
-            if ctx
-                .require(view, Permission::DocumentRead, Resource::Config(config), self.replica.now())
-                .is_err()
-            {
+            let resource = Resource::Config(config);
+            if ctx.require(view, Permission::DocumentRead, resource, self.replica.now()).is_err() {
                 is_partial = true;
-            } else if let Some(stored) =
-                present(view, config, self.replica.merger(ctx)).await?.and_then(|one| one.config.content)
+                continue;
+            }
+
+            let resolved = present(view, config, self.replica.merger(ctx)).await?;
+            if let Some(stored) = resolved.and_then(|resolved| resolved.config.content)
                 && let Some(pointer) = first_exposed(std::slice::from_ref(schema), &stored).await?
             {
                 let name = format!("{}/{}", config.environment, config.key);
@@ -68,6 +73,7 @@ impl Schemas {
                 ));
             }
         }
+
         if is_partial {
             warn(
                 "not all bound documents were searched; each keeps its plaintext until it is written again"

@@ -35,8 +35,11 @@ fn segments_first(planned: &mut [PlannedRecord]) {
     };
     let keys: std::collections::BTreeSet<_> =
         planned.iter().filter_map(config).filter(is_segment).map(|record| record.key.clone()).collect();
-    for configs in planned.chunk_by_mut(|one, next| config(one).is_some() && config(next).is_some()) {
-        configs.sort_by_key(|one| config(one).is_none_or(|record| !keys.contains(&record.key)));
+
+    // Only runs of configs are sorted, so that no config moves before its environment or its schema.
+    for configs in planned.chunk_by_mut(|previous, next| config(previous).is_some() && config(next).is_some())
+    {
+        configs.sort_by_key(|entry| config(entry).is_none_or(|record| !keys.contains(&record.key)));
     }
 }
 
@@ -44,6 +47,7 @@ impl Import {
     /// Executes the changes in order, until one fails.
     pub(super) async fn execute(&mut self, mut planned: Vec<PlannedRecord>) {
         segments_first(&mut planned);
+
         let mut batch = Vec::new();
         let mut bytes = 0;
         for PlannedRecord { line, action } in planned {
@@ -64,6 +68,7 @@ impl Import {
                     batch.push(Write { line, record, expected });
                 }
                 other => {
+                    // The documents of earlier lines are written first, to keep the order of the file.
                     self.write(std::mem::take(&mut batch)).await;
                     bytes = 0;
                     if !self.report.has_failures()
@@ -74,6 +79,7 @@ impl Import {
                 }
             }
         }
+
         self.write(batch).await;
     }
 
@@ -98,7 +104,7 @@ impl Import {
 
     async fn register(&mut self, id: SchemaId, record: SchemaRecord, new: bool) -> Result<(), Error> {
         let SchemaRecord { name, version, mode, schema, newest: _ } = record;
-        let (revision, made) = if new {
+        let (revision, registered) = if new {
             let made =
                 self.tools.schemas.create(&self.ctx, CreateSchema { id, schema, mode }).await?.changed()?;
             (made.revision, made.item.version.version)
@@ -107,10 +113,11 @@ impl Import {
             let made = self.tools.schemas.update(&self.ctx, request).await?.changed()?;
             (made.revision, made.item.detail.version.version)
         };
+
         self.report.revision = revision;
         let counts = &mut self.report.schemas;
         *(if new { &mut counts.created } else { &mut counts.updated }) += 1;
-        self.known.set(&name, version, VersionSlot::Registered(made));
+        self.known.set(&name, version, VersionSlot::Registered(registered));
         Ok(())
     }
 
@@ -141,6 +148,8 @@ impl Import {
             .iter()
             .map(|write| self.step(&write.record, write.expected).map_err(|error| (write.line, error)));
         let request = Transact { steps: steps.collect::<Result<_, _>>()?, message: self.message.clone() };
+
+        // The report names lines of the file, so the step of a failure is translated into its line.
         let made = self
             .tools
             .transactions
@@ -162,6 +171,7 @@ impl Import {
                 }
                 other => (first, other),
             })?;
+
         add_warnings(&mut self.report.warnings, made.warnings);
         self.report.revision = made.revision;
         let created = batch.iter().filter(|write| write.expected == Precondition::Absent).count() as u64;
@@ -182,6 +192,7 @@ impl Import {
                     return Err(Error::Rejected(Rejection::BindingUnknown { id, version }));
                 }
             };
+
         Ok(Step::Put {
             id,
             content: record.content.clone(),
@@ -210,6 +221,7 @@ impl Import {
                 return Vec::new();
             }
         };
+
         let mut still = Vec::with_capacity(batch.len());
         for write in batch {
             match self.plan_config(&view, &write.record).await {

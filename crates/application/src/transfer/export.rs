@@ -72,12 +72,14 @@ impl Export {
             let id = EnvironmentId { project: project.clone(), name: only.clone() };
             (VecDeque::from([only.clone().into()]), VecDeque::from([vec![id]]))
         } else {
-            let mut found: Vec<&Environment> = view.state.environments(&project).collect();
-            found.sort_by_key(|environment| view.state.chain(&environment.id).len());
-            let roots = found.iter().filter(|environment| environment.base().is_none());
+            let mut sorted: Vec<&Environment> = view.state.environments(&project).collect();
+            // An import needs each base before the environments that inherit from it.
+            sorted.sort_by_key(|environment| view.state.chain(&environment.id).len());
+            let roots = sorted.iter().filter(|environment| environment.base().is_none());
             let trees = roots.map(|root| view.state.subtree(&root.id)).collect();
-            (found.into_iter().map(EnvironmentRecord::from).collect(), trees)
+            (sorted.into_iter().map(EnvironmentRecord::from).collect(), trees)
         };
+
         let bound = only.as_ref().map(|name| {
             bound_schemas(&view, &EnvironmentId { project: project.clone(), name: name.clone() })
         });
@@ -90,6 +92,7 @@ impl Export {
             versions.into_iter().map(move |version| (name.clone(), version))
         };
         let schemas: VecDeque<_> = schemas.iter().flat_map(versions).collect();
+
         Self {
             is_effective: !header.own,
             header: Some(header),
@@ -168,6 +171,7 @@ impl Export {
         if let Some(header) = self.header.take() {
             return Ok(Some(ExportLine::Header(header)));
         }
+
         yield_now().await;
         let record = match self.environments.pop_front() {
             Some(environment) => Some(ExportRecord::Environment(environment)),
@@ -180,6 +184,7 @@ impl Export {
             self.totals.count(&record);
             return Ok(Some(ExportLine::Record(record)));
         }
+
         let first = !std::mem::replace(&mut self.done, true);
         Ok(first.then_some(ExportLine::End(self.totals)))
     }
@@ -189,11 +194,13 @@ impl Export {
             self.order().await?;
         }
         let Some((name, version)) = self.schemas.pop_front() else { return Ok(None) };
+
         let schema = self.live(&name)?;
         let mode = schema.mode;
         let newest = version == schema.latest;
         let looks_newest = self.schemas.front().is_none_or(|(next, _)| *next != name);
         let body = self.body(&name, version)?;
+        // The record says whether it is the newest only if an import could not tell that from the order.
         let newest = (newest != looks_newest).then_some(newest);
         Ok(Some(SchemaRecord { name, version, mode, schema: body.schema, newest }))
     }
@@ -229,6 +236,7 @@ impl Export {
             return Ok(self);
         }
         self.still_allowed().await?;
+
         for environment in self.trees.iter().flatten() {
             let all = KeyFilter::default();
             let stable = StagedConfigs::default();
@@ -309,7 +317,9 @@ impl Export {
         let merger = self.reader.replica.merger(&self.reader.ctx);
         for key in view.state.layer_keys(&chain, from) {
             let id = environment.config(key);
-            if let Some(content) = present(view, &id, merger).await?.and_then(|found| found.config.content) {
+            if let Some(content) =
+                present(view, &id, merger).await?.and_then(|resolved| resolved.config.content)
+            {
                 return Ok(Some(ConfigRecord {
                     binding: view.state.stack(&id).binding().cloned(),
                     inherits_binding: false,
@@ -327,23 +337,25 @@ impl Export {
 /// The schemas that the environment's configs are bound to, and the schemas that they reference.
 fn bound_schemas(view: &View, environment: &EnvironmentId) -> BTreeSet<SchemaName> {
     let mut names = BTreeSet::new();
-    let mut found: Vec<SchemaName> = Vec::new();
+    let mut unvisited: Vec<SchemaName> = Vec::new();
     let chain = view.state.chain(environment);
     for key in view.state.layer_keys(&chain, Bound::Unbounded) {
         let stack = view.state.stack(&environment.config(key));
         if let Some(binding) = stack.binding().filter(|binding| !names.contains(&binding.schema)) {
             names.insert(binding.schema.clone());
-            found.push(binding.schema.clone());
+            unvisited.push(binding.schema.clone());
         }
     }
-    while let Some(name) = found.pop() {
+
+    while let Some(name) = unvisited.pop() {
         let id = SchemaId { project: environment.project.clone(), name };
         for used in view.state.schema(&id).into_iter().flat_map(|schema| &schema.uses) {
             if names.insert(used.clone()) {
-                found.push(used.clone());
+                unvisited.push(used.clone());
             }
         }
     }
+
     // Every cluster has the built-in schema.
     let project = &environment.project;
     names.retain(|name| !view.state.is_built_in(&SchemaId { project: project.clone(), name: name.clone() }));

@@ -120,9 +120,11 @@ impl Transfer {
     pub async fn import(&self, ctx: &RequestContext, request: ImportRequest) -> Result<Import, Error> {
         let ImportRequest { project, mode, change_bases, message: given, source } = request;
         let view = self.import_view(ctx, &project).await?;
+
         let message = format!("import of {} at revision {}", source.project, source.revision);
         Ok(Import {
             tools: self.clone(),
+            // An import commits many commands, and an idempotency key stands for only one.
             ctx: RequestContext { idempotency: None, ..ctx.clone() },
             has_modes: source.environment.is_none() || source.own,
             scope: source.environment,
@@ -173,12 +175,14 @@ impl Import {
             }
             self.finish_window(false).await;
         }
+
         self.totals.count(&record);
         if let Some((earlier, schema)) = self.pending.take() {
             let another = matches!(&record, ExportRecord::Schema(next) if next.name == schema.name);
             let newest = schema.newest.unwrap_or(!another);
             self.window.push(WindowRecord { line: earlier, record: ExportRecord::Schema(schema), newest });
         }
+
         let bytes = match &record {
             ExportRecord::Environment(_) => 0,
             ExportRecord::Schema(schema) => schema.schema.as_str().len(),
@@ -220,6 +224,8 @@ impl Import {
             let newest = schema.newest.unwrap_or(true);
             self.window.push(WindowRecord { line, record: ExportRecord::Schema(schema), newest });
         }
+
+        // These checks come before the last window, so that a failure keeps that window from being applied.
         if let Some((line, totals)) = end.filter(|(_, totals)| *totals != self.totals) {
             let message = format!("states {totals}, but the file has {}", self.totals);
             self.report.fail(line, Error::Invalid { field: "end", message });
@@ -228,14 +234,18 @@ impl Import {
             let message = "is missing: the file may be incomplete, so nothing is deleted".to_owned();
             self.report.fail(0, Error::Invalid { field: "end", message });
         }
+
         self.finish_window(true).await;
         Box::pin(self.finish_environments()).await;
-        if let Some((line, _)) = end.filter(|_| {
-            self.mode == ImportMode::Replace && !self.report.has_failures() && !self.is_proposal()
-        }) && let Err(error) = Box::pin(self.delete_the_rest()).await
+        let may_delete =
+            self.mode == ImportMode::Replace && !self.report.has_failures() && !self.is_proposal();
+        if let Some((line, _)) = end
+            && may_delete
+            && let Err(error) = Box::pin(self.delete_the_rest()).await
         {
             self.report.fail(line, error);
         }
+
         self.report.read = self.totals;
         self.report
     }
@@ -250,13 +260,8 @@ impl Import {
             let base = BaseChange::Keep;
             let description = None;
             let complete = UpdateEnvironment { id, expected, base, is_abstract: Some(false), description };
-            match self
-                .tools
-                .projects
-                .update_environment(&self.ctx, complete)
-                .await
-                .and_then(WriteOutcome::changed)
-            {
+            let updated = self.tools.projects.update_environment(&self.ctx, complete).await;
+            match updated.and_then(WriteOutcome::changed) {
                 Ok(made) => self.report.revision = made.revision,
                 Err(error) => self.report.fail(line, error),
             }
@@ -283,6 +288,7 @@ impl Import {
         if self.is_stopped() {
             return;
         }
+
         let view = match self.tools.replica.view(Freshness::LINEARIZABLE).await {
             Ok(view) => view,
             Err(error) => {
@@ -291,6 +297,7 @@ impl Import {
             }
         };
         self.report.revision = self.report.revision.max(view.state.revision());
+
         let planned = self.plan(&view, window).await;
         self.meet_policies(&view, &planned, is_last).await;
         if self.ctx.dry_run || self.report.has_failures() {
@@ -301,9 +308,12 @@ impl Import {
             }
             return;
         }
+
         if self.is_proposal() {
             return Box::pin(self.propose(&view, planned)).await;
         }
+
+        // The planned schemas are registered now, so the next window finds them in the real state.
         self.trial = None;
         Box::pin(self.execute(planned)).await;
         self.known.planned_bytes = 0;
@@ -314,7 +324,7 @@ impl Import {
         for WindowRecord { line, record, newest } in window {
             yield_now().await;
             let action = match &record {
-                ExportRecord::Environment(found) => self.plan_environment(view, line, found),
+                ExportRecord::Environment(environment) => self.plan_environment(view, line, environment),
                 ExportRecord::Schema(schema) => self.plan_schema(view, schema, newest).await,
                 ExportRecord::Config(config) => {
                     let id = self.config_id(config);

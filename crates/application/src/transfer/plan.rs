@@ -18,7 +18,7 @@ use crate::write::Trial;
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
     Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Environment, EnvironmentId, EnvironmentName,
-    Permission, Precondition, Rejection, Resource, SchemaId, SchemaUse, SealTerms,
+    Permission, Precondition, Rejection, Resource, Schema, SchemaId, SchemaUse, SealTerms,
 };
 
 /// The change that a record requires.
@@ -74,9 +74,10 @@ impl Import {
         let id = EnvironmentId { project: self.project.clone(), name: name.clone() };
         let resource = Resource::Project(&self.project);
         let present = view.state.environment(&id);
-        let there = present.is_some() || self.known.has_environment(name);
-        let permission = if there { Permission::EnvironmentRead } else { Permission::EnvironmentWrite };
+        let exists = present.is_some() || self.known.has_environment(name);
+        let permission = if exists { Permission::EnvironmentRead } else { Permission::EnvironmentWrite };
         self.require(view, permission, resource)?;
+
         // If an environment with a base is abstract here but not in the file, assume that an interrupted import left it so.
         let is_unfinished = present.is_some_and(Environment::is_abstract) && !is_abstract && base.is_some();
         let is_same = |present: &Environment| {
@@ -88,10 +89,12 @@ impl Import {
                            equal, or import with bases=change";
             return Err(Error::Invalid { field: "base", message: message.to_owned() });
         }
+
         self.known.add_environment(name.clone());
         if base.is_some() || *is_abstract {
             self.known.layered.extend(base.iter().chain([name]).cloned());
         }
+
         if is_moved {
             self.require(view, Permission::EnvironmentWrite, resource)?;
             let expected = None;
@@ -100,18 +103,20 @@ impl Import {
             let moved = UpdateEnvironment { id, expected, base, is_abstract, description: None };
             return Ok(Some(ImportAction::Rebase(moved)));
         }
+
         // Without all its layers, an environment would have invalid documents. So the environment stays abstract until
         // the import is complete.
-        let is_new = !there && base.is_some() && !is_abstract;
+        let is_new = !exists && base.is_some() && !is_abstract;
         if self.scope.is_none() && (is_new || is_unfinished) {
             self.require(view, Permission::EnvironmentWrite, resource)?;
             self.unfinished.push((line, id.clone()));
         }
+
         let base = base.clone();
         let description = description.clone();
         let is_abstract = *is_abstract || is_new;
         let new = CreateEnvironment { id, base, is_abstract, description };
-        Ok((!there).then_some(ImportAction::Environment(new)))
+        Ok((!exists).then_some(ImportAction::Environment(new)))
     }
 
     /// Plans a schema version. The file's newest version is added unless the target already has it as its newest. A
@@ -137,9 +142,10 @@ impl Import {
             let message = format!("at most {IMPORT_SCHEMA_VERSIONS_MAX} schema versions may be imported");
             return Err(Error::Invalid { field: "schema", message });
         }
+
         let live = view.state.schema(&id);
         let with_planned = self.trial.as_ref().map_or_else(|| view.clone(), Trial::now);
-        let found = match live {
+        let equal_version = match live {
             Some(live) => self.known.find(&with_planned, live, record, newest)?,
             None => None,
         };
@@ -149,11 +155,16 @@ impl Import {
             (Some(VersionSlot::Skipped) | None, Some(_)) => false,
         };
         let planned_before = self.known.is_planned(&record.name);
+
         // If the file continues the target's history, even a version that repeats an earlier one is added, because
         // later references may mean it.
         let continues = goes_on && self.known.last_number(&record.name) == live.map(|live| live.latest);
-        if let (Some(version), Some(live), false) = (found, live, planned_before)
-            && if newest { version == live.latest && record.mode == live.mode } else { !continues }
+        let is_up_to_date = |version, live: &Schema| {
+            if newest { version == live.latest && record.mode == live.mode } else { !continues }
+        };
+        if let (Some(version), Some(live)) = (equal_version, live)
+            && !planned_before
+            && is_up_to_date(version, live)
         {
             self.known.set(&record.name, record.version, VersionSlot::Registered(version));
             return Ok(None);
@@ -162,6 +173,7 @@ impl Import {
             self.known.set(&record.name, record.version, VersionSlot::Skipped);
             return Ok(None);
         }
+
         if live.is_some() && self.mode == ImportMode::Create {
             return Err(Error::Rejected(Rejection::SchemaExists(id)));
         }
@@ -176,6 +188,7 @@ impl Import {
                 format!("at most {IMPORT_PLANNED_BYTES_MAX} bytes of new schemas are checked at a time");
             return Err(Error::Invalid { field: "schema", message });
         }
+
         let new = live.is_none() && !planned_before;
         let slot = self.try_schema(&id, record, new, newest, view).await?;
         let is_skipped = matches!(slot, VersionSlot::Skipped);
@@ -204,7 +217,9 @@ impl Import {
         let engine = std::sync::Arc::new(ImportEngine::for_trial(self.tools.engine.clone()));
         let schemas = Schemas::new(writer.on_trial(trial.clone(), engine.clone()), engine);
         let view = trial.now();
+        // The write goes to the copy of the state. It is no dry run, because later records must see this version.
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
+
         let CompiledSchema { validator, uses, .. } =
             match self.tools.engine.compile(id, &record.schema, &view).await {
                 // An older version cannot be compiled if it refers to a skipped version.
@@ -213,6 +228,7 @@ impl Import {
                 }
                 compiled => compiled?,
             };
+
         if let Some(SchemaUse { name, version, .. }) = self.known.changed_reference(&view, id, &uses)? {
             let message = format!(
                 "would refer to version {version} of {name} in this project, which differs from the version in the \
@@ -225,6 +241,7 @@ impl Import {
                 Ok(VersionSlot::Skipped)
             };
         }
+
         let id = id.clone();
         let schema = record.schema.clone();
         let made = if new {
@@ -256,12 +273,14 @@ impl Import {
         if view.state.environment(&environment).is_none() && !self.known.has_environment(&environment.name) {
             return Err(Error::no_environment(&environment));
         }
+
         let resolve_binding = record.binding.as_ref().map(|binding| self.known.resolve_binding(binding));
         let write = self.sealed(view, record, resolve_binding.as_ref()).await?;
         let binding = self.check(view, &write, record, resolve_binding).await?;
         if Box::pin(self.is_in_effect(view, record, &binding)).await? {
             return Ok(None);
         }
+
         let Some(current) = view.state.config(&id) else {
             self.check_mode(view, &id, record)?;
             return Ok(Some(ImportAction::Config { record: record.clone(), expected: Precondition::Absent }));
@@ -272,6 +291,7 @@ impl Import {
         if same_binding && same_layer && current.digest == write.content.digest() {
             return Ok(None);
         }
+
         if self.mode == ImportMode::Create {
             return Err(Error::Rejected(Rejection::VersionConflict {
                 id,
@@ -303,8 +323,8 @@ impl Import {
         }
 
         let merger = self.tools.writer.replica.merger(ctx);
-        let found = present(view, &id, merger).await.map_err(|fault| read_error(view, fault))?;
-        let Some(effective) = found.and_then(|found| found.config.content) else { return Ok(false) };
+        let resolved = present(view, &id, merger).await.map_err(|fault| read_error(view, fault))?;
+        let Some(effective) = resolved.and_then(|resolved| resolved.config.content) else { return Ok(false) };
         let is_sealed = |pointer: &str| effective.secrets().iter().any(|place| place.pointer == pointer);
         if !record.content.secrets().iter().all(|place| is_sealed(&place.pointer)) {
             return Ok(false);
@@ -353,6 +373,7 @@ impl Import {
             None if record.inherits_binding => BindingChange::Inherit,
             None => BindingChange::Set(None),
         };
+
         let mut write = ConfigWrite {
             id,
             content: record.content.clone(),
@@ -365,6 +386,7 @@ impl Import {
             digest: None,
             sealing: SealTerms::default(),
         };
+
         let ctx = &RequestContext { dry_run: true, ..self.ctx.clone() };
         // A dry run needs no seed.
         _ = self.tools.writer.sealer(ctx, view).seal(&mut write, &[]).await?;
@@ -385,6 +407,7 @@ impl Import {
         // In a layered environment, the effective documents are checked when they are written.
         let is_layered =
             self.known.layered.contains(&id.environment) || view.state.is_layered(&id.environment_id());
+
         match resolve_binding {
             None | Some(ResolvedBinding::Unknown) => {
                 let id = id.schema_id(&binding.schema);

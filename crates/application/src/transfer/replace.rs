@@ -24,16 +24,20 @@ impl Import {
         if let Some(only) = self.scope.clone() {
             return self.delete_configs(&[EnvironmentId { project, name: only }]).await;
         }
+
+        // Both checks come before the first deletion, so that a file that they refuse deletes nothing.
         self.refuse_missing_lines()?;
         let schemas = self.schemas_to_delete(&view)?;
+
         let roots = view.state.environments(&project).filter(|environment| environment.base().is_none());
         for tree in roots.map(|root| view.state.subtree(&root.id)).collect::<Vec<_>>() {
             self.delete_configs(&tree).await?;
         }
+
         // Delete environments before their bases, because an environment cannot be deleted while it is a base.
-        let mut found: Vec<&Environment> = view.state.environments(&project).collect();
-        found.sort_by_key(|environment| Reverse(view.state.chain(&environment.id).len()));
-        let names = found.into_iter().map(|environment| environment.id.name.clone());
+        let mut environments: Vec<&Environment> = view.state.environments(&project).collect();
+        environments.sort_by_key(|environment| Reverse(view.state.chain(&environment.id).len()));
+        let names = environments.into_iter().map(|environment| environment.id.name.clone());
         for name in names.filter(|name| !self.known.has_environment(name)).collect::<Vec<EnvironmentName>>() {
             if self.ctx.dry_run {
                 self.report.effect(
@@ -48,6 +52,7 @@ impl Import {
             }
             self.report.environments.deleted += 1;
         }
+
         for id in schemas {
             if self.ctx.dry_run {
                 self.report.effect(
@@ -92,6 +97,7 @@ impl Import {
         for name in schemas().flat_map(|schema| &schema.uses) {
             *referrers.entry(name).or_default() += 1;
         }
+
         let mut unused: VecDeque<&SchemaName> =
             missing.keys().copied().filter(|name| !referrers.contains_key(name)).collect();
         let mut order = Vec::new();
@@ -104,6 +110,7 @@ impl Import {
                 }
             }
         }
+
         let Some(used) = missing.values().next() else { return Ok(order) };
         let message = format!(
             "schema {} is not in the file, but a version of another schema refers to it, so nothing is deleted",
@@ -130,6 +137,8 @@ impl Import {
             let done =
                 self.tools.transactions.transact(&self.ctx, request).await.and_then(WriteOutcome::changed);
             let Some(done) = attempts.committed(done, is_conflict).await? else { continue };
+
+            // The limit on attempts applies to each transaction, not to the whole deletion.
             attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
@@ -163,8 +172,9 @@ impl Import {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         let configs = tree
             .iter()
-            .map(|id| view.state.configs_from(id, from).filter(|one| self.is_gone(one)).peekable());
+            .map(|id| view.state.configs_from(id, from).filter(|config| self.is_gone(config)).peekable());
         let mut configs: Vec<_> = configs.collect();
+
         let mut steps: Vec<Step> = Vec::new();
         while steps.len() < SMALL_TRANSACTION_OPERATIONS_MAX {
             let first = configs.iter_mut().filter_map(|own| own.peek().copied());

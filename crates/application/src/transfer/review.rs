@@ -47,6 +47,8 @@ impl Import {
                 ImportAction::Environment(_) => None,
             });
         }
+
+        // What the file lacks is known only at its end.
         if is_last && self.mode == ImportMode::Replace {
             let is_deleted =
                 |id: &EnvironmentId| self.scope.is_none() && !self.known.has_environment(&id.name);
@@ -54,6 +56,7 @@ impl Import {
             losing.retain(|id| is_deleted(id) || self.deletions(view, id).next().is_some());
             self.subjects.extend(losing.into_iter().map(ChangeSubject::Environment));
         }
+
         let is_plain =
             self.ctx.route == ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
         let now = self.tools.replica.now();
@@ -61,6 +64,7 @@ impl Import {
         if let Some(refusal) = impact.refusal(false).filter(|_| is_plain) {
             self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }
+
         self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
         if self.ctx.dry_run {
             Box::pin(self.preview_warnings(view, planned)).await;
@@ -96,7 +100,7 @@ impl Import {
     }
 
     fn environments_in_scope(&self, view: &View) -> Vec<EnvironmentId> {
-        let all = view.state.environments(&self.project).map(|one| one.id.clone());
+        let all = view.state.environments(&self.project).map(|environment| environment.id.clone());
         all.filter(|id| self.scope.as_ref().is_none_or(|only| id.name == *only)).collect()
     }
 
@@ -111,6 +115,7 @@ impl Import {
                 return;
             }
         }
+
         let mut steps = Vec::new();
         for PlannedRecord { line, action } in planned {
             let step = match action {
@@ -122,6 +127,7 @@ impl Import {
                 Err(error) => self.report.fail(line, error),
             }
         }
+
         if self.mode == ImportMode::Replace {
             let scope = self.environments_in_scope(view);
             let lacks_some = scope.iter().any(|id| !self.known.has_environment(&id.name))
@@ -131,11 +137,13 @@ impl Import {
                     .fail(0, not_one_transaction("the mode replace would delete an environment or a schema"));
             }
             let deletions = scope.iter().flat_map(|id| self.deletions(view, id));
+            // One operation over the limit is enough for the transaction to be refused.
             steps.extend(deletions.take(domain::limits::TRANSACTION_OPERATIONS_MAX + 1));
         }
         if !self.unfinished.is_empty() {
             self.report.fail(0, not_one_transaction("the file makes an abstract environment complete"));
         }
+
         if !steps.is_empty() && !self.report.has_failures() {
             let request = Transact { steps, message: self.message.clone() };
             match self.tools.transactions.transact(&self.ctx, request).await {

@@ -154,6 +154,7 @@ impl ImportIndex {
         };
         let likely = newest.then_some(schema.latest).into_iter().chain([record.version, next]);
         let newest_first = schema.all_versions().rev().take(VERSIONS_COMPARED_MAX);
+
         for version in likely.filter(|version| schema.has(*version)).chain(newest_first) {
             let Some(stored) = view.archive.schema_revision(&schema.id, version)? else { continue };
             if stored.schema == record.schema

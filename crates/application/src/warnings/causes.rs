@@ -35,17 +35,21 @@ pub(super) fn quotas(state: &State, project: &Project) -> Vec<PresentCause> {
     let usage = state.usage(&project.name);
     let quotas = &project.quotas;
     let effective = if usage.inherited > 0 { usage.documents + usage.inherited } else { 0 };
-    let mut found = Vec::new();
+
+    let mut causes = Vec::new();
     let mut check = |name: &str, used: u64, max: u64| {
         let reaches = |percent| used > 0 && used.saturating_mul(100) >= max.saturating_mul(percent);
         if reaches(QUOTA_RESOLVES_PERCENT) {
             let message = format!("The project has reached {QUOTA_OPENS_PERCENT} % of its quota of {name}");
             let cause = AlertCause::new(AlertKind::QuotaNearlyUsed, None, message);
+            // Between the two thresholds, an alert stays as it is. Otherwise usage near one of them would open and
+            // resolve it again and again.
             if reaches(QUOTA_OPENS_PERCENT) || state.warning(&project.name, &cause).is_some() {
-                found.push(PresentCause { cause, grew_at: None });
+                causes.push(PresentCause { cause, grew_at: None });
             }
         }
     };
+
     check("documents", usage.documents, quotas.documents());
     check("bytes", usage.bytes, quotas.bytes());
     check("api_keys", state.plain_api_keys(Some(&project.name)).count() as u64, quotas.api_keys());
@@ -54,23 +58,24 @@ pub(super) fn quotas(state: &State, project: &Project) -> Vec<PresentCause> {
     check("schema_versions", usage.schema_versions, quotas.schema_versions());
     check("schema_bytes", usage.schema_bytes, quotas.schema_bytes());
     check("effective_documents", effective, quotas.effective_documents());
-    found
+    causes
 }
 
 pub(super) async fn secrets(state: &State, project: &Project, now: Timestamp) -> Vec<PresentCause> {
     let mut newest = BTreeMap::new();
-    each_overdue(state, project, now, |one| {
-        let at = newest.entry(one.id.environment).or_insert(one.written_at);
-        *at = one.written_at.max(*at);
+    each_overdue(state, project, now, |secret| {
+        let at = newest.entry(secret.id.environment).or_insert(secret.written_at);
+        *at = secret.written_at.max(*at);
     })
     .await;
+
     let message =
         format!("Secret values are past their maximum age: guardian project secret-policy {}", project.name);
-    let found = newest.into_iter().map(|(environment, written_at)| PresentCause {
+    let causes = newest.into_iter().map(|(environment, written_at)| PresentCause {
         cause: AlertCause::new(AlertKind::SecretsOverdue, Some(environment), &message),
         grew_at: project.secret_max_age_ms.map(|age| Timestamp(written_at.0.saturating_add(age))),
     });
-    found.collect()
+    causes.collect()
 }
 
 /// Without `uses`, every API key counts as in use.
@@ -87,6 +92,7 @@ pub(super) async fn api_keys(
             && before_expiry(key, SHORT_LIFE_MS) > Some(key.created_at)
     };
     let keys: Vec<_> = state.plain_api_keys(Some(&project.name)).filter(expires_soon).cloned().collect();
+
     let message = "An API key that is in use expires within 14 days: guardian api-key list";
     let cause = AlertCause::new(AlertKind::ApiKeyExpiring, None, message);
     let last_uses = match uses {
@@ -97,6 +103,7 @@ pub(super) async fn api_keys(
         // While the identity database is away, the alert stays as it is.
         return state.warning(&project.name, &cause).map(|_| PresentCause { cause, grew_at: None });
     };
+
     let busy = keys.iter().zip(last_uses).filter(|(key, last)| *last >= before_expiry(key, IN_USE_MS));
     let grew_at =
         busy.map(|(key, _)| before_expiry(key, EXPIRY_NOTICE_MS).max(Some(key.created_at))).max()?;

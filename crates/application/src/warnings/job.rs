@@ -51,6 +51,7 @@ impl ProjectWarnings {
             .retain(|id, revision| view.state.config(id).is_some_and(|layer| layer.revision == *revision));
         let mut layers = secret_dates::layers(&view.state, project);
         layers.retain(|layer| !memory.dated.contains_key(&layer.id));
+
         for layer in layers.into_iter().take(LAYERS_PER_RUN_MAX) {
             if let Some(dates) =
                 secret_dates::changed_dates(&self.replica.system_context(), view, layer).await?
@@ -69,19 +70,22 @@ impl ProjectWarnings {
         present.extend(causes::secrets(state, project, now).await);
         present.extend(causes::api_keys(state, project, self.key_uses.as_ref(), now).await);
         present.extend(causes::audit(state, self.projector.as_ref()));
+
         let warn =
             |cause, is_present| AlertCommand::Warn { project: project.name.clone(), cause, is_present };
         let ended = state.alerts(&project.name).filter(|alert| {
             alert.state != AlertState::Resolved
                 && causes::KINDS.contains(&alert.cause.kind)
-                && present.iter().all(|one| one.cause != alert.cause)
+                && present.iter().all(|current| current.cause != alert.cause)
         });
-        let new = present.iter().filter(|one| {
-            state.warning(&project.name, &one.cause).is_none_or(|alert| Some(alert.updated_at) < one.grew_at)
+        let new = present.iter().filter(|current| {
+            state
+                .warning(&project.name, &current.cause)
+                .is_none_or(|alert| Some(alert.updated_at) < current.grew_at)
         });
         ended
             .map(|alert| warn(alert.cause.clone(), false))
-            .chain(new.map(|one| warn(one.cause.clone(), true)))
+            .chain(new.map(|current| warn(current.cause.clone(), true)))
             .collect()
     }
 }
@@ -92,8 +96,10 @@ impl WarningMemory {
         let earlier = std::mem::take(&mut self.waiting);
         let mut settled = Vec::new();
         for command in wanted {
-            let since =
-                earlier.iter().find(|(one, _)| *one == command).map_or(time.uptime, |(_, since)| *since);
+            let since = earlier
+                .iter()
+                .find(|(waiting, _)| *waiting == command)
+                .map_or(time.uptime, |(_, since)| *since);
             if time.left(since, SETTLED_AFTER).is_zero() {
                 settled.push(command);
             } else {
@@ -114,11 +120,13 @@ impl Job for WarningJob {
             let warnings = &self.warnings;
             let view = warnings.replica.view(Freshness::STALE).await?;
             let state = &view.state;
+
             let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
             self.projects.retain(|name, _| is_same_term && state.project(name).is_some());
             if state.header().read_only || state.header().active_version < WARNING_FORMAT_VERSION {
                 return Ok(None);
             }
+
             let mut count = 0;
             // One project that fails must not hold up the others.
             let mut failure = None;
@@ -132,6 +140,7 @@ impl Job for WarningJob {
                 }
                 yield_now().await;
             }
+
             let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
             failure.map_or(Ok(done), |error| Err(error.into()))
         })

@@ -48,18 +48,21 @@ impl ProjectWarnings {
         let view = self.replica.authorized_view(ctx, freshness, Permission::ProjectRead, resource).await?;
         let project =
             view.state.project(name).ok_or_else(|| Error::not_found(ResourceKind::Project, name))?;
+
         let now = self.replica.now();
         let mut overdue = Vec::new();
-        secret_dates::each_overdue(&view.state, project, now, |one| {
-            if ctx.require(&view, Permission::DocumentRead, Resource::Config(&one.id), now).is_ok() {
-                overdue.push(one);
+        secret_dates::each_overdue(&view.state, project, now, |secret| {
+            if ctx.require(&view, Permission::DocumentRead, Resource::Config(&secret.id), now).is_ok() {
+                overdue.push(secret);
             }
+            // Cutting the list on the way bounds its memory, however many values are overdue.
             if overdue.len() == 2 * LISTED_MAX {
                 keep_oldest(&mut overdue);
             }
         })
         .await;
         keep_oldest(&mut overdue);
+
         Ok(AtRevision::new(SecretPolicy { max_age_ms: project.secret_max_age_ms, overdue }, &view))
     }
 
@@ -75,6 +78,6 @@ impl ProjectWarnings {
 }
 
 fn keep_oldest(overdue: &mut Vec<OverdueSecret>) {
-    overdue.sort_by_key(|one| one.written_at);
+    overdue.sort_by_key(|secret| secret.written_at);
     overdue.truncate(LISTED_MAX);
 }

@@ -65,6 +65,7 @@ pub(super) async fn changed_dates(
 ) -> Result<Option<SecretDates>, Error> {
     let Some(marks) = view.state.marks(&layer.id) else { return Ok(None) };
     let Some(current) = view.archive.config_revision(&layer.id, layer.version)? else { return Ok(None) };
+
     let mut dates = SecretDates::new();
     let mut before = None;
     for (pointer, digest) in digests(ctx, current.content).await? {
@@ -74,6 +75,9 @@ pub(super) async fn changed_dates(
         }
         dates.insert(pointer, stored.unwrap_or(SecretDate { digest, written_at: current.at }));
     }
+
+    // The history is read only if a value has no date. All of it is read, because a rollback can bring back a
+    // ciphertext that the versions in between lack.
     while before.is_some() {
         let versions = view.archive.config_history(&layer.id, before, VERSIONS_PER_READ)?;
         before = versions.last().map(|oldest| oldest.version);
@@ -94,11 +98,11 @@ async fn digests(ctx: &RequestContext, content: Option<Content>) -> Result<BTree
     let Some(content) = content.filter(Content::has_secrets) else { return Ok(BTreeMap::new()) };
     ctx.work(content.as_str().len(), move || {
         let document = exact_json::parse(content.as_str());
-        let found = content.secrets().iter().filter_map(|place| {
+        let by_pointer = content.secrets().iter().filter_map(|place| {
             let ciphertext = ciphertext_at(document.as_ref()?, &place.pointer)?;
             Some((place.pointer.clone(), Digest::of(&[ciphertext.as_bytes()])))
         });
-        found.collect()
+        by_pointer.collect()
     })
     .await
 }
