@@ -83,7 +83,8 @@ impl StageNote {
         request.guard().map(|guard| guard.revision).or(stepped).unwrap_or_default()
     }
 
-    /// A note that is too large loses the ends of its queries, then the past of what passes, then service groups.
+    /// The note as JSON. If it is too large, long queries are cut, and harmless signals and measures lose their
+    /// history. If that is not enough, half of the service groups are dropped at a time, the healthy ones first.
     pub(crate) fn text(mut self) -> Arc<str> {
         let mut round = 0;
         loop {
@@ -93,6 +94,7 @@ impl StageNote {
             {
                 return text.into();
             }
+
             for check in self.checks.iter_mut().filter(|check| check.query.len() > 400) {
                 check.query = check.query.chars().take(400).chain(['…']).collect();
             }
@@ -106,6 +108,7 @@ impl StageNote {
             for measure in self.measures.values_mut().flatten().filter(|measure| is_harmless(measure)) {
                 measure.history.clear();
             }
+
             if round > 0 {
                 self.signals = worse_half(self.signals, is_good);
                 self.measures = worse_half(self.measures, is_harmless);

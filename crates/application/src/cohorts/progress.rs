@@ -62,6 +62,7 @@ impl Cohorts {
         request: &ChangeRequest,
     ) -> Result<Option<Box<RolloutProgress>>, Error> {
         let Some(mut progress) = self.whole_progress(ctx, view, request).await? else { return Ok(None) };
+
         // The words of an instance may quote a document.
         let now = self.clock.now();
         let mut readable = BTreeMap::new();
@@ -73,6 +74,7 @@ impl Cohorts {
                 })
             })
         };
+
         for members in
             [&mut progress.findings.members, &mut progress.still_running, &mut progress.not_recovered]
         {
@@ -160,6 +162,7 @@ impl Cohorts {
             group.measures = note.measures.remove(&group.tag).unwrap_or_default();
         }
 
+        // A note about an earlier step would show a phase and times that are over.
         if note.stepped == StageNote::step_of(moment.request) {
             progress.phase = note.phase;
             progress.detail = note.detail;

@@ -46,6 +46,7 @@ impl Cohorts {
         if request.is_rolling() {
             return Ok(self.candidates.candidate(ctx, view, request).await?.differing.clone());
         }
+
         let cohort = request.rollout.as_ref().and_then(|rollout| rollout.cohort.as_ref());
         let keys_in = |name: &EnvironmentName| {
             let chain =
@@ -100,18 +101,18 @@ impl Cohorts {
             }
         }
 
-        let mut found = Readers { instances: readers, stages: cohort_sizes, untested, ..Readers::default() };
+        let mut result = Readers { instances: readers, stages: cohort_sizes, untested, ..Readers::default() };
         if let Some(request) = request.filter(|request| request.has_measure_rules()) {
-            found.detection =
+            result.detection =
                 detection.into_iter().filter_map(|group| detection_for(request, group)).collect();
         }
         for EnvironmentReports { id, .. } in &environments {
-            found.silent_watchers += self.fleet.silent_watchers(id);
-            found.dialects.extend(
+            result.silent_watchers += self.fleet.silent_watchers(id);
+            result.dialects.extend(
                 self.fleet.silent_readers(&view.state, id, now).into_iter().map(|reader| reader.dialect),
             );
         }
-        found
+        result
     }
 
     fn reports_of<'a>(

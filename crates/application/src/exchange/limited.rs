@@ -54,15 +54,18 @@ impl LimitedPrincipal {
 impl RefusalCounts {
     pub(super) fn count(&mut self, actor: &Actor, limit: &str, now: Timestamp) {
         self.edition += 1;
-        self.counts.retain(|one| one.is_recent(now));
-        if let Some(known) = self.counts.iter_mut().find(|one| one.actor == *actor && one.limit == limit) {
+        self.counts.retain(|count| count.is_recent(now));
+        if let Some(known) =
+            self.counts.iter_mut().find(|count| count.actor == *actor && count.limit == limit)
+        {
             known.refused += 1;
             known.last_refused_at = now;
             return;
         }
+
         if self.counts.len() >= COUNTS_MAX {
             // Half of the table is freed, so that new principals do not keep replacing each other.
-            self.counts.sort_by_key(|one| Reverse(one.refused));
+            self.counts.sort_by_key(|count| Reverse(count.refused));
             self.counts.truncate(COUNTS_MAX / 2);
         }
         self.counts.push(LimitedPrincipal {
@@ -84,19 +87,19 @@ impl LimitedTable {
     pub(super) fn sums(&self, now: Timestamp) -> Vec<LimitedPrincipal> {
         let mut sums = BTreeMap::new();
         let all = self.peers.values().chain([&self.own]).flat_map(|node| &node.counts);
-        for one in all.filter(|one| one.is_recent(now)) {
+        for count in all.filter(|count| count.is_recent(now)) {
             let sum = sums
-                .entry((&one.actor, &one.limit))
-                .or_insert_with(|| LimitedPrincipal { refused: 0, ..one.clone() });
-            sum.refused = sum.refused.saturating_add(one.refused);
-            sum.last_refused_at = sum.last_refused_at.max(one.last_refused_at);
+                .entry((&count.actor, &count.limit))
+                .or_insert_with(|| LimitedPrincipal { refused: 0, ..count.clone() });
+            sum.refused = sum.refused.saturating_add(count.refused);
+            sum.last_refused_at = sum.last_refused_at.max(count.last_refused_at);
         }
         highest(sums.into_values().collect())
     }
 }
 
 fn highest(mut counts: Vec<LimitedPrincipal>) -> Vec<LimitedPrincipal> {
-    counts.sort_by_key(|one| Reverse(one.refused));
+    counts.sort_by_key(|count| Reverse(count.refused));
     counts.truncate(SHOWN_MAX);
     counts
 }

@@ -77,11 +77,14 @@ impl ExchangeNews {
         }
         let wanted = pull.wanted.iter().take(WANTED_MAX);
         self.records.extend(wanted.filter_map(|key| Some((key.clone(), rows.row(key)?.record.clone()))));
+
+        // Instances and notes share one cursor, so they are added in the order of their positions.
         let mut instances = rows.log.range(self.cursor.position.saturating_add(1)..).peekable();
         let mut notes = notes.after(self.cursor.position).into_iter().peekable();
         let mut bytes = 0;
         while instances.peek().is_some() || notes.peek().is_some() {
             if bytes >= MESSAGE_BYTES {
+                // `complete` stays behind `position`, which tells the peer to pull again at once.
                 return;
             }
             let next_instance = instances.peek().map_or(u64::MAX, |(position, _)| **position);
@@ -94,6 +97,7 @@ impl ExchangeNews {
                 self.cursor.position = *position;
             }
         }
+
         self.cursor.position = rows.position;
         self.cursor.complete = rows.position;
     }
@@ -139,6 +143,7 @@ impl ExchangeNews {
         if let Some(watchers) = self.watchers {
             peer.watchers = watchers.into_iter().collect();
         }
+
         for (key, mut record) in self.records {
             record.shift(offset);
             record.complete();
@@ -147,12 +152,14 @@ impl ExchangeNews {
                 _ = rows.merge(key, record, Some(self.cursor.origin), now);
             }
         }
+
         for (key, progress) in self.progress {
             match rows.row(&key).and_then(|row| progress.restore(&row.record, offset)) {
                 Some(record) => _ = rows.merge(key, record, Some(self.cursor.origin), now),
                 None => ask_for(key, peer),
             }
         }
+
         for (key, edition, arrival) in self.contacts {
             let arrival = Arrival { at: offset.convert(arrival.at), ..arrival };
             match rows.row(&key).and_then(|row| row.record.last.as_ref()) {
@@ -161,6 +168,7 @@ impl ExchangeNews {
                 _ => ask_for(key, peer),
             }
         }
+
         for (id, text, published) in self.notes {
             notes.merge(id, text, offset.convert(published), self.cursor.origin);
         }

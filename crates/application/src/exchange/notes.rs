@@ -65,9 +65,9 @@ impl RolloutNotes {
 
     /// The notes of this node after a position, in order.
     pub(super) fn after(&self, position: u64) -> Vec<(&ChangeRequestId, &NoteRow)> {
-        let mut found: Vec<_> = self.0.iter().filter(|(_, note)| note.position > position).collect();
-        found.sort_by_key(|(_, note)| note.position);
-        found
+        let mut notes: Vec<_> = self.0.iter().filter(|(_, note)| note.position > position).collect();
+        notes.sort_by_key(|(_, note)| note.position);
+        notes
     }
 
     /// The first note of a rollout drops the expired ones, so they do not accumulate.

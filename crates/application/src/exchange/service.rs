@@ -154,6 +154,7 @@ impl MemberExchange {
         {
             return PullReadiness::Now;
         }
+
         let has_refusals = self.has_refusals_for(pull);
         let rows = locked(&self.table.rows);
         let usage = locked(&self.usage);
@@ -177,11 +178,13 @@ impl MemberExchange {
     pub fn respond(&self, pull: &ExchangePull) -> Result<Vec<u8>, serde_json::Error> {
         let origin = self.table.origin();
         let now = self.table.now();
+        // The positions of an earlier process mean nothing to this one, so such a cursor starts over.
         let cursor = if pull.cursor.origin == origin { pull.cursor } else { PullCursor::default() };
         let mut news = ExchangeNews { cursor: PullCursor { origin, ..cursor }, ..ExchangeNews::default() };
         for lost in pull.lost.iter().take(LOST_MAX) {
             locked(&self.table.rows).pass_on(lost.origin, lost.complete);
         }
+
         news.fill(&locked(&self.table.rows), &locked(&self.notes), pull);
         news.readers = locked(&self.table.readers).after(cursor.position);
         (news.usage, news.cursor.usage) = locked(&self.usage).read(cursor.usage, now);
@@ -197,10 +200,14 @@ impl MemberExchange {
         let usage = std::mem::take(&mut news.usage);
         let has_more = news.cursor.complete < news.cursor.position;
         locked(&self.table.readers).merge(std::mem::take(&mut news.readers));
+
         let mut peers = locked(&self.table.peers);
         if let Some(counts) = news.refusals.take().filter(|_| peers.contains_key(&peer)) {
             locked(&self.limited).peers.insert(peer, counts);
         }
+
+        // Another origin means that the peer has restarted. The other members may have heard more of its old process
+        // than this node has.
         if peers.get(&peer).is_some_and(|known| known.cursor.origin != news.cursor.origin) {
             lose_peer(&mut peers, peer);
         }
@@ -208,6 +215,7 @@ impl MemberExchange {
         if peer.cursor.origin != news.cursor.origin {
             *peer = FleetPeer::default();
         }
+
         // What a pull asks for is kept until here, because its response may be lost.
         peer.wanted.clear();
         peer.lost.drain(..std::mem::take(&mut peer.lost_in_pull));
@@ -215,10 +223,13 @@ impl MemberExchange {
         peer.is_heard |= !has_more;
         peer.heard_at = now;
         peer.uptime = news.sent.since(SteadyTime::START);
+
         let mut rows = locked(&self.table.rows);
         let urgent = rows.urgent;
         news.merge(&mut rows, &mut locked(&self.notes), peer, now);
         let is_urgent = rows.urgent != urgent;
+
+        // The locks are released first, because subscribers run code of other modules.
         drop((rows, peers));
         if is_urgent {
             self.table.wake();

@@ -74,13 +74,14 @@ impl UsageLog {
             }
         }
         self.batches.retain(|batch| now.since(batch.closed) < USAGE_LIFETIME);
-        let mut found = Vec::new();
+
+        let mut usage = Vec::new();
         for batch in self.batches.iter().filter(|batch| batch.number > after) {
-            if found.len() >= BUCKETS_MAX {
-                return (found, batch.number - 1);
+            if usage.len() >= BUCKETS_MAX {
+                return (usage, batch.number - 1);
             }
-            found.extend(batch.requests.iter().map(|(bucket, requests)| (*bucket, *requests)));
+            usage.extend(batch.requests.iter().map(|(bucket, requests)| (*bucket, *requests)));
         }
-        (found, self.closed)
+        (usage, self.closed)
     }
 }

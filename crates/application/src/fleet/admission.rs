@@ -23,16 +23,16 @@ impl<'a> AdmissionCheck<'a> {
         let Actor::ApiKey(key) = credential else { return true };
         if self.valid != Some(key) {
             match self.state.api_key(key) {
-                Some(found) if found.expires_at.is_none_or(|expiry| self.now < expiry) => {
-                    self.valid = Some(&found.key);
+                Some(stored) if stored.expires_at.is_none_or(|expiry| self.now < expiry) => {
+                    self.valid = Some(&stored.key);
                 }
                 Some(_) | None => return false,
             }
         }
 
         enrolment.is_none_or(|revision| {
-            let found = self.state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
-            found.is_some_and(|found| found.revision == revision)
+            let enrolled = self.state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
+            enrolled.is_some_and(|enrolled| enrolled.revision == revision)
         })
     }
 }

@@ -75,18 +75,23 @@ impl FleetAlertJob {
         let mut behind = MissedChanges::new();
         let before = self.memory.behind.remove(environment).unwrap_or_default();
         let mut has_restarts = false;
-        for one in self.fleet.table().instances(state, environment).into_iter().filter(|one| !one.has_left) {
-            let name = one.report.identity.name.clone();
-            has_restarts |= one.restarts > 1 && one.restarted.is_some_and(|ago| ago < LOOP_LASTS.within);
-            if one.silent >= LOST_AFTER {
+
+        for instance in
+            self.fleet.table().instances(state, environment).into_iter().filter(|instance| !instance.has_left)
+        {
+            let name = instance.report.identity.name.clone();
+            has_restarts |=
+                instance.restarts > 1 && instance.restarted.is_some_and(|ago| ago < LOOP_LASTS.within);
+            if instance.silent >= LOST_AFTER {
                 // During an election, reports may not have reached this node.
                 lost.extend((now >= self.memory.began + LOST_AFTER).then_some(name));
-            } else if !one.report.rejected.is_empty() {
+            } else if !instance.report.rejected.is_empty() {
                 rejecting.push(name);
-            } else if let Some(missing) = judge.missing(&one.report) {
-                let key = (name, one.credential);
+            } else if let Some(missing) = judge.missing(&instance.report) {
+                let key = (name, instance.credential);
                 // An instance that keeps up with frequent changes misses a new one each time.
-                let still = before.get(&key).copied().filter(|(revision, _)| *revision > one.report.applied);
+                let still =
+                    before.get(&key).copied().filter(|(revision, _)| *revision > instance.report.applied);
                 let (revision, since) = still.unwrap_or((missing, now));
                 lagging.extend((now >= since + LAGGING_AFTER).then(|| key.0.clone()));
                 behind.insert(key, (revision, since));
@@ -95,8 +100,10 @@ impl FleetAlertJob {
         if !behind.is_empty() {
             self.memory.behind.insert(environment.clone(), behind);
         }
+
         let may_loop = has_restarts && state.header().active_version >= WARNING_FORMAT_VERSION;
-        [rejecting, lost, lagging, if may_loop { self.restarting(state, environment) } else { Vec::new() }]
+        let restarting = if may_loop { self.restarting(state, environment) } else { Vec::new() };
+        [rejecting, lost, lagging, restarting]
     }
 
     fn restarting(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceName> {
@@ -117,6 +124,7 @@ impl FleetAlertJob {
         let saw_restarts = (now + LOOP_LASTS.within).saturating_sub(self.fleet.table().uptime());
         let certain =
             [heard_all, self.memory.began + LOST_AFTER, self.memory.began + LAGGING_AFTER, saw_restarts];
+
         let mut seen = self.memory.seen.remove(environment).unwrap_or_default();
         let mut commands = Vec::new();
         let mut is_alerted = false;
@@ -128,10 +136,14 @@ impl FleetAlertJob {
             if !names.is_empty() {
                 seen[at] = Some(now);
                 commands.extend((!is_open).then(|| observe(Some(message(at, names)))));
-            } else if is_open && now >= *seen[at].get_or_insert(certain[at].max(now)) + RESOLVED_AFTER {
-                commands.push(observe(None));
+            } else if is_open {
+                let last_seen = *seen[at].get_or_insert(certain[at].max(now));
+                if now >= last_seen + RESOLVED_AFTER {
+                    commands.push(observe(None));
+                }
             }
         }
+
         if is_alerted {
             self.memory.seen.insert(environment.clone(), seen);
         }
@@ -141,7 +153,7 @@ impl FleetAlertJob {
 
 /// The message of the alert `KINDS[at]`.
 fn message(at: usize, names: &[InstanceName]) -> String {
-    let (one, several) = [
+    let (singular, plural) = [
         ("rejects a config", "reject a config"),
         ("is lost", "are lost"),
         ("has been behind for over a minute", "have been behind for over a minute"),
@@ -149,15 +161,16 @@ fn message(at: usize, names: &[InstanceName]) -> String {
     ][at];
     let first = names.iter().take(NAMED_MAX).map(InstanceName::as_str).collect::<Vec<_>>().join(", ");
     match names.len() {
-        1 => format!("1 instance {one}: {first}"),
-        count if count <= NAMED_MAX => format!("{count} instances {several}: {first}"),
-        count => format!("{count} instances {several}: {first} and {} more", count - NAMED_MAX),
+        1 => format!("1 instance {singular}: {first}"),
+        count if count <= NAMED_MAX => format!("{count} instances {plural}: {first}"),
+        count => format!("{count} instances {plural}: {first} and {} more", count - NAMED_MAX),
     }
 }
 
 fn alerted_environments(state: &State) -> impl Iterator<Item = &EnvironmentId> {
     let all = state.projects_after(None).flat_map(|project| state.environments(&project.name));
-    all.map(|one| &one.id).filter(|id| KINDS.iter().any(|kind| state.unresolved_alert(id, *kind).is_some()))
+    all.map(|environment| &environment.id)
+        .filter(|id| KINDS.iter().any(|kind| state.unresolved_alert(id, *kind).is_some()))
 }
 
 #[async_trait]
@@ -181,12 +194,15 @@ impl Job for FleetAlertJob {
                 self.memory =
                     FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
             }
+
             let replica = self.fleet.replica.clone();
             let view = replica.view(Freshness::STALE).await?;
             if view.is_cut_off() {
+                // A node that is cut off misses reports, so it waits again before it counts an instance as lost.
                 self.memory.began = time.uptime;
                 return Ok(None);
             }
+
             let state = view.state;
             let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
             environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
@@ -194,6 +210,7 @@ impl Job for FleetAlertJob {
                 self.memory.searched = Some(time.uptime);
                 environments.extend(alerted_environments(&state).cloned());
             }
+
             let mut commands: Vec<_> =
                 environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
             commands.retain(|_| !state.header().read_only);
@@ -205,6 +222,7 @@ impl Job for FleetAlertJob {
                 failure =
                     self.fleet.committer.commit(&system, Command::Alert(command)).await.err().or(failure);
             }
+
             let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
             failure.map_or(Ok(done), |error| Err(error.into()))
         })

@@ -36,8 +36,8 @@ pub(super) struct BootSpan {
     pub(super) trials: Arc<BTreeMap<u64, CandidateTrial>>,
 }
 
-fn earliest(one: Option<SteadyTime>, other: Option<SteadyTime>) -> Option<SteadyTime> {
-    one.into_iter().chain(other).min()
+fn earliest(left: Option<SteadyTime>, right: Option<SteadyTime>) -> Option<SteadyTime> {
+    left.into_iter().chain(right).min()
 }
 
 impl BootSpan {
@@ -80,6 +80,8 @@ impl BootSpan {
         self.was_never_ready &= other.was_never_ready;
         self.has_crashed |= other.has_crashed;
         self.stopping = earliest(self.stopping, other.stopping);
+
+        // Each field keeps its earliest, longest or worst value, so that a later report cannot erase a failure.
         let trials = Arc::make_mut(&mut self.trials);
         for (number, new) in &*other.trials {
             let is_held = new.is_held && other.last.id() == self.last.id();
@@ -90,6 +92,8 @@ impl BootSpan {
             known.has_rejected |= new.has_rejected;
             known.was_failing |= new.was_failing;
         }
+
+        // Only the newer report tells which candidates the process still holds.
         let mut past = 0_usize;
         for (number, known) in trials.iter_mut() {
             let is_named = other.trials.get(number).is_some_and(|new| new.is_held);
@@ -102,6 +106,8 @@ impl BootSpan {
             }
             past += usize::from(!known.is_held);
         }
+
+        // The map is sorted by change request, so the candidates of the oldest requests are dropped first.
         trials.retain(|_, known| {
             let is_dropped = !known.is_held && past > PAST_TRIALS_MAX;
             past -= usize::from(is_dropped);

@@ -45,6 +45,8 @@ impl InstancesByKey {
             for range in ranges {
                 *prefixes.entry(range.into_text()).or_default() += 1;
             }
+
+            // The map counts an instance once for a key, even if its report lists the key twice.
             let rejected: BTreeMap<_, _> =
                 report.rejected.iter().map(|(key, reason)| (key, reason)).collect();
             for (key, reason) in rejected {
@@ -52,6 +54,7 @@ impl InstancesByKey {
                 rejections.entry(key).or_insert_with(first).instances += 1;
             }
         }
+
         Self {
             keys: keys.into_iter().map(|(key, count)| (key.clone(), count)).collect(),
             prefixes: prefixes.into_iter().collect(),
@@ -65,7 +68,7 @@ impl InstancesByKey {
         self.is_truncated = self.keys.len().max(self.prefixes.len()).max(self.rejections.len()) > LISTED_MAX;
         self.keys.sort_by_key(|(_, count)| Reverse(*count));
         self.prefixes.sort_by_key(|(_, count)| Reverse(*count));
-        self.rejections.sort_by_key(|one| Reverse(one.instances));
+        self.rejections.sort_by_key(|rejection| Reverse(rejection.instances));
         self.keys.truncate(LISTED_MAX);
         self.prefixes.truncate(LISTED_MAX);
         self.rejections.truncate(LISTED_MAX);

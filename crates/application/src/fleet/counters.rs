@@ -24,6 +24,7 @@ impl CounterMarks {
             *self = Self::default();
             return;
         }
+
         if at.since(*self.turned.get_or_insert(at)) >= PERIOD {
             self.older = std::mem::replace(&mut self.newer, old.vitals.signals.clone().into());
             self.turned = Some(at);

@@ -55,6 +55,7 @@ impl Fleet {
             Ok((scope, created(view, environment)?, view.state.clone()))
         };
         let (scope, created, state) = self.checked(check).await?;
+
         if let Some(scope) = scope {
             report.reads = scope.into();
         }
@@ -88,6 +89,7 @@ impl Fleet {
             Ok((manages, created(view, environment)?, boot_id))
         };
         let (manages, created, boot_id) = self.checked(check).await?;
+
         let mut credentials = self.table().credentials(environment, name);
         if !manages || credentials.is_empty() || credentials.contains(&ctx.actor) {
             credentials = vec![ctx.actor.clone()];

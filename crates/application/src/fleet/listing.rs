@@ -81,15 +81,17 @@ impl Fleet {
         let config = filter.key.as_ref().map(|key| environment.config(key));
         let view = self.readable(ctx, environment, config.as_ref(), freshness).await?;
         let is_complete = self.table().is_complete();
-        let (mut found, counts) = self.select(&view.state, environment, filter);
-        found.retain(|(one, _)| {
-            let name = &one.report.identity.name;
+        let (mut instances, counts) = self.select(&view.state, environment, filter);
+
+        instances.retain(|(instance, _)| {
+            let name = &instance.report.identity.name;
             page.after
                 .as_ref()
-                .is_none_or(|after| *name > after.0 || (*name == after.0 && position(one) > *after))
+                .is_none_or(|after| *name > after.0 || (*name == after.0 && position(instance) > *after))
         });
         let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
-        let mut selected = Page::take(found.into_iter(), page.size, &view, |(one, _)| position(one));
+        let mut selected =
+            Page::take(instances.into_iter(), page.size, &view, |(instance, _)| position(instance));
         let mut search = HeldBackSearch::new(&view.state, environment);
         for (instance, _) in &mut selected.items {
             complete_held_back(&mut search, instance, filter.key.as_ref()).await;
@@ -98,8 +100,8 @@ impl Fleet {
         let mut runs = Vec::new();
         if let Some(id) = &config {
             let mut versions = BTreeMap::new();
-            for (one, _) in &selected.items {
-                runs.push(running_version(&view, id, &one.report, &mut versions).await?);
+            for (instance, _) in &selected.items {
+                runs.push(running_version(&view, id, &instance.report, &mut versions).await?);
             }
         }
         let mut runs = runs.into_iter();
@@ -124,16 +126,18 @@ impl Fleet {
     ) -> Result<InstancesByKey, Error> {
         let config = filter.key.as_ref().map(|key| environment.config(key));
         let view = self.readable(ctx, environment, config.as_ref(), freshness).await?;
-        let (found, _) = self.select(&view.state, environment, filter);
-        let live = found.into_iter().filter(|(_, state)| *state != InstanceState::Lost);
+
+        let (instances, _) = self.select(&view.state, environment, filter);
+        let live = instances.into_iter().filter(|(_, state)| *state != InstanceState::Lost);
         let reports: Vec<_> = live.map(|(instance, _)| instance.report).collect();
         let bytes = reports.len() * REPORT_WORK_BYTES;
         let mut counted = ctx.work(bytes, move || InstancesByKey::count(&reports)).await?;
+
         let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
         if !reader.may_read(Resource::Configs(environment, "")) {
             let has_key = |key: &ConfigKey| reader.may_read(Resource::Config(&environment.config(key)));
             counted.keys.retain(|(key, _)| has_key(key));
-            counted.rejections.retain(|one| has_key(&one.key));
+            counted.rejections.retain(|rejection| has_key(&rejection.key));
             counted.prefixes.retain(|(prefix, _)| {
                 prefix.is_empty() || reader.may_read(Resource::Configs(environment, prefix))
             });
@@ -153,9 +157,10 @@ impl Fleet {
     ) -> Result<AtRevision<Option<ListedInstance>>, Error> {
         let view = self.readable(ctx, environment, None, freshness).await?;
         let all = self.table().instances(&view.state, environment).into_iter();
-        let named = all.filter(|one| !one.has_left && one.report.identity.name == *name);
+        let named = all.filter(|instance| !instance.has_left && instance.report.identity.name == *name);
         let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
-        let mut found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent));
+        let mut found = named.min_by_key(|instance| (instance.credential != ctx.actor, instance.silent));
+
         if let Some(instance) = &mut found {
             complete_held_back(&mut HeldBackSearch::new(&view.state, environment), instance, None).await;
         }
@@ -171,7 +176,9 @@ impl Fleet {
         let mut counts = InstanceCounts::default();
         for environment in self.table().environments() {
             let mut judge = InstanceJudge::new(state, &environment);
-            for instance in self.table().instances(state, &environment).iter().filter(|one| !one.has_left) {
+            for instance in
+                self.table().instances(state, &environment).iter().filter(|instance| !instance.has_left)
+            {
                 counts.add(judge.state_of(instance));
             }
         }
@@ -214,14 +221,15 @@ impl Fleet {
         all.sort_by(|a, b| {
             a.report.identity.name.cmp(&b.report.identity.name).then_with(|| position(a).cmp(&position(b)))
         });
+
         let mut judge = InstanceJudge::new(state, environment);
         let mut counts = InstanceCounts::default();
-        let found = all.into_iter().filter_map(|instance| {
+        let selected = all.into_iter().filter_map(|instance| {
             let state = judge.state_of(&instance);
             counts.add(state);
             filter.state.is_none_or(|wanted| wanted == state).then_some((instance, state))
         });
-        (found.collect(), counts)
+        (selected.collect(), counts)
     }
 }
 
@@ -266,20 +274,23 @@ async fn running_version(
     let applied = report.changes.iter().filter(|(_, verdict)| **verdict == CandidateVerdict::Applied);
     let change_request = applied.map(|(number, _)| *number).rfind(|number| {
         changed_configs(&view.state, &environment, *number)
-            .is_some_and(|mut all| all.any(|one| one.key == id.key))
+            .is_some_and(|mut configs| configs.any(|config| config.key == id.key))
     });
+
     if report.rejected.iter().any(|(key, _)| *key == id.key)
         || report.vitals.held_back.contains(&id.key)
         || report.vitals.needs_restart.contains(&id.key)
     {
         return Ok(RunningVersion { stable: None, change_request });
     }
+
+    // All instances that have the config's last change get the same revision here, and so share one lookup.
     let revision = report.applied.min(view.state.stack(id).revision);
     if let Some(stable) = versions.get(&revision) {
         return Ok(RunningVersion { stable: *stable, change_request });
     }
     let stable = match past(view, id, Instant { revision, time: None }, None, &mut 0).await {
-        Ok(found) => found.map(|found| (found.version, found.revision)),
+        Ok(resolved) => resolved.map(|config| (config.version, config.revision)),
         Err(Error::HistoryPruned { .. } | Error::HistoryPurged { .. } | Error::BaseDeleted { .. }) => None,
         Err(error) => return Err(error),
     };
@@ -329,6 +340,8 @@ impl FleetReader<'_> {
             report.reads.prefixes().iter().filter(has_prefix).cloned().collect(),
         )
         .into();
+
+        // These texts belong to no key, and may quote any config.
         if let Some(InstanceHealth::Failing(reason)) = &mut report.vitals.health {
             reason.clear();
         }
@@ -336,6 +349,7 @@ impl FleetReader<'_> {
         if let Some(reason) = &mut report.vitals.crash {
             reason.clear();
         }
+
         report.vitals.held_back.retain(has_key);
         report.vitals.unused.retain(has_key);
         report.vitals.needs_restart.retain(has_key);

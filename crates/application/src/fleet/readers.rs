@@ -61,6 +61,7 @@ impl FleetTable {
         if rows.is_some_and(|rows| rows.iter().any(is_recent)) {
             return;
         }
+
         // The lock on the readers is held, so a response to a peer cannot pass this position without the row.
         let position = locked(&self.rows).next_position();
         let reader =
@@ -79,10 +80,10 @@ impl FleetTable {
             let since = (environment.created_at.0 - PRECISION_MS).max(now.0 - LISTED_MS);
             exists && reader.last_read.0 > since
         };
-        let mut found: Vec<_> =
+        let mut listed: Vec<_> =
             rows.flat_map(|(_, rows)| rows).map(|row| &row.reader).filter(is_listed).cloned().collect();
-        found.sort_by_key(|reader| std::cmp::Reverse(reader.last_read));
-        found
+        listed.sort_by_key(|reader| std::cmp::Reverse(reader.last_read));
+        listed
     }
 }
 
@@ -107,6 +108,7 @@ impl ReaderRows {
     fn insert(&mut self, environment: &EnvironmentId, row: ReaderRow) {
         self.sweep(row.reader.last_read);
         self.newest = self.newest.max(row.position);
+
         let project = self.projects.entry(environment.project.clone()).or_default();
         let key = (environment.clone(), row.reader.credential.clone());
         if !project.contains_key(&key) {
@@ -119,6 +121,7 @@ impl ReaderRows {
                 self.count += 1;
             }
         }
+
         let rows = project.entry(key).or_default();
         match rows.iter_mut().find(|known| known.reader.dialect == row.reader.dialect) {
             Some(known) if known.reader.last_read >= row.reader.last_read => {}

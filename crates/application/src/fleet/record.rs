@@ -188,6 +188,7 @@ impl InstanceRecord {
 
     /// Adds what another record of the same instance knows.
     pub(super) fn merge(&mut self, other: Self) -> RecordChange {
+        // The environment was deleted and created again. Only the record of the newer one counts.
         if self.created != other.created {
             if self.created > other.created {
                 return RecordChange::None;
@@ -195,6 +196,7 @@ impl InstanceRecord {
             *self = other;
             return RecordChange::Content;
         }
+
         let before = self.outline();
         for goodbye in other.goodbyes {
             if self.goodbyes.iter().all(|known| known.id() != goodbye.id()) {
@@ -209,10 +211,13 @@ impl InstanceRecord {
             }
         }
         self.named_goodbyes.drain(..self.named_goodbyes.len().saturating_sub(GOODBYES_MAX));
+
+        // The boots come before the report, because `replace_report` compares the places of two processes.
         for boot in other.boots {
             self.add_boot(boot);
         }
         let change = other.last.map_or(RecordChange::None, |new| self.replace_report(new));
+
         self.earlier_restarts = self.earlier_restarts.max(other.earlier_restarts);
         self.trim_goodbyes();
         if self.outline() == before { change } else { RecordChange::Content }
@@ -224,11 +229,13 @@ impl InstanceRecord {
             self.last = Some(new);
             return RecordChange::Content;
         };
+
         let place = |last: &LastReport| self.boots.iter().position(|boot| boot.id == last.report.boot_id);
-        let yields = |one: &LastReport, other| one.report.vitals.is_stopping && place(one) < place(other);
+        let yields = |last: &LastReport, other| last.report.vitals.is_stopping && place(last) < place(other);
         // The copy that an older member has passed on may lack fields.
         let is_better_copy = new.arrival.id() == old.arrival.id() && old.base.is_none() && new.base.is_some();
-        if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new) || is_better_copy) {
+        let may_replace = new.arrival.is_after(old.arrival) || yields(old, &new) || is_better_copy;
+        if yields(&new, old) || !may_replace {
             return RecordChange::None;
         }
 
@@ -250,6 +257,7 @@ impl InstanceRecord {
         } else {
             RecordChange::Counters
         };
+
         if self.marks.is_some() || !new.report.vitals.signals.is_empty() {
             Arc::make_mut(self.marks.get_or_insert_default()).follow(
                 &old.report,
@@ -350,6 +358,7 @@ impl InstanceRecord {
                 (None, None) if seen.silent >= LOST_AFTER => Some((EndKind::Silence, overdue)),
                 (None, None) => (now >= overdue).then_some((EndKind::Suspected, overdue)),
             };
+
             ProcessSpan {
                 began: boot.first.at,
                 last_report: boot.last.at,
@@ -360,11 +369,12 @@ impl InstanceRecord {
                 trials: boot.trials.clone(),
             }
         };
-        let mut all: Vec<_> = self.boots.iter().enumerate().map(span).collect();
+
+        let mut processes: Vec<_> = self.boots.iter().enumerate().map(span).collect();
         if let Some(at) = self.boots.iter().rposition(|boot| boot.id == seen.report.boot_id) {
-            all[at..].rotate_left(1);
+            processes[at..].rotate_left(1);
         }
-        all
+        processes
     }
 
     /// Whether a process has reported after the start of a later one, and neither is lost.
@@ -386,6 +396,7 @@ impl InstanceRecord {
                 restarts = restarts.saturating_add(1);
             }
         }
+
         let report = self.last.as_ref()?.report.clone();
         let silent = self.silent(now);
         Some(KnownInstance {

@@ -41,8 +41,10 @@ impl FleetTable {
             RolloutFault::ReturnUnpaced.is_planted()
                 || self.has_turn(state, environment, tag, report, revision, time)
         });
-        let guards =
-            state.guards_of(&environment.project).filter(|one| one.environments.contains(&environment.name));
+
+        let guards = state
+            .guards_of(&environment.project)
+            .filter(|request| request.environments.contains(&environment.name));
         let judging = state.rollouts_in(environment).chain(guards);
         let pauses = judging.filter_map(|request| pause_ms(request, report, time));
         let pause = pauses.chain((may_restart == Some(false)).then_some(TURN_MS)).min().unwrap_or(USUAL_MS);
@@ -70,6 +72,7 @@ impl FleetTable {
         if !changes.recalled.iter().any(|change| change.is_run_by(report)) {
             return true;
         }
+
         let now = self.now();
         let mut turns = locked(&self.turns);
         turns.retain(|id, known| {
@@ -92,6 +95,7 @@ fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) ->
     if !request.changed_layers().any(|layer| report.reads.covers(&layer.key)) {
         return None;
     }
+
     let has_measures = request.has_measure_rules() && report.vitals.measures.is_some();
     let is_compared = plan.judges_signals() && (has_measures || !report.vitals.signals.is_empty());
     let usual = if is_compared { JUDGED_MS } else { USUAL_MS };
@@ -99,13 +103,15 @@ fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) ->
         let left = guard.ends_at.0.saturating_sub(now.0);
         return Some(left.saturating_abs().saturating_add(SHORTEST_MS).min(usual));
     }
+
     let present = rollout.stages.iter().zip(&plan.stages).next_back();
     let Some((begun, stage)) = present.filter(|_| report.changes.contains_key(&request.id.number)) else {
         return Some(usual);
     };
     let bake = i64::from(stage.bake_seconds) * 1000;
     let proven = report.vitals.proven_ms.get(&request.id.number).and_then(|ms| i64::try_from(*ms).ok());
-    let left = bake - now.0.saturating_sub(begun.at.0).max(0).min(proven.unwrap_or(i64::MAX));
+    let elapsed = now.0.saturating_sub(begun.at.0).max(0);
+    let left = bake - elapsed.min(proven.unwrap_or(i64::MAX));
     let members = rollout.cohort.as_ref().map_or(0, |cohort| cohort.members.len());
     Some(member_pause_ms(left, bake, members))
 }

@@ -38,6 +38,7 @@ fn differs_only_in_counters(vitals: &InstanceVitals, other: &InstanceVitals) -> 
         needs_restart,
         crash,
     } = vitals;
+
     // A record keeps the longest proof, so a shorter one cannot stand for the reports before it.
     proven_ms.iter().all(|(number, ms)| other.proven_ms.get(number) >= Some(ms))
         && *health == other.health
@@ -80,6 +81,7 @@ pub(super) fn report_bytes(report: &InstanceReport) -> usize {
     } else {
         None
     };
+
     [report.identity.name.as_str(), report.boot_id.as_str()]
         .into_iter()
         .chain(labels)

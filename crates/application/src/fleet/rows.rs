@@ -108,9 +108,11 @@ impl FleetRows {
             self.evict(&key, quota.scope, now);
             self.check(&key, &record, is_of_peer)?;
         }
+
         if let Some(report) = record.last.as_mut().and_then(|last| Arc::get_mut(&mut last.report)) {
             self.share_parts(&key, report);
         }
+
         let rows = self.instances.entry(key.0.clone()).or_default();
         let (old, change, row) = if let Some(row) = rows.get_mut(&key.1) {
             ([1, row.bytes], row.record.merge(record), row)
@@ -121,9 +123,11 @@ impl FleetRows {
             let row = InstanceRow { record, tag, bytes: 0, position: 0, changes: RowChanges::default() };
             ([0, 0], change, rows.entry(key.1.clone()).or_insert(row))
         };
+
         row.bytes = row.record.bytes();
         self.loads.replace(&key.0.project, &key.1.1, old, [1, row.bytes]);
         if row.record.has_left() && old[0] > 0 {
+            // An instance that has left can be evicted, so the next search for room need not wait.
             self.searched.remove(&key.0.project);
         }
         self.append(key, change, peer);

@@ -104,17 +104,13 @@ impl<'a> InstanceJudge<'a> {
         let running =
             report.changes.iter().filter(|(_, verdict)| matches!(verdict, CandidateVerdict::Applied));
         let end = |(number, _): (&u64, _)| {
-            self.state
-                .change(&domain::ChangeRequestId {
-                    project: self.environment.project.clone(),
-                    number: *number,
-                })?
-                .end
-                .as_ref()
+            let id = domain::ChangeRequestId { project: self.environment.project.clone(), number: *number };
+            self.state.change(&id)?.end.as_ref()
         };
         if let Some(end) = running.filter_map(end).find(|end| end.ending != domain::Ending::Applied) {
             return Some(end.revision);
         }
+
         if report.applied >= self.through {
             return None;
         }
@@ -149,6 +145,7 @@ impl<'a> InstanceJudge<'a> {
         if let Some(known) = self.prefixes.get(prefix) {
             return *known;
         }
+
         let Some(first) = ConfigKey::least_with(prefix) else { return Revision::default() };
         let from = Bound::Included(&first);
         let mut changed = self.unless_ignored(self.linked);
@@ -164,6 +161,7 @@ impl<'a> InstanceJudge<'a> {
                 }
             }
         }
+
         self.prefixes.insert(prefix.to_owned(), changed);
         changed
     }

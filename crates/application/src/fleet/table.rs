@@ -114,6 +114,7 @@ impl FleetTable {
             request
                 .is_some_and(|request| request.is_undone() || (request.end.is_some() && was_aborted(number)))
         };
+
         self.collect(state, environment, |mut seen, row, now| {
             let arrival = row.record.last.as_ref()?.arrival;
             let is_unheard = seen.silent >= OVERDUE
@@ -126,6 +127,7 @@ impl FleetTable {
             } else {
                 heard.get(&arrival.origin)
             };
+
             let processes = row.record.processes(&seen, &heard, now);
             let trials = processes.last()?.trials.clone();
             let mut history = InstanceHistory {
@@ -150,7 +152,7 @@ impl FleetTable {
         environment: &EnvironmentId,
         convert: impl Fn(KnownInstance, &InstanceRow, SteadyTime) -> Option<T>,
     ) -> Vec<T> {
-        let Some(created) = state.environment(environment).map(|found| found.revision) else {
+        let Some(created) = state.environment(environment).map(|stored| stored.revision) else {
             return Vec::new();
         };
         let now = self.now();
@@ -158,14 +160,15 @@ impl FleetTable {
         let Some(rows) = rows.instances.get(environment) else { return Vec::new() };
 
         let mut admission = AdmissionCheck::new(state, self.env.clock.now());
-        let found = rows.iter().filter_map(|(key, row)| {
+        let instances = rows.iter().filter_map(|(key, row)| {
             let mut instance = row.record.instance(&key.1, now)?;
             instance.has_left |= !admission.admits(&key.0, &key.1, row.record.last.as_ref()?.enrolment);
-            (row.record.created == created && instance.silent < FORGOTTEN_AFTER)
-                .then(|| convert(instance, row, now))?
+            // A row may be left from a deleted environment of the same name, or wait for the next sweep.
+            let is_current = row.record.created == created && instance.silent < FORGOTTEN_AFTER;
+            if is_current { convert(instance, row, now) } else { None }
         });
         let mut all = Vec::with_capacity(rows.len());
-        all.extend(found);
+        all.extend(instances);
         all
     }
 
@@ -250,11 +253,13 @@ impl FleetTable {
             let last = LastReport::new(report.clone(), enrolment, arrival, last);
             rows.merge(key, InstanceRecord::of_report(created, last), None, now)
         };
+
         let is_urgent = rows.urgent != urgent;
         drop(rows);
         if is_urgent {
             self.wake();
         }
+
         let mut counts = locked(&self.reports);
         match stored {
             Ok(()) if is_repeated => counts.repeated += 1,

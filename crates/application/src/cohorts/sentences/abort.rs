@@ -68,8 +68,8 @@ fn failed_instances(failed: &FailedInstances) -> String {
         (&failed.duplicate, "shared an id with another process"),
     ];
 
-    let found = kinds.into_iter().filter(|(names, _)| names.count > 0);
-    let mut clauses: Vec<_> = found.map(|(names, predicate)| instances(names, predicate)).collect();
+    let occurred = kinds.into_iter().filter(|(names, _)| names.count > 0);
+    let mut clauses: Vec<_> = occurred.map(|(names, predicate)| instances(names, predicate)).collect();
     if failed.tolerated > 0 {
         clauses.push(format!("{} more had not answered within the timeout", failed.tolerated));
     }

@@ -109,17 +109,17 @@ impl WatchedGroup {
 
         self.changes.iter().find_map(|change| {
             let HarmRound { at: changed, revision: after } = change.before;
-            let found = |symptom, began: SteadyTime| {
-                let unproven =
-                    self.changes.iter().map(|one| one.before).find(|one| one.at > began - PROVEN_AFTER);
+            let finding_of = |symptom, began: SteadyTime| {
+                let mut rounds = self.changes.iter().map(|watched| watched.before);
+                let unproven = rounds.find(|before| before.at > began - PROVEN_AFTER);
                 HarmFinding { symptom, after, proven: unproven.unwrap_or(round).revision.max(after) }
             };
 
             if let Some(symptom) = self.exits.symptom(self.known_from, changed, change.processes, round.at) {
-                return Some(found(symptom, self.exits.first_after(changed).unwrap_or(changed)));
+                return Some(finding_of(symptom, self.exits.first_after(changed).unwrap_or(changed)));
             }
             let mut since_change = recent.iter().filter(|work| work.began >= changed);
-            since_change.find_map(|work| Some(found(work.symptom(&change.work)?, work.began)))
+            since_change.find_map(|work| Some(finding_of(work.symptom(&change.work)?, work.began)))
         })
     }
 

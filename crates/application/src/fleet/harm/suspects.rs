@@ -22,7 +22,7 @@ pub(super) fn changed_layers(
     let mut layers = BTreeSet::new();
     for (depth, source) in chain.iter().enumerate() {
         let reaching = state.keys_changed_after(source, after).filter(|key| {
-            let mut above = chain[..depth].iter().filter_map(|one| state.config(&one.config(key)));
+            let mut above = chain[..depth].iter().filter_map(|heir| state.config(&heir.config(key)));
             above.all(|layer| layer.mode == LayerMode::Merge)
         });
         layers.extend(reaching.map(|key| source.config(key)));
@@ -56,14 +56,14 @@ pub(super) async fn suspects(
     layers.retain(|id| reads.covers(&id.key));
     layers.sort_by_cached_key(|id| Reverse(view.state.layer_changed(id)));
 
-    let mut found = Vec::new();
+    let mut changes = Vec::new();
     for id in layers {
-        found.extend(suspect(view, id, finding).await?);
-        if found.len() > CHANGES_PER_ALERT_MAX {
+        changes.extend(suspect(view, id, finding).await?);
+        if changes.len() > CHANGES_PER_ALERT_MAX {
             break;
         }
     }
-    Ok(found)
+    Ok(changes)
 }
 
 /// `None` if the layer is again as it was.
