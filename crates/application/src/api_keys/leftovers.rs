@@ -87,7 +87,9 @@ impl Access {
         let view =
             self.replica.authorized_view(ctx, Freshness::STALE, Permission::KeyWrite, resource).await?;
         let stored = view.state.api_key(key);
-        if stored.is_some_and(|stored| INVITING.iter().all(|one| !stored.permissions.contains(one))) {
+        if stored
+            .is_some_and(|stored| INVITING.iter().all(|permission| !stored.permissions.contains(permission)))
+        {
             return Ok(LeftoverNames::new());
         }
 

@@ -117,6 +117,7 @@ impl Access {
         if request.expires_at.is_some_and(|expiry| expiry <= self.replica.now()) {
             return Err(Error::Invalid { field: "expires_at", message: "must be in the future".to_owned() });
         }
+
         let minted = self.mint.mint();
         let key = NewApiKey {
             id: self.replica.env.ids.api_key_id(),
@@ -129,6 +130,7 @@ impl Access {
             expires_at: request.expires_at,
             networks: request.networks,
         };
+
         let command = Command::CreateApiKey { project, key };
         let mut created = self.commit(ctx, command).await?;
         created.warnings.extend(warning);
@@ -294,8 +296,11 @@ fn check_permissions(
 /// A warning that names the permissions that cannot apply in the scope, if there are any.
 pub(crate) fn unusable(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Option<ChangeWarning> {
     let whole = Scope { environments: None, key_prefixes: None, ..scope };
-    let (too_narrow, for_platform): (Vec<Permission>, Vec<Permission>) =
-        permissions.iter().copied().filter(|one| !scope.can_use(*one)).partition(|one| whole.can_use(*one));
+    let (too_narrow, for_platform): (Vec<Permission>, Vec<Permission>) = permissions
+        .iter()
+        .copied()
+        .filter(|permission| !scope.can_use(*permission))
+        .partition(|permission| whole.can_use(*permission));
 
     let mut clauses = Vec::new();
     for (permissions, reason) in [

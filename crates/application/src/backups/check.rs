@@ -112,7 +112,7 @@ impl BackupCheck {
     ) -> Result<Vec<DocumentFailure>, Error> {
         let rest = std::mem::take(&mut self.waiting);
         self.check_layers(state, schemas, rest).await?;
-        self.failures.sort_by(|one, other| one.id.cmp(&other.id));
+        self.failures.sort_by(|left, right| left.id.cmp(&right.id));
         Ok(std::mem::take(&mut self.failures))
     }
 
@@ -120,7 +120,7 @@ impl BackupCheck {
     /// binding.
     fn complete(&mut self, state: &State, layer: ConfigRevision) -> Option<(ConfigId, Vec<ConfigRevision>)> {
         let root = state.chain(&layer.id.environment_id()).pop()?;
-        let configs = state.subtree(&root).into_iter().map(|one| one.config(&layer.id.key));
+        let configs = state.subtree(&root).into_iter().map(|environment| environment.config(&layer.id.key));
         let all: Vec<&Config> = configs.filter_map(|id| state.config(&id)).collect();
         if all.iter().all(|config| config.binding.is_none()) {
             return None;
@@ -141,7 +141,9 @@ impl BackupCheck {
         let mut bound = BoundDocuments::new();
         for root in layers.keys() {
             let tree = state.subtree(&root.environment_id()).into_iter();
-            let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
+            let configs = tree
+                .filter(|environment| !state.is_abstract(environment))
+                .map(|environment| environment.config(&root.key));
             for id in configs.filter(|id| state.stack(id).exists()) {
                 // `required` returns `None` for an unpinned binding to a schema in ratchet mode, so such an effective
                 // document is skipped. It may legitimately be invalid: a change to its base is accepted if the document
@@ -234,7 +236,8 @@ fn required(state: &State, id: &ConfigId, checked: Option<&SchemaRef>) -> Option
 }
 
 fn archive(schemas: &Arc<BackupSchemas>, documents: Vec<ConfigRevision>) -> Arc<dyn Archive> {
-    let documents = documents.into_iter().map(|one| ((one.id.clone(), one.version), one)).collect();
+    let documents =
+        documents.into_iter().map(|document| ((document.id.clone(), document.version), document)).collect();
     Arc::new(BackupArchive { schemas: schemas.clone(), documents })
 }
 

@@ -23,29 +23,32 @@ pub async fn choose_incarnation(
 ) -> Result<Vec<BackupName>, JobError> {
     let sampled = files.heads(&samples(&names)).await?;
     let known = named_in(&sampled);
-    let found = by_incarnation(&sampled, &known);
+    let incarnations = by_incarnation(&sampled, &known);
     let Some(wanted) = wanted else {
-        if found.len() > 1 {
+        if incarnations.len() > 1 {
             return Err(format!(
                 "the backups are from {} incarnations of the cluster, each with its own history. Choose one with \
                  --incarnation:{}",
-                found.len(),
-                describe(&found, format_time)
+                incarnations.len(),
+                describe(&incarnations, format_time)
             ).into());
         }
         return Ok(names);
     };
-    let Some(own) = found.get(wanted) else {
+    let Some(own) = incarnations.get(wanted) else {
         return Err(format!(
             "there are no backups of the incarnation {wanted}, only of:{}",
-            describe(&found, format_time)
+            describe(&incarnations, format_time)
         )
         .into());
     };
+
     let stems: BTreeSet<&str> = own.keys().map(|name| name.cluster.as_str()).collect();
     names.retain(|name| stems.contains(name.cluster.as_str()));
-    let others = found.iter().filter(|(id, _)| id.as_str() != wanted).flat_map(|(_, heads)| heads.keys());
+    let others =
+        incarnations.iter().filter(|(id, _)| id.as_str() != wanted).flat_map(|(_, heads)| heads.keys());
     let shared: BTreeSet<&str> = others.map(|name| name.cluster.as_str()).collect();
+
     // Where incarnations have names that begin alike, only the head of each file tells them apart.
     let unsure: Vec<BackupName> =
         names.iter().filter(|name| shared.contains(name.cluster.as_str())).cloned().collect();
@@ -71,11 +74,13 @@ fn writer(name: &BackupName, head: &BackupHead, known: &[Incarnation]) -> Option
         BackupHead::Damaged(_) => None,
         BackupHead::Encrypted(_) => Some(UNKNOWN.to_owned()),
         BackupHead::Readable { .. } => {
-            let upgraded = || known.iter().copied().find(|one| one.was_unnamed_at(Revision(name.revision)));
+            let upgraded = || {
+                known.iter().copied().find(|incarnation| incarnation.was_unnamed_at(Revision(name.revision)))
+            };
             Some(
                 head.incarnation()
                     .or_else(upgraded)
-                    .map_or_else(|| UNNAMED.to_owned(), |one| one.id.to_string()),
+                    .map_or_else(|| UNNAMED.to_owned(), |incarnation| incarnation.id.to_string()),
             )
         }
     }

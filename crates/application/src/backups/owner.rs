@@ -30,6 +30,7 @@ impl OwnBackups {
     ) -> Result<Self, JobError> {
         let mut candidates = files.list().await?;
         candidates.retain(|name| name.ids().0 == cluster_id.as_str());
+
         let mut others = Vec::new();
         let mut colliding = None;
         for (name, head) in files.heads(&samples(&candidates)).await? {
@@ -41,6 +42,7 @@ impl OwnBackups {
                 others.push(name);
             }
         }
+
         let position = log.position();
         let plain = cluster_id.to_string();
         let is_taken = others.iter().any(|name| name.cluster == plain);
@@ -58,6 +60,7 @@ impl OwnBackups {
                 plain
             }
         };
+
         let mut names: Vec<BackupName> =
             candidates.iter().filter(|name| name.cluster == stem).cloned().collect();
         if let Some(name) = names.last().filter(|name| name.revision > position.revision.0) {
@@ -68,6 +71,7 @@ impl OwnBackups {
                 position.revision
             ).into());
         }
+
         names.retain(|name| !others.contains(name));
         let is_usable = |name: &BackupName| name.cluster == stem || name.ids().1.is_none();
         candidates.retain(|name| is_usable(name) && !others.contains(name));

@@ -195,6 +195,9 @@ impl ScheduledBackups {
         if self.log.position().revision <= end.revision {
             return Ok(None);
         }
+
+        // A small last increment is written again with the new changes, which keeps the number of files low. If the log
+        // no longer reaches back to its start, the new increment follows it instead.
         let mut replaced = last.filter(|last| last.bytes < self.schedule.replace_bytes);
         let (after, increment) = loop {
             let after = replaced.as_ref().map_or(&end, |last| &last.after).clone();
@@ -208,6 +211,7 @@ impl ScheduledBackups {
                 }
             }
         };
+
         let files = &self.schedule.files;
         let revision = increment.end.revision.0;
         let name = BackupName { cluster: stem, revision, after: Some(after.revision.0) };
@@ -215,6 +219,7 @@ impl ScheduledBackups {
         self.with(time, |progress| {
             progress.advance(&end, Some(increment.end), Some(LastIncrement { after, name, bytes }));
         });
+
         // The changes are safe by now. A leftover only wastes space, and is deleted with its backup.
         if let Some(replaced) = replaced
             && let Err(error) = files.remove(&replaced.name).await

@@ -106,7 +106,7 @@ impl Cluster {
         self.may_write(ctx).await?;
         let command = Command::AdmitMember(AdmissionRequest { member: new.clone(), learner, replaces });
         let done = self.membership.change(self.committer.proposal(ctx, command).await?).await?;
-        let seen = self.members.status().await.members.into_iter().find(|one| one.id == new.id);
+        let seen = self.members.status().await.members.into_iter().find(|member| member.id == new.id);
         let member = seen.unwrap_or_else(|| unseen(&new, !learner));
         Ok(AddedMember { member, created: done.changed, revision: done.revision })
     }
@@ -125,7 +125,7 @@ impl Cluster {
         }
         let id = change.id;
         let missing = || Error::not_found(ResourceKind::Member, id);
-        let found = |status: ClusterStatus| status.members.into_iter().find(|one| one.id == id);
+        let found = |status: ClusterStatus| status.members.into_iter().find(|member| member.id == id);
         let now = found(self.members.status().await).ok_or_else(missing)?;
         let address = |text: &str| MemberAddress::parse(text).map_err(|error| Error::Internal(error.into()));
         let member = NewMember {
@@ -243,7 +243,9 @@ impl Cluster {
 
     fn require_all_reads(&self, ctx: &RequestContext, view: &View) -> Result<(), Error> {
         let now = self.replica.now();
-        BACKUP_PERMISSIONS.iter().try_for_each(|one| ctx.require(view, *one, Resource::Platform, now))
+        BACKUP_PERMISSIONS
+            .iter()
+            .try_for_each(|permission| ctx.require(view, *permission, Resource::Platform, now))
     }
 
     async fn may_write(&self, ctx: &RequestContext) -> Result<Revision, Error> {

@@ -53,11 +53,13 @@ impl Enrolments {
         let public_key = public_key
             .ok_or_else(|| invalid("public_key", "must be an Ed25519 or P-256 public key in PEM"))?;
         let hash = self.ports.mint.join_digest(token).ok_or_else(unknown)?;
+
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        let found = view.state.api_key_by_hash(&hash).ok_or_else(unknown)?;
-        check_networks(found, caller.origin.address.parse().ok())?;
-        let key = found.key.clone();
+        let join_key = view.state.api_key_by_hash(&hash).ok_or_else(unknown)?;
+        check_networks(join_key, caller.origin.address.parse().ok())?;
+        let key = join_key.key.clone();
         let project = key.project.clone().ok_or_else(unknown)?;
+
         let id = EnrolledId { key: key.clone(), name: name.clone() };
         let ctx = context(caller, Actor::ApiKey(key));
         let command = Command::Enrolment(EnrolmentCommand::Enrol { project, name, public_key });
@@ -66,6 +68,7 @@ impl Enrolments {
             Ok(()) => self.committer.commit(&ctx, command).await.map(drop),
             Err(rejection) => Err(Error::Rejected(rejection)),
         };
+
         match result.as_ref().err().and_then(refusal_in) {
             Some(EnrolmentRefusal::Repeated(_)) => {}
             Some(EnrolmentRefusal::Spent | EnrolmentRefusal::NameTaken { by_same_token: true, .. }) => {
@@ -74,8 +77,12 @@ impl Enrolments {
             }
             _ => result?,
         }
+
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        view.state.enrolled(&id).and_then(|one| EnrolledDetail::of(&view.state, one)).ok_or_else(unknown)
+        view.state
+            .enrolled(&id)
+            .and_then(|instance| EnrolledDetail::of(&view.state, instance))
+            .ok_or_else(unknown)
     }
 
     async fn report_reuse(
@@ -132,7 +139,7 @@ impl Enrolments {
         let (name, revision) = pass.instance.clone().ok_or_else(malformed)?;
         let id = EnrolledId { key: pass.key.clone(), name };
         let find = |state: &State| {
-            let enrolled = state.enrolled(&id).filter(|one| one.revision == revision)?;
+            let enrolled = state.enrolled(&id).filter(|instance| instance.revision == revision)?;
             Some((enrolled.public_key.clone(), state.api_key(&id.key)?.clone()))
         };
         let found = self.look_up(find).await?.filter(|(public_key, _)| assertion.is_signed_by(public_key));

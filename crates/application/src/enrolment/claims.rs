@@ -32,6 +32,7 @@ pub(super) fn check_foreign(claims: &Value, terms: &TrustTerms, now: Timestamp) 
     if !any_value(&claims["aud"], &|audience| audience == terms.audience) {
         return Err("the token is not for the audience of the trust rule".to_owned());
     }
+
     let expiry = claims["exp"].as_i64().ok_or("the token needs the claim exp, in whole seconds")?;
     if expiry.saturating_add(ISSUER_SKEW_SECONDS) <= now {
         return Err("the token has expired".to_owned());
@@ -40,6 +41,7 @@ pub(super) fn check_foreign(claims: &Value, terms: &TrustTerms, now: Timestamp) 
     if !claims.get("nbf").is_none_or(has_begun) {
         return Err("the token is not valid yet".to_owned());
     }
+
     for (name, pattern) in &terms.claims {
         let value = if name.starts_with('/') { claims.pointer(name) } else { claims.get(name) };
         let fits =

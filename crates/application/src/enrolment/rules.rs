@@ -119,8 +119,10 @@ impl Enrolments {
         if key.expires_at.is_some_and(|expiry| expiry <= self.replica.now()) {
             return Err(invalid("access_ends_at", "must be in the future"));
         }
+
         // The command names only the caller's key, and its secret may have been rotated since.
         self.managed(ctx, &key.project, Freshness::LINEARIZABLE).await?;
+
         let minted = self.ports.mint.join_token();
         let CreateApiKey { project, name, permissions, environments, key_prefixes, expires_at, networks } =
             key;
@@ -138,6 +140,7 @@ impl Enrolments {
             expires_at,
             networks,
         });
+
         let command =
             EnrolmentCommand::Create { project, key, labels: labels.clone(), terms: Box::new(terms.clone()) };
         let mut created = self.committer.commit(ctx, Command::Enrolment(command)).await?.map(|receipt| {
@@ -257,7 +260,7 @@ impl Enrolments {
             .enrolment_rules(project)
             .filter(|rule| is_wanted(rule) && page.after.as_ref().is_none_or(|after| rule.key.id > *after))
             .filter_map(|rule| EnrolmentRuleDetail::of(&view.state, rule));
-        Ok(Page::take(rules, page.size, &view, |one| one.rule.key.id.clone()))
+        Ok(Page::take(rules, page.size, &view, |detail| detail.rule.key.id.clone()))
     }
 
     /// The enrolled instances of a project, sorted by name.
@@ -269,11 +272,12 @@ impl Enrolments {
         freshness: Freshness,
     ) -> Result<Page<EnrolledDetail, InstanceName>, Error> {
         let view = self.managed(ctx, project, freshness).await?;
-        let is_later = |one: &&EnrolledInstance| page.after.as_ref().is_none_or(|after| one.id.name > *after);
+        let is_later =
+            |instance: &&EnrolledInstance| page.after.as_ref().is_none_or(|after| instance.id.name > *after);
         let mut all: Vec<_> = view.state.enrolled_in(project).filter(is_later).collect();
-        all.sort_unstable_by(|one, other| one.id.name.cmp(&other.id.name));
-        let details = all.into_iter().filter_map(|one| EnrolledDetail::of(&view.state, one));
-        Ok(Page::take(details, page.size, &view, |one| one.instance.id.name.clone()))
+        all.sort_unstable_by(|left, right| left.id.name.cmp(&right.id.name));
+        let details = all.into_iter().filter_map(|instance| EnrolledDetail::of(&view.state, instance));
+        Ok(Page::take(details, page.size, &view, |detail| detail.instance.id.name.clone()))
     }
 
     /// A view in which the project exists and the caller may manage its enrolments.

@@ -77,21 +77,24 @@ impl Housekeeping {
             {
                 break;
             }
+
+            // Webhooks and the copy of the audit read the chain, so it keeps the entries that they still need.
             let last = match &self.audit_copy {
                 Some(copy) => copy.copied().await?.min(view.state.delivered_revision()),
                 None => view.state.delivered_revision(),
             };
-            let found = expired(&view, until, last).await?;
-            if found.entries == 0 {
+            let batch = expired(&view, until, last).await?;
+            if batch.entries == 0 {
                 break;
             }
+
             let ctx = self.replica.system_context();
-            match self.committer.commit(&ctx, Command::PruneAudit { through: found.through }).await {
-                Ok(_) => pruned += found.entries,
+            match self.committer.commit(&ctx, Command::PruneAudit { through: batch.through }).await {
+                Ok(_) => pruned += batch.entries,
                 Err(Error::Rejected(Rejection::NothingToPrune)) => break,
                 Err(error) => return Err(error),
             }
-            if !found.is_full() {
+            if !batch.is_full() {
                 break;
             }
         }

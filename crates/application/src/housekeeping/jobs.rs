@@ -65,6 +65,7 @@ impl Job for ChoreJob {
 
     fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
+            // The revision is read before the work, so that a change during the run is not recorded as handled.
             let revision = self.revision().await;
             let (count, what) = match self.chore {
                 Chore::PruneHistory => {
@@ -92,6 +93,7 @@ impl Job for ChoreJob {
                     (entries, "entries pruned")
                 }
             };
+
             self.done = revision.map(|revision| (revision, time.uptime));
             Ok((count > 0).then(|| format!("{what}: {count}")))
         })

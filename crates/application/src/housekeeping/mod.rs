@@ -58,6 +58,7 @@ impl Housekeeping {
         if view.state.needs_migration() {
             return Ok(0);
         }
+
         let now = self.replica.now();
         let mut plan = PrunePlan::default();
         let mut gone = 0;
@@ -70,12 +71,14 @@ impl Housekeeping {
                 continue;
             }
             report(done, total);
+
             let held = view.state.all_configs(&project.name);
             let prunable = held.filter(|(id, newest)| view.state.oldest_retained(id) < *newest);
             for (number, (id, newest)) in prunable.enumerate() {
                 if number.is_multiple_of(CONFIGS_PER_YIELD) {
                     yield_now().await;
                 }
+
                 let gaps = view.state.version_gaps(id);
                 let mut from = view.state.oldest_retained(id).max(Version(1));
                 let oldest = oldest(&view, id, newest, &rule, now).await?;
@@ -123,10 +126,10 @@ struct PrunePlan {
 }
 
 impl PrunePlan {
-    fn add(&mut self, one: PruneRange, versions: u64) {
+    fn add(&mut self, range: PruneRange, versions: u64) {
         self.versions += versions;
-        self.bytes += one.bytes.unwrap_or(0);
-        self.pruned.push(one);
+        self.bytes += range.bytes.unwrap_or(0);
+        self.pruned.push(range);
     }
 
     /// How many versions of the next config still fit into the command.

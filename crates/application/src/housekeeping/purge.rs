@@ -98,10 +98,11 @@ impl Purges {
         let state = &view.state;
         let chosen = state
             .projects_after(None)
-            .filter(|one| one.suspension.is_none())
-            .filter_map(|one| Some((one.name.clone(), one.purge_after_ms?)));
+            .filter(|project| project.suspension.is_none())
+            .filter_map(|project| Some((project.name.clone(), project.purge_after_ms?)));
         let deleted = state.deleted_projects().map(|name| (name.clone(), DELETED_PROJECT_MS));
         let policies: Vec<_> = chosen.chain(deleted).collect();
+
         let now = self.replica.now();
         let mut purged = 0;
         for (project, after_ms) in policies {
@@ -111,6 +112,7 @@ impl Purges {
             {
                 break;
             }
+
             let before = Some(Timestamp(now.0.saturating_sub(after_ms)));
             let selection = PurgeSelection { project, before, environments: BTreeSet::new() };
             let mut search = PurgeSearch::new(&view, &selection);

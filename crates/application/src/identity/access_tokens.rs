@@ -50,6 +50,7 @@ impl AccessTokenIssuer {
         let now = self.replica.now();
         let ResolvedRights { rights, must_enrol } = self.rights.resolve(user, epoch).await?;
         self.rights.locks.admit_in(&view, unconfirmed, Some(user)).await?;
+
         let issued_at = Timestamp(now.0 - now.0.rem_euclid(1000));
         let session_end = Timestamp(session.ends_at.0 - session.ends_at.0.rem_euclid(1000));
         let expires_at = later(issued_at, self.rules.access_token).min(session_end);
@@ -67,6 +68,7 @@ impl AccessTokenIssuer {
         if let Some(token) = self.access.sign(&claims) {
             return Ok(IssuedAccess { token, expires_in_s, must_enrol });
         }
+
         // There are too many grants for a token. Issue the token without grants and mark its rights as outdated, so
         // that `authenticate` looks them up in the cache or the database.
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));

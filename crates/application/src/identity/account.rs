@@ -145,6 +145,7 @@ impl Account {
                 .await;
             return Err(over());
         };
+
         let set = SetPassword {
             user: &user,
             has_factor: self.has_factor(&user).await?,
@@ -155,6 +156,7 @@ impl Account {
         if !self.reauthentication.passwords.set(set).await? {
             return Err(over());
         }
+
         self.changes.epochs.flush_epochs().await;
         guard
             .audit

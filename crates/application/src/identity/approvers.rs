@@ -30,6 +30,7 @@ impl Emails {
         if users.len() > EXAMINED_MAX as usize {
             return Ok(None);
         }
+
         let mut count = 0;
         for user in users {
             let rights = self.callers.rights.without_enrolment(&user, state.epoch(&user)).await?;

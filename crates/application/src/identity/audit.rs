@@ -90,11 +90,8 @@ impl Audit {
                 let resource = Resource::Project(&project);
                 let caller = self.callers.require(ctx, Permission::AuditRead, resource).await?;
                 // Records of an earlier project of the same name are not visible in the current project.
-                if caller
-                    .ctx
-                    .require(&caller.view, Permission::AuditRead, Resource::Platform, self.callers.now())
-                    .is_err()
-                {
+                let now = self.callers.now();
+                if caller.ctx.require(&caller.view, Permission::AuditRead, Resource::Platform, now).is_err() {
                     let record = caller.view.state.project(&project);
                     let created =
                         record.ok_or_else(|| Error::not_found(ResourceKind::Project, &project))?.created_at;
@@ -106,6 +103,7 @@ impl Audit {
                 return Err(Error::Invalid { field: "project", message: fault.to_string() });
             }
         };
+
         if let Some(actor) = &query.actor {
             let project = query.project.as_deref().and_then(|name| ProjectName::parse(name).ok());
             query.actor = Some(Box::pin(self.emails.actor_filter(ctx, project.as_ref(), actor)).await?);

@@ -43,7 +43,7 @@ impl Audit {
     ) -> Result<AuditBatch, Error> {
         let query = self.permitted(ctx, query).await?;
         let mut batch = self.read_forwards(start).await?;
-        batch.records.retain(|one| is_match(&query, &one.record));
+        batch.records.retain(|stored| is_match(&query, &stored.record));
         Ok(batch)
     }
 
@@ -73,7 +73,7 @@ impl Audit {
                 is_known.then_some(cursor.0).ok_or(Error::AuditCursorUnknown)?
             }
         };
-        page.records.retain(|one| one.number > from.number);
+        page.records.retain(|stored| stored.number > from.number);
         personal_values::fill(log, &mut page.records).await?;
         let last = page.records.last().map(StreamCursor::of);
         Ok(AuditBatch {

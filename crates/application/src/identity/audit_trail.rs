@@ -102,7 +102,7 @@ impl AuditTrail {
             let is_last = page.len() < PAGE as usize;
             all.extend(page);
             if is_last {
-                all.retain(|one| one.record.outcome == AuditOutcome::Success);
+                all.retain(|stored| stored.record.outcome == AuditOutcome::Success);
                 return Ok(all);
             }
         }

@@ -58,6 +58,7 @@ impl Parts {
                 ports.opaque.clone(),
             )),
         };
+
         let locks = UserLocks {
             replica: replica.clone(),
             store: ports.locks.clone(),
@@ -73,6 +74,7 @@ impl Parts {
             sessions: ports.sessions.clone(),
             rights,
         };
+
         let throttling = Throttling {
             env: replica.env.clone(),
             store: ports.throttle.clone(),
@@ -89,6 +91,7 @@ impl Parts {
         );
         let guard = SignInGuard { throttling, audit: audit.clone() };
         let changes = Changes { epochs, audit };
+
         Self {
             replica,
             committer,
@@ -292,6 +295,7 @@ impl Identity {
         let callers = &build.callers;
         let changes = &build.changes;
         let emails = Emails { callers: callers.clone(), emails: build.ports.emails.clone() };
+
         Box::new(Self {
             sign_in: build.sign_in(steps.clone()),
             external: build.external(steps),

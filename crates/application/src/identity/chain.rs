@@ -78,16 +78,18 @@ pub async fn verify_audit(
                 return Ok(ChainVerification { records, first_bad: Some(missing), last });
             }
         }
+
         let altered = first_altered(log, &page.records).await?;
         for record in &page.records {
-            let other = anchor
+            let contradicts_anchor = anchor
                 .is_some_and(|anchor| record.number == anchor.end.number && record.head != anchor.end.head);
-            if other || altered == Some(record.number) || !follows(last, record) {
+            if contradicts_anchor || altered == Some(record.number) || !follows(last, record) {
                 return Ok(ChainVerification { records, first_bad: Some(last.number + 1), last });
             }
             last = ChainPosition { number: record.number, head: record.head };
             records += 1;
         }
+
         if page.records.is_empty() {
             // Removing the newest records leaves no gap in the numbers. Only the stored end position or the anchor
             // reveals the removal.

@@ -116,6 +116,7 @@ impl ExternalSignIn {
             self.guard.throttling.count_bad_token(TokenGuess::External, &caller.origin.address).await?;
             return self.refused(caller, None, "no such sign-in is under way").await;
         };
+
         // Prevents mix-up attacks: a response from one provider must not be accepted for another provider (RFC 9700
         // section 4.4).
         if pending.provider != request.provider {
@@ -123,6 +124,7 @@ impl ExternalSignIn {
                 .refused(caller, Some(&pending.provider), "the response is from another provider")
                 .await;
         }
+
         let code = request.code.expose_secret();
         let profile = match self.client.providers.finish(&pending, code, self.client.env.clock.now()).await {
             Err(ProviderError::Refused(reason)) => {
@@ -130,16 +132,19 @@ impl ExternalSignIn {
             }
             finished => finished?,
         };
+
         let user = self.user_of(caller, &pending.provider, &profile).await?;
         if user.status != UserStatus::Active {
             return self.refused(caller, Some(&pending.provider), "the user was deactivated").await;
         }
+
         let mapping = self.client.providers.groups(&pending.provider);
         if !mapping.is_empty() {
             let provider = &pending.provider;
             let groups = ProviderGroups { provider, mapping, groups: profile.groups.as_deref() };
             self.mirror.mirror(caller, &user.id, groups).await?;
         }
+
         let method = format!("oidc:{}", pending.provider);
         let step = FirstStep { method, device: request.device };
         self.steps.after_first_step(caller, &user, None, step).await
@@ -219,12 +224,14 @@ impl ExternalSignIn {
                 (email, RegisterBy::Invitation(invited.ok_or(Error::RegistrationClosed)?.token))
             }
         };
+
         let name = profile.name.as_deref().and_then(|name| KeyLabel::parse(name).ok());
         let name = match name {
             Some(name) => name,
             None => KeyLabel::parse(email.as_str().split('@').next().unwrap_or_default())
                 .map_err(|fault| Error::Invalid { field: "name", message: fault.to_string() })?,
         };
+
         let id = self.client.env.ids.user_id();
         let identity = Some(profile.identity.clone());
         let new = NewUser {
@@ -236,6 +243,7 @@ impl ExternalSignIn {
             second_factor_required: false,
             at: self.client.env.clock.now(),
         };
+
         let user = self.registrations.register_user(&new, &by).await?;
         let act = AuditedAction::done(AuditAction::AuthRegister, &user.id).with("provider", provider);
         self.guard.audit.audit_sign_in(caller, &user.id, act).await?;
@@ -263,6 +271,7 @@ impl GroupMirror {
             let act = AuditedAction::failed(AuditAction::GroupMirror, user).with("provider", provider);
             return self.audit.audit_sign_in(caller, user, act.with("reason", "group overage")).await;
         };
+
         let present: Vec<GroupName> = mapping
             .iter()
             .filter(|(theirs, _)| groups.contains(theirs))
@@ -273,6 +282,7 @@ impl GroupMirror {
         if joined.is_empty() && left.is_empty() {
             return Ok(());
         }
+
         self.epochs.flush_epochs().await;
         let names = |groups: &[GroupName]| groups.iter().map(GroupName::as_str).collect::<Vec<_>>().join(",");
         let act = AuditedAction::done(AuditAction::GroupMirror, user).with("provider", provider);

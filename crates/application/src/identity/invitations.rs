@@ -62,6 +62,7 @@ impl Invitations {
             let callers = &self.checks.callers;
             callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?
         };
+
         if self.rules.registration == RegistrationMode::Closed {
             return Err(Error::InvitationsOff);
         }
@@ -69,6 +70,7 @@ impl Invitations {
         if self.checks.callers.users.by_email(&request.email).await?.is_some() {
             return Err(Error::Taken(UniqueField::Email));
         }
+
         let token = self.opaque.mint(TokenKind::Invitation);
         let created_at = self.checks.callers.now();
         let invitation = Invitation {
@@ -83,6 +85,7 @@ impl Invitations {
         if replaces {
             self.projector.epochs.record_revoked_invitation().await;
         }
+
         let role = invitation.role.as_ref();
         let act = AuditedAction::done(AuditAction::UserInvite, &invitation.email)
             .within(role.and_then(|(_, scope)| project_of(scope)))

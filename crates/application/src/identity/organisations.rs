@@ -106,6 +106,8 @@ impl Organisations {
         organisation: &OrganisationName,
     ) -> Result<(), Error> {
         let caller = self.require_move_rights(ctx, project, organisation).await?;
+
+        // The move succeeds only from the expected owner, so the roles of a concurrent new owner are checked too.
         let mut owner = None;
         for _ in 0..OWNER_ATTEMPTS_MAX {
             let tried = self.store.own(project, owner.as_ref(), Some(organisation)).await;

@@ -147,6 +147,7 @@ impl Reauthentication {
         let throttling = &self.guard.throttling;
         let attempt = throttling.prove_attempt(ctx, user);
         throttling.begin_attempt(&attempt).await?;
+
         let stored = self.passwords.users.password(&user.id).await?;
         if stored.as_ref().is_some_and(|hash| self.passwords.hasher.lacks_pepper(hash)) {
             throttling.withdraw_attempt(&attempt).await?;
@@ -156,10 +157,12 @@ impl Reauthentication {
         let verdict = match self.passwords.check(password, stored.as_ref()).await {
             Ok(verdict) => verdict,
             Err(busy) => {
+                // No password was tried, so the attempt must not count as a failure.
                 throttling.withdraw_attempt(&attempt).await?;
                 return Err(busy.into());
             }
         };
+
         if verdict == PasswordVerdict::Wrong {
             throttling.fail_attempt(&attempt).await;
             let act = AuditedAction::failed(action, &user.id).with("reason", "the password is wrong");

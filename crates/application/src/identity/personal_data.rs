@@ -41,19 +41,21 @@ impl Users {
         } else {
             self.callers.require_enrolled_user(ctx).await?
         };
+
         let log = self.changes.audit.log.as_ref();
         let by =
             AuditQuery { actor: Some(Actor::User(user.id.clone()).to_string()), ..AuditQuery::default() };
         let about = AuditQuery { resource: Some(user.id.to_string()), ..AuditQuery::default() };
         let mut records = log.search(&by, before, size.saturating_add(1)).await?;
         records.extend(log.search(&about, before, size.saturating_add(1)).await?);
-        records.sort_by_key(|one| Reverse(one.number));
-        records.dedup_by_key(|one| one.number);
-        let mut audit = UnversionedPage::take(records, size, |one| one.number);
+        records.sort_by_key(|stored| Reverse(stored.number));
+        records.dedup_by_key(|stored| stored.number);
+        let mut audit = UnversionedPage::take(records, size, |stored| stored.number);
         fill(log, &mut audit.items).await?;
-        for one in &mut audit.items {
-            self.withhold(&caller, &user.id, &mut one.record);
+        for stored in &mut audit.items {
+            self.withhold(&caller, &user.id, &mut stored.record);
         }
+
         let facts = log.facts(&user.id).await?;
         // Every page has the facts, so every page is audited.
         self.changes.audit.audit_action(ctx, AuditedAction::done(AuditAction::UserExport, &user.id)).await;

@@ -56,6 +56,7 @@ impl PersonalValues {
         if version.is_ok_and(|active| active < PERSONAL_FORMAT_VERSION) {
             return Ok(records);
         }
+
         let mut values = BTreeMap::new();
         for record in &mut records {
             let Ok(mut detail) = serde_json::from_str(&record.detail) else { continue };
@@ -81,6 +82,7 @@ impl PersonalValues {
                 record.detail = Value::Object(detail).to_string();
             }
         }
+
         self.log.keep_values(&values.into_values().collect::<Vec<_>>()).await?;
         Ok(records)
     }
@@ -170,7 +172,8 @@ async fn stored(
     log: &dyn AuditLog,
     records: &[AuditRecord],
 ) -> Result<BTreeMap<Digest, PersonalValue>, IdentityError> {
-    let wanted: BTreeSet<_> = records.iter().flat_map(|one| digests(&one.record).into_values()).collect();
+    let wanted: BTreeSet<_> =
+        records.iter().flat_map(|stored| digests(&stored.record).into_values()).collect();
     Ok(log.values(&Vec::from_iter(wanted)).await?.into_iter().collect())
 }
 

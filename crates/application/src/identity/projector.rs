@@ -272,6 +272,7 @@ pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
         if let Some(digest) = &record.address_digest {
             change.insert(DIGESTS.to_owned(), serde_json::json!({ "address": digest }));
         }
+
         NewAuditRecord {
             at: Timestamp(record.at),
             actor: ActorName::stored(&record.actor),

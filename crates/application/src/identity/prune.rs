@@ -106,7 +106,7 @@ impl Pruner {
     /// time limit in each hour would not keep up with a busy cluster. `before` is the end of the expired records.
     async fn is_behind(&self, before: Timestamp) -> Result<bool, Error> {
         let records = self.audit.chain(1, UNDATED_RECORDS_MAX + 1).await?.records;
-        let oldest = records.iter().find(|one| one.record.at.is_known());
+        let oldest = records.iter().find(|stored| stored.record.at.is_known());
         Ok(oldest.is_some_and(|oldest| oldest.record.at.0 < before.0 - ANCHOR_EVERY_MS))
     }
 
@@ -122,6 +122,7 @@ impl Pruner {
         if is_recent && !self.is_behind(before).await? {
             return Ok(0);
         }
+
         let until = Timestamp(self.replica.now().0 + PRUNE_TIME_MAX_MS);
         let mut pruned = 0;
         loop {
@@ -129,6 +130,7 @@ impl Pruner {
             if anchor.is_some_and(|anchor| !holds(&anchor, &page)) {
                 return Err(Error::Internal(Box::new(AnchorMismatch)));
             }
+
             let mut cut = page.pruned;
             let mut verified = page.pruned;
             for record in page.records.iter().take_while(|record| record.record.at < before) {
@@ -140,6 +142,7 @@ impl Pruner {
                     cut = verified;
                 }
             }
+
             let ctx = self.replica.system_context();
             self.committer.commit(&ctx, Command::AnchorAudit { cut, end: page.end }).await?;
             anchor = Some(AuditAnchor { cut, end: page.end, at: self.replica.now() });

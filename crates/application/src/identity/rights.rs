@@ -80,10 +80,12 @@ fn effective_grants(grants: Vec<Grant>) -> Vec<Grant> {
 /// Like `effective_grants`, with `covers` as a parameter. A grant is compared only with platform grants and grants of
 /// the same project, because no other grant can cover it. Grants beyond the limit are not examined.
 fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &Grant) -> bool) -> Vec<Grant> {
+    // Platform grants have no project, so they sort first and form the start of `result`.
     grants.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));
     let mut result: Vec<Grant> = Vec::new();
     let mut of_platform: usize = 0;
     let mut seen = 0;
+
     for of_project in grants.chunk_by(|a, b| a.project == b.project) {
         if result.len() >= GRANTS_MAX {
             break;
@@ -102,6 +104,7 @@ fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &G
             of_platform = result.len();
         }
     }
+
     if result.len() > GRANTS_MAX || seen < grants.len() {
         tracing::warn!(
             roles = grants.len(),
@@ -188,10 +191,10 @@ mod tests {
             for start in 0..step {
                 let some: Vec<Grant> = all.iter().skip(start).step_by(step).cloned().collect();
                 let mut expected: Vec<Grant> = Vec::new();
-                for one in &some {
-                    let others = some.iter().filter(|other| *other != one);
-                    if !others.clone().any(|other| covers(other, one)) {
-                        expected.push(one.clone());
+                for grant in &some {
+                    let others = some.iter().filter(|other| *other != grant);
+                    if !others.clone().any(|other| covers(other, grant)) {
+                        expected.push(grant.clone());
                     }
                 }
                 expected.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));

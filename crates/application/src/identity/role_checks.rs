@@ -68,6 +68,7 @@ impl RoleChecks {
             let message = format!("the role {role} cannot be granted in this scope");
             return Err(Error::Invalid { field: "role", message });
         }
+
         // This role cannot be limited to environments or key prefixes. Otherwise a restricted administrator could count
         // as the last remaining administrator, and no user would have full rights.
         if built_in == Some(BuiltInRole::PlatformAdmin) {
@@ -77,6 +78,7 @@ impl RoleChecks {
                 return Err(Error::Invalid { field, message });
             }
         }
+
         let permissions = self.permissions(role).await?;
         let project = project_of(scope);
         self.callers.check_holds(caller, &permissions, Scope { project, environments, key_prefixes })?;

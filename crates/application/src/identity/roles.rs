@@ -59,6 +59,7 @@ impl Roles {
     /// Creates or changes a custom role.
     pub async fn put(&self, ctx: &RequestContext, request: PutRole) -> Result<CustomRole, Error> {
         let caller = self.callers.require_for_change(ctx, Permission::RoleWrite, Resource::Platform).await?;
+
         let invalid = |field, message: String| Err(Error::Invalid { field, message });
         if BuiltInRole::parse(request.name.as_str()).is_some() {
             return invalid("role", "is the name of a built-in role".to_owned());
@@ -71,6 +72,7 @@ impl Roles {
             let message = format!("must be at most {DESCRIPTION_BYTES_MAX} bytes without control characters");
             return invalid("description", message);
         }
+
         self.callers.replica.require_version(Permission::format_version_of(&request.permissions)).await?;
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
         // The caller must also have the role's old permissions, because the change may revoke them from all holders of
@@ -78,9 +80,11 @@ impl Roles {
         if let Ok(before) = Self::find(&self.store.custom().await?, &request.name) {
             self.callers.check_holds(&caller, &before.permissions, EVERYWHERE)?;
         }
+
         let PutRole { name, description, permissions } = request;
         let role = CustomRole { name, description, permissions, updated_at: self.callers.now() };
         let role = self.store.put_custom(&role, &ctx.put_mode()).await?;
+
         let permissions: Vec<&str> = role.permissions.iter().map(|permission| permission.as_str()).collect();
         let act =
             AuditedAction::done(AuditAction::RolePut, &role.name).with("permissions", permissions.join(" "));

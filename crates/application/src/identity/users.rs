@@ -117,6 +117,7 @@ impl Users {
         let (caller, before) = self.other(ctx, user).await?;
         // The result contains the whole user, so read permission is needed.
         caller.ctx.require(&caller.view, Permission::UserRead, Resource::Platform, self.callers.now())?;
+
         if let Some(UserStatus::Deactivated) = change.status
             && ctx.actor == Actor::User(user.clone())
         {
@@ -126,12 +127,14 @@ impl Users {
         if self.changes.audit.log.is_erased(user).await? {
             return Err(Error::Invalid { field: "user", message: "is erased; create a new user".to_owned() });
         }
+
         let changed = match self.store.change(user, &change, self.callers.now()).await {
             Err(IdentityError::Missing(ResourceKind::User)) => {
                 return Err(Error::not_found(ResourceKind::User, user));
             }
             changed => changed?,
         };
+
         let deactivated = change.status == Some(UserStatus::Deactivated);
         let action = if deactivated { AuditAction::UserDeactivate } else { AuditAction::UserChange };
         let status = match changed.status {

@@ -47,10 +47,13 @@ impl LeaverHistory {
             }
         }
 
-        for one in identity.audited(ChangeAction::CredentialHandOver.as_str(), AuditQuery::default()).await? {
-            if serde_json::from_str::<Value>(&one.record.detail).is_ok_and(|detail| detail["author"] == actor)
+        for stored in
+            identity.audited(ChangeAction::CredentialHandOver.as_str(), AuditQuery::default()).await?
+        {
+            if serde_json::from_str::<Value>(&stored.record.detail)
+                .is_ok_and(|detail| detail["author"] == actor)
             {
-                history.handed_over.insert(one.record.resource);
+                history.handed_over.insert(stored.record.resource);
             }
         }
 
@@ -76,17 +79,17 @@ impl LeaverHistory {
         {
             records.extend(identity.audited(action.as_str(), AuditQuery::default()).await?);
         }
-        records.sort_by_key(|one| one.number);
+        records.sort_by_key(|stored| stored.number);
 
         let mut actors = BTreeSet::from([actor.to_owned()]);
-        for one in records {
-            if !actors.contains(&*one.record.actor) {
+        for stored in records {
+            if !actors.contains(&*stored.record.actor) {
                 continue;
             }
-            if matches!(A::parse(&one.record.action), Some(A::ApiKeyCreate | A::ApiKeyRotate)) {
-                actors.extend(one.record.resource.rsplit('/').next().map(|id| format!("api-key:{id}")));
+            if matches!(A::parse(&stored.record.action), Some(A::ApiKeyCreate | A::ApiKeyRotate)) {
+                actors.extend(stored.record.resource.rsplit('/').next().map(|id| format!("api-key:{id}")));
             } else {
-                self.add_change(one);
+                self.add_change(stored);
             }
         }
         Ok(())

@@ -160,6 +160,8 @@ impl<'a> Offboarding<'a> {
         items: &mut [OffboardingItem],
         deadline: Timestamp,
     ) -> Result<bool, Error> {
+        // The caller learns a new secret only from the response. Once there is one, neither a timeout nor an error may
+        // replace that response.
         let mut has_secret = items.iter().any(|item| item.secret.is_some());
         for item in items {
             if item.is_done || item.obstacle.is_some() {
@@ -168,6 +170,7 @@ impl<'a> Offboarding<'a> {
             if has_secret && self.access.replica.now() > deadline {
                 return Ok(false);
             }
+
             match Box::pin(self.step(ctx, user, item)).await {
                 Ok(secret) => {
                     has_secret |= secret.is_some();

@@ -191,7 +191,7 @@ fn key_item(state: &State, key: &ApiKey) -> OffboardingItem {
     match state.enrolment_rule(&key.key).map(|rule| &rule.terms) {
         None => OffboardingItem::new(Holding::ApiKey(id), name),
         Some(EnrolmentTerms::Join(_)) => OffboardingItem {
-            instances: state.enrolled_by(&key.key).map(|one| one.id.name.clone()).collect(),
+            instances: state.enrolled_by(&key.key).map(|instance| instance.id.name.clone()).collect(),
             ..OffboardingItem::new(Holding::JoinToken(id), name)
         },
         Some(EnrolmentTerms::Trust(terms)) => {

@@ -168,7 +168,7 @@ impl AccessInquiry {
             Some(PrincipalId::User(_)) => Vec::new(),
             Some(PrincipalId::ApiKey(id)) => {
                 if project.is_none() {
-                    owners.extend(state.projects_after(None).map(|one| Some(&one.name)));
+                    owners.extend(state.projects_after(None).map(|owner| Some(&owner.name)));
                 }
                 let found = owners
                     .into_iter()
@@ -218,10 +218,12 @@ impl AccessInquiry {
         let who = Principal { actor: &source.actor(), user_rights: Some(&rights) };
         let probe =
             AccessProbe { state, who, scope: source.scope(), target: &self.question.target, at: self.at };
-        let mut asked = self.question.permission.map_or_else(|| Permission::ALL.to_vec(), |one| vec![one]);
-        asked.retain(|one| one.format_version() <= state.header().active_version);
+        let mut asked =
+            self.question.permission.map_or_else(|| Permission::ALL.to_vec(), |permission| vec![permission]);
+        asked.retain(|permission| permission.format_version() <= state.header().active_version);
         let permissions = probe.direct(&asked);
-        let through_bases: Vec<_> = asked.iter().flat_map(|one| probe.through_bases(*one)).collect();
+        let through_bases: Vec<_> =
+            asked.iter().flat_map(|permission| probe.through_bases(*permission)).collect();
         let allows_any = !permissions.is_empty() || !through_bases.is_empty();
         allows_any.then_some(AccessGrant { source, name, permissions, through_bases })
     }
@@ -236,6 +238,7 @@ impl AccessInquiry {
                 needs: format!("{} {level}", permission.as_str()),
             })
         };
+
         let platform = Resource::Platform;
         let place = source.scope().project.map_or(platform, Resource::Project);
         match source {

@@ -51,7 +51,11 @@ impl AccessProbe<'_> {
         else {
             return Vec::new();
         };
-        let all = self.state.environments(project).map(|one| &one.id).filter(|id| self.state.is_layered(id));
+        let all = self
+            .state
+            .environments(project)
+            .map(|environment| &environment.id)
+            .filter(|id| self.state.is_layered(id));
         let (allowed, others): (Vec<_>, Vec<_>) = all.partition(|id| self.allows_documents(permission, id));
         // A writer changes one layer. A reader sees all layers of a document.
         let touched = |id: &EnvironmentId| if reads { self.layers(permission, id) } else { vec![id.clone()] };
@@ -89,8 +93,9 @@ impl AccessProbe<'_> {
     /// The environment, and the bases that pass on to it what the permission is about.
     fn layers(&self, permission: Permission, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let mut chain = self.state.chain(id);
-        let withholds =
-            |id: &EnvironmentId| self.state.environment(id).is_some_and(|one| !one.inherits_secrets());
+        let withholds = |id: &EnvironmentId| {
+            self.state.environment(id).is_some_and(|environment| !environment.inherits_secrets())
+        };
         if permission == Permission::SecretRead
             && let Some(last) = chain.iter().position(withholds)
         {

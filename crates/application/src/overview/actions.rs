@@ -113,6 +113,7 @@ impl Overview {
         let view = self.replica.view(freshness).await?;
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
+
         let (project, environment, config) = match target {
             ActionTarget::Platform => (None, None, None),
             ActionTarget::Project(project) => (Some(project), None, None),
@@ -122,6 +123,7 @@ impl Overview {
         let is_suspended = project.is_some_and(|name| view.state.is_suspended(name));
         let may_override = view.state.header().active_version >= domain::limits::CREDENTIAL_FORMAT_VERSION
             && ctx.require(&view, Permission::QuotaWrite, Resource::Platform, now).is_ok();
+
         let check = |&permission: &Permission| {
             let (level, is_change) = nature(permission);
             let (resource, place) = match (level, project, &environment, config) {
@@ -135,6 +137,7 @@ impl Overview {
                 (Extent::Platform, ..) | (_, None, ..) => (Resource::Platform, "the platform".to_owned()),
                 (_, Some(name), ..) => (Resource::Project(name), format!("the whole project {name}")),
             };
+
             let name = permission.as_str();
             let role = permission.least_role().as_str();
             let refusal = match ctx.require(&view, permission, resource, now) {
@@ -156,6 +159,7 @@ impl Overview {
             };
             AllowedAction { permission, refusal }
         };
+
         Ok(AtRevision::new(Permission::ALL.iter().map(check).collect(), &view))
     }
 }

@@ -88,11 +88,12 @@ impl NewestChanges {
     /// Offers the bases of `source`, and the newest version that is not listed yet of each of its configs in `reach`.
     async fn gather(&mut self, view: &View, source: &EnvironmentId, reach: &Reach) -> Result<(), Error> {
         let Some(filter) = reach.keys.clone() else { return Ok(()) };
-        for link in view.state.environment(source).into_iter().flat_map(|one| &one.links) {
+        for link in view.state.environment(source).into_iter().flat_map(|environment| &environment.links) {
             let revision = Reverse(link.revision);
             let environment = source.name.clone();
             self.offer(ActivityPosition { revision, environment, key: None }, Version(0));
         }
+
         // At revision 0, every live and every deleted config is a candidate.
         let configs = ConfigList { filter, ..ConfigList::default() };
         let start = at(Revision(0));
@@ -106,6 +107,7 @@ impl NewestChanges {
                     self.offer(newest, version);
                     continue;
                 };
+
                 let Reverse(end) = after.revision;
                 let is_behind = self.is_listed(&ActivityPosition::of(&id, end));
                 let end = Revision(end.0.saturating_sub(is_behind.into()));
@@ -149,6 +151,7 @@ impl Overview {
         let view = self.replica.view(freshness).await?;
         let reaches = part.reaches(ctx, &view, self.replica.now())?;
         let viewer = reaches.first().filter(|_| part.environments.len() == 1).map(|reach| &reach.id);
+
         let size = if *filter == ActivityFilter::default() { page.size } else { EXAMINED_MAX.max(page.size) };
         let mut candidates = NewestChanges { after: page.after, size, first: BTreeMap::new() };
         for reach in &reaches {
@@ -157,6 +160,7 @@ impl Overview {
                 candidates.gather(&view, source, reach).await?;
             }
         }
+
         let mut items = Vec::new();
         let mut last = None;
         let mut is_over = false;
@@ -169,8 +173,9 @@ impl Overview {
                 EnvironmentId { project: part.project.clone(), name: position.environment.clone() };
             if let Some(key) = &position.key {
                 let id = environment.config(key);
+                // The version before this one is read too, and becomes the config's next candidate for the page.
                 let mut versions = view.archive.config_history(&id, Some(version.next()), 2)?;
-                versions.retain(|one| history::visible(&view, one));
+                versions.retain(|layer| history::visible(&view, layer));
                 for layer in versions {
                     if layer.version != version {
                         candidates.offer(ActivityPosition::of(&id, layer.revision), layer.version);
@@ -182,8 +187,10 @@ impl Overview {
                     }
                 }
                 yield_now().await;
-            } else if let Some(link) =
-                view.state.environment(&environment).and_then(|one| one.link_at(position.revision.0, None))
+            } else if let Some(link) = view
+                .state
+                .environment(&environment)
+                .and_then(|stored| stored.link_at(position.revision.0, None))
             {
                 is_over = filter.starts_after(link.at);
                 if filter.covers(&link.by, link.at) {
@@ -192,6 +199,7 @@ impl Overview {
             }
             last = Some(position);
         }
+
         let next = last.filter(|_| !is_over && !candidates.first.is_empty());
         Ok(Page { items, next, revision: view.state.revision(), stale_for_ms: view.stale_for_ms })
     }

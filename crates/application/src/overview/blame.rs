@@ -97,6 +97,7 @@ impl Overview {
         let Some(ResolvedConfig { config, layers }) = config else { return Err(Error::no_config(id)) };
         let document = config.content.ok_or_else(|| Error::no_config(id))?;
         let selection = BlamedPart { document, pointer: pointer.to_owned() };
+
         let layers = layers.unwrap_or_default();
         let lowest = layers.last().map_or(&id.environment, |layer| &layer.environment).clone();
         let mut bytes = 0;
@@ -113,6 +114,8 @@ impl Overview {
         let count = listed.len();
         let values: Vec<_> = listed.into_iter().flatten().take(VALUES_MAX).collect();
         let mut blame = Blame { has_more: values.len() < count, values, changes: Vec::new() };
+
+        // The layers are visited from the lowest up, so a value ends with the highest layer that has it.
         for layer in layers.iter().rev().skip(1) {
             let own = ConfigId { environment: layer.environment.clone(), ..id.clone() };
             let pruned = || Error::HistoryPruned { config: own.clone(), oldest: layer.version.next() };
@@ -122,6 +125,7 @@ impl Overview {
                 value.environment = layer.environment.clone();
             }
         }
+
         self.attribute(ctx, &view, id, &selection, &mut blame).await?;
         Ok(AtRevision::new(blame, &view))
     }
@@ -150,11 +154,13 @@ impl Overview {
                     }
                     earlier => earlier?.and_then(|config| config.config.content),
                 };
-                bytes +=
-                    selection.document.as_str().len() + earlier.as_ref().map_or(0, |one| one.as_str().len());
+
+                bytes += selection.document.as_str().len()
+                    + earlier.as_ref().map_or(0, |content| content.as_str().len());
                 let is_new =
                     |place: JsonPlace<'_>| place.other.is_none_or(|other| other.text() != place.value.text());
                 let new = selection.map(ctx, earlier, is_new).await?;
+
                 let index = blame.changes.len();
                 let mut is_used = false;
                 for (value, _) in
@@ -168,6 +174,7 @@ impl Overview {
                     return Ok(());
                 }
             }
+
             let Some(next) = page.next else { break };
             after = Some(next);
             // The history has merged documents too, including those of changes that it skipped.

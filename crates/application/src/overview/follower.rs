@@ -62,9 +62,12 @@ const TOPICS: [(ProjectTopic, Permission); 3] = [
 fn marks(view: &View, project: &ProjectName) -> [Mark; 3] {
     let add = |(count, sum): Mark, number: u64| (count + 1, sum.wrapping_add(number));
     [
-        view.state.project(project).map(|one| one.revision.0).into_iter().fold((0, 0), add),
-        view.state.environments(project).map(|one| one.revision.0 + one.version.0).fold((0, 0), add),
-        view.state.schemas(project).map(|one| one.revision.0).fold((0, 0), add),
+        view.state.project(project).map(|stored| stored.revision.0).into_iter().fold((0, 0), add),
+        view.state
+            .environments(project)
+            .map(|environment| environment.revision.0 + environment.version.0)
+            .fold((0, 0), add),
+        view.state.schemas(project).map(|schema| schema.revision.0).fold((0, 0), add),
     ]
 }
 
@@ -104,6 +107,7 @@ impl ProjectFollower {
         if revision <= self.revision {
             return Ok(None);
         }
+
         let present = marks(&view, &self.project);
         let mut topics = Vec::new();
         for (at, (topic, permission)) in TOPICS.into_iter().enumerate() {
@@ -113,8 +117,10 @@ impl ProjectFollower {
                 topics.push(topic);
             }
         }
+
         let mut configs = Vec::new();
-        if view.state.environments(&self.project).any(|one| self.has_changed(&view, &one.id)) {
+        if view.state.environments(&self.project).any(|environment| self.has_changed(&view, &environment.id))
+        {
             let project = self.project.clone();
             let environments = BTreeSet::new();
             let whole = ProjectPart { project, environments, prefix: String::new() };
@@ -126,6 +132,7 @@ impl ProjectFollower {
                 }
             }
         }
+
         self.revision = revision;
         self.marks = Some(present);
         Ok((!configs.is_empty() || !topics.is_empty()).then_some(ProjectChanges {
@@ -152,7 +159,9 @@ impl ProjectFollower {
         let mut keys = BTreeSet::new();
         let after = ChangePosition::end_of(self.revision);
         let through = view.state.revision();
-        for environment in view.state.chain(id).iter().filter(|one| self.has_changed(view, one)) {
+        for environment in
+            view.state.chain(id).iter().filter(|environment| self.has_changed(view, environment))
+        {
             match view.archive.config_changes(&ChangeQuery { environment, filter, after, through })? {
                 Changes::Retained { changes, up_to } if up_to == ChangePosition::end_of(through) => {
                     keys.extend(changes.iter().map(|change| change.config.id.key.clone()));

@@ -48,7 +48,9 @@ impl Overview {
         let mut reaches = part.reaches(ctx, &view, self.replica.now())?;
         let revision = page.at.unwrap_or(view.state.revision());
         require_retained(&view, revision)?;
-        reaches.retain(|reach| view.state.environment(&reach.id).is_some_and(|one| one.revision <= revision));
+        reaches.retain(|reach| {
+            view.state.environment(&reach.id).is_some_and(|environment| environment.revision <= revision)
+        });
         Ok(KeyWalk {
             replica: &self.replica,
             ctx,

@@ -106,13 +106,14 @@ impl Overview {
         freshness: Freshness,
     ) -> Result<Matrix, Error> {
         let mut walk = self.walk(ctx, part, page, freshness).await?;
+
         let mut columns = Vec::new();
         for reach in &walk.reaches {
             let link = walk
                 .view
                 .state
                 .environment(&reach.id)
-                .and_then(|one| one.link_at(walk.instant.revision, None));
+                .and_then(|environment| environment.link_at(walk.instant.revision, None));
             let base = link.and_then(|link| link.base.clone());
             let is_abstract = link.is_some_and(|link| link.is_abstract);
             columns.push(MatrixColumn { name: reach.id.name.clone(), base, is_abstract });
@@ -123,11 +124,13 @@ impl Overview {
             .zip(&columns)
             .map(|(reach, column)| !column.is_abstract && has_configs(&walk.view.state, &reach.id))
             .collect();
+
         let mut rows = Vec::new();
         while let Some(key) = walk.next(rows.len())? {
             let configs = walk.configs(&key).await?;
             let mut cells = cells(&walk, &key, &configs).await?;
             mark_differences(ctx, &mut cells, &columns, &configs).await?;
+
             let served = cells
                 .iter()
                 .zip(&is_compared)
@@ -171,10 +174,12 @@ async fn cells(
             });
             continue;
         };
+
         let variant = variants.iter().position(|known| **known == config.content).unwrap_or(variants.len());
         if variant == variants.len() {
             variants.push(&config.content);
         }
+
         let layers = config.layers.as_deref().unwrap_or_default();
         let is_inherited = config.is_inherited();
         let shown = if !is_inherited && layers.len() > 1 {

@@ -42,8 +42,9 @@ impl Reach {
         let prefixes: BTreeSet<String> = if may_read(within) {
             BTreeSet::from([within.to_owned()])
         } else {
-            let narrower = granted_prefixes(ctx, view).into_iter().filter(|one| one.starts_with(within));
-            narrower.filter(|one| may_read(one)).cloned().collect()
+            let narrower =
+                granted_prefixes(ctx, view).into_iter().filter(|prefix| prefix.starts_with(within));
+            narrower.filter(|prefix| may_read(prefix)).cloned().collect()
         };
         Self {
             id: id.clone(),
@@ -104,11 +105,12 @@ impl ProjectPart {
             visible(&id)?;
             view.state.environment(&id).ok_or_else(|| Error::no_environment(&id))?;
         }
-        let is_selected =
-            |one: &&Environment| self.environments.is_empty() || self.environments.contains(&one.id.name);
+        let is_selected = |environment: &&Environment| {
+            self.environments.is_empty() || self.environments.contains(&environment.id.name)
+        };
         let mut selected: Vec<&Environment> =
             view.state.environments(&self.project).filter(is_selected).collect();
-        selected.sort_by_key(|one| (!one.is_abstract(), one.revision));
-        Ok(selected.into_iter().filter_map(|one| visible(&one.id).ok()).collect())
+        selected.sort_by_key(|environment| (!environment.is_abstract(), environment.revision));
+        Ok(selected.into_iter().filter_map(|environment| visible(&environment.id).ok()).collect())
     }
 }

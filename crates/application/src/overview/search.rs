@@ -58,6 +58,8 @@ impl Overview {
                 values: Vec::new(),
                 has_more: false,
             };
+
+            // Equal documents of several environments are searched only once.
             let mut searched: Vec<(Content, Vec<FoundValue>)> = Vec::new();
             for config in configs {
                 let Some(config) = config else { continue };
@@ -73,6 +75,7 @@ impl Overview {
                 }
                 found.add(config.config.id.environment, &searched[at].1);
             }
+
             if !found.environments.is_empty() && (key_matches || !found.values.is_empty()) {
                 items.push(found);
             }
@@ -106,7 +109,7 @@ fn matches(document: &str, text: &str) -> Option<Vec<FoundValue>> {
     if document.contains('\\') || contains(document) {
         visit(&parse(document)?, None, &mut |place| {
             if found.len() <= MATCHES_MAX
-                && (contains(place.name) || place.scalars().any(|one| contains(&one)))
+                && (contains(place.name) || place.scalars().any(|scalar| contains(&scalar)))
             {
                 let pointer = preview(place.pointer);
                 let preview = preview(&place.value.text());

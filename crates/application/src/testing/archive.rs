@@ -41,6 +41,7 @@ impl MemoryArchive {
         tables
             .configs
             .extend(committed.config_revisions().map(|found| ((found.id.clone(), found.version), found)));
+
         for (id, from, oldest) in committed.pruned() {
             let range = (id.clone(), from)..(id.clone(), oldest);
             let gone: Vec<_> = tables.configs.range(range).map(|(key, _)| key.clone()).collect();
@@ -54,10 +55,12 @@ impl MemoryArchive {
                 tables.pruned = tables.pruned.max(through.revision);
             }
         }
+
         for id in committed.change_bodies_gone() {
             tables.bodies.remove(&id);
         }
         tables.bodies.extend(committed.change_bodies().map(|body| (body.id.clone(), body.clone())));
+
         for (id, version) in committed.schemas_gone() {
             tables.schemas.retain(|(other, own), _| other != id || *own > version);
         }

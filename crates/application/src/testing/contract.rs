@@ -201,6 +201,7 @@ async fn check_schema_bodies(both: &Both<'_>) {
         uses: Vec::new(),
     }))
     .await;
+
     let checked = both.view().await.state.revision();
     both.accept(Command::UpdateSchema(SchemaUpdate {
         id: id.clone(),
@@ -212,6 +213,7 @@ async fn check_schema_bodies(both: &Both<'_>) {
         uses: Vec::new(),
     }))
     .await;
+
     let view = both.view().await;
     assert_eq!(view.state.schema(&id).map(|schema| schema.latest), Some(SchemaVersion(2)));
     let shown = |version| {
@@ -231,6 +233,7 @@ async fn check_changes(both: &Both<'_>) {
     let mut signal = both.reader.follow(&id.environment_id());
     let mut made = vec![both.accept(put(&id, "0", Precondition::Absent)).await];
     assert!(signal.changed().await, "the watcher is notified");
+
     let other = both.project("contract-changes-other").await;
     both.accept(put(&other, "9", Precondition::Absent)).await;
     let longer = ConfigId { key: parsed(domain::ConfigKey::parse("other-key")), ..id.clone() };
@@ -247,9 +250,11 @@ async fn check_changes(both: &Both<'_>) {
         }))
         .await,
     );
+
     let view = both.view().await;
     let through = view.state.revision();
     assert!(signal.newest() >= made[made.len() - 1], "the signal has the newest revision of the view");
+
     let environment = id.environment_id();
     for skipped in [0, 1, made.len() - 1, made.len()] {
         let after = if skipped == 0 { begin } else { made[skipped - 1] };

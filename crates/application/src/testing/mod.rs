@@ -113,6 +113,7 @@ fn bootstrap(node: &SingleNode, clock: &dyn Clock, keys: &dyn KeyMint) -> (Strin
         expires_at: None,
         networks: None,
     };
+
     let cluster_id = ClusterId::parse("test").expect("the constant is an id");
     node.apply(&Proposal {
         command: Command::Bootstrap(ClusterBootstrap {

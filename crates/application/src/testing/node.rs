@@ -253,6 +253,7 @@ impl ClusterView for SingleNode {
             jobs: None,
             disk_low: Some(inner.fault == Some(InjectedFault::DiskFull)),
         };
+
         let others = inner.others.iter().map(|other| {
             let voter = !inner.learners.contains(&other.id);
             ClusterMember {
@@ -265,6 +266,7 @@ impl ClusterView for SingleNode {
                 ..member.clone()
             }
         });
+
         let members = std::iter::once(member.clone()).chain(others).collect();
         ClusterStatus {
             cluster_id: inner.state.header().cluster_id.clone().unwrap_or_else(unnamed),
@@ -282,6 +284,7 @@ impl Membership for SingleNode {
         if let Some(fault) = self.inner().refusal {
             return Err(refusal(fault));
         }
+
         let changed = match &command.command {
             Command::AdmitMember(AdmissionRequest { member, .. }) => {
                 let inner = self.inner();
@@ -305,6 +308,7 @@ impl Membership for SingleNode {
             }
             _ => return Err(refusal(MemberFault::NotFound)),
         };
+
         let asked = command.command.clone();
         match self.propose(command).await? {
             Outcome::Rejected { rejection, .. } => Err(MembershipError::Rejected(rejection)),

@@ -56,6 +56,7 @@ impl Webhooks {
         let open = |text: &str| cipher.open(text).map_err(|error| error.to_string());
         let url =
             open(&webhook.settings.url)?.ok_or("the URL was sealed with a key that is lost: set it again")?;
+
         let at = self.replica.now();
         let mut secrets = Vec::new();
         for secret in webhook.secrets(at) {
@@ -64,6 +65,7 @@ impl Webhooks {
         if secrets.is_empty() {
             return Err("the secret was sealed with a key that is lost: rotate it".to_owned());
         }
+
         let body = match webhook.settings.format {
             WebhookFormat::Standard => message.body(&self.ports.origin),
             WebhookFormat::Chat => {

@@ -19,18 +19,18 @@ pub(super) fn combined(
         return messages.collect();
     }
     let Some((index, mut first)) = messages.next() else { return Vec::new() };
-    first.others = messages.map(|(_, one)| one).collect();
+    first.others = messages.map(|(_, message)| message).collect();
     vec![(index, first)]
 }
 
 impl WebhookMessage {
     pub(super) fn chat_body(&self, actor: &str, origin: &str) -> String {
         let mut groups: Vec<Vec<&Self>> = Vec::new();
-        for one in [self].into_iter().chain(&self.others) {
-            let is_config = one.kind.starts_with("config.");
-            match groups.iter_mut().find(|group| is_config && group[0].kind == one.kind) {
-                Some(group) => group.push(one),
-                None => groups.push(vec![one]),
+        for message in [self].into_iter().chain(&self.others) {
+            let is_config = message.kind.starts_with("config.");
+            match groups.iter_mut().find(|group| is_config && group[0].kind == message.kind) {
+                Some(group) => group.push(message),
+                None => groups.push(vec![message]),
             }
         }
         if groups.len() > LINES_MAX {
@@ -82,6 +82,7 @@ impl WebhookMessage {
                 .or(data.schema.as_ref())
                 .map_or_else(|| format!("the {area}"), |name| format!("{area} {name}")),
         };
+
         let did = match verb {
             "put" | "update" | "register" | "set" => "changed".to_owned(),
             "test" | "gap" => "sent".to_owned(),
@@ -100,13 +101,15 @@ impl WebhookMessage {
             "comment" => "commented on".to_owned(),
             regular => format!("{}ed", regular.trim_end_matches('e')),
         };
-        let places: BTreeSet<_> = same.iter().flat_map(|one| one.places()).collect();
+
+        let places: BTreeSet<_> = same.iter().flat_map(|message| message.places()).collect();
         let places: Vec<&str> = places.into_iter().map(EnvironmentName::as_str).collect();
         let place = if places.is_empty() {
             data.project.clone()
         } else {
             format!("{} ({})", data.project, places.join(", "))
         };
+
         let texts: Vec<&str> = data.message.iter().chain(&data.reason).map(String::as_str).collect();
         let quoted = if texts.is_empty() {
             ".".to_owned()
@@ -118,7 +121,7 @@ impl WebhookMessage {
 }
 
 fn configs(events: &[&WebhookMessage]) -> String {
-    let keys: BTreeSet<&str> = events.iter().filter_map(|one| one.data.key.as_deref()).collect();
+    let keys: BTreeSet<&str> = events.iter().filter_map(|message| message.data.key.as_deref()).collect();
     let more = (keys.len() > KEYS_MAX).then_some("…");
     let shown: Vec<&str> = keys.into_iter().take(KEYS_MAX).chain(more).collect();
     format!("{} configs ({})", events.len(), shown.join(", "))

@@ -96,12 +96,14 @@ impl DeliveryRound {
             let Some(view) = self.view().await?.filter(|_| position < self.through) else { return Ok(()) };
             if let Some(anchor) = view.state.header().chain_anchor.filter(|anchor| anchor.revision > position)
             {
+                // The entries up to this revision are pruned, so the endpoint is told that it may have missed events.
                 if !self.deliver(&WebhookMessage::gap(&self.webhook, position, anchor)).await? {
                     return Ok(());
                 }
                 self.reach(anchor.revision);
                 continue;
             }
+
             let entries = view.archive.audit_entries(position, ENTRIES_PER_READ)?;
             let state = view.state;
             // The view of the archive would keep files open while an endpoint is slow.
@@ -109,8 +111,10 @@ impl DeliveryRound {
             if entries.is_empty() {
                 return Ok(());
             }
+
             for entry in &entries {
                 let due = messages(entry, &self.webhook, &state)?;
+                // An entry can have several messages. A retry skips those that the endpoint has accepted.
                 let sent = self.endpoint.state().sent;
                 let due = combined(due.into_iter().filter(|(index, _)| *index >= sent), &self.webhook);
                 for (index, message) in &due {
@@ -146,13 +150,16 @@ impl DeliveryRound {
             self.endpoint.state().has_delivered = true;
             return Ok(true);
         }
+
         let clock = &self.own.replica.env.clock;
         let is_early = clock.steady() < self.endpoint.state().not_before;
         if is_early || self.view().await?.is_none() {
             return Ok(false);
         }
+
         let (attempt, asked) =
             self.own.send(&self.webhook, message, AttemptCause::Event, ATTEMPT_TIMEOUT).await;
+
         let mut state = self.endpoint.state();
         let is_delivered = attempt.is_delivered();
         let asked = asked.filter(|_| !is_delivered).map(|pause| pause.min(ASKED_PAUSE_MAX));

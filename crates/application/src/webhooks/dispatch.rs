@@ -85,6 +85,8 @@ impl DispatchJob {
         if state.is_busy {
             return;
         }
+
+        // The stored webhook has changed. Failures and pauses start afresh, but the position never moves back.
         if state.seen != webhook.revision {
             let position = state.position.max(webhook.cursor);
             let sent = if position == state.position { state.sent } else { 0 };
@@ -100,21 +102,25 @@ impl DispatchJob {
                 ..DeliveryProgress::default()
             };
         }
+
         if state.position >= quiet.0 {
             state.position = state.position.max(quiet.1);
         }
         if state.is_gone || state.position >= self.scanned {
             return;
         }
+
         if state.failures > 0 {
             let pause = RETRY_PAUSE_MIN.saturating_mul(2_u32.saturating_pow(state.failures - 1));
-            if !time.left(*state.paused_at.get_or_insert(time.uptime), pause.min(RETRY_PAUSE_MAX)).is_zero() {
+            let paused_at = *state.paused_at.get_or_insert(time.uptime);
+            if !time.left(paused_at, pause.min(RETRY_PAUSE_MAX)).is_zero() {
                 return;
             }
         }
         if self.own.replica.env.clock.steady() < state.not_before {
             return;
         }
+
         state.is_busy = true;
         state.paused_at = None;
         drop(state);
@@ -160,7 +166,7 @@ impl DispatchJob {
             if let Some(found) = self.progress(webhook, time) {
                 self.endpoints
                     .get(&webhook.created_revision)
-                    .inspect(|one| one.state().has_delivered = false);
+                    .inspect(|endpoint| endpoint.state().has_delivered = false);
                 progress.push(found);
             }
         }
@@ -189,7 +195,8 @@ impl Job for DispatchJob {
 
     async fn due(&self, _: JobTime) -> Option<Duration> {
         let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
-        let has_work = !self.endpoints.is_empty() || state.all_webhooks().any(|one| one.disabled.is_none());
+        let has_work =
+            !self.endpoints.is_empty() || state.all_webhooks().any(|webhook| webhook.disabled.is_none());
         has_work.then_some(Duration::ZERO)
     }
 
@@ -203,7 +210,7 @@ impl Job for DispatchJob {
                 self.endpoints = BTreeMap::new();
             }
             let wanted: std::collections::BTreeSet<Revision> =
-                enabled.iter().map(|one| one.created_revision).collect();
+                enabled.iter().map(|webhook| webhook.created_revision).collect();
             self.endpoints.retain(|created, endpoint| wanted.contains(created) || endpoint.state().is_busy);
             // Deliveries read for themselves what was written before the search began.
             if self.endpoints.is_empty() || self.scanned < view.state.header().audit_pruned() {

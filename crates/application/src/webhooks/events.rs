@@ -139,20 +139,24 @@ pub(super) fn messages(
 ) -> Result<Vec<(usize, WebhookMessage)>, Error> {
     let project = &webhook.id.project;
     let settings = &webhook.settings;
+    // A search of the text saves parsing most entries of other projects.
     if !entry.record.contains(project.as_str()) {
         return Ok(Vec::new());
     }
+
     let record = record(entry)?;
-    let applied = record.changes.iter().rfind(|one| one.action() == Some(A::ChangeApply));
+    let applied = record.changes.iter().rfind(|change| change.action() == Some(A::ChangeApply));
     let applied = match applied.and_then(RecordedChange::subject) {
         Some(RecordedSubject::ChangeRequest(number)) => Some(number),
         _ => None,
     };
+
     let message = |(index, change): (usize, &RecordedChange)| {
         let kind = event_type(change).filter(|_| change.project().as_ref() == Some(project))?.as_str();
-        if !settings.events.is_empty() && !settings.events.iter().any(|one| matches(one, kind)) {
+        if !settings.events.is_empty() && !settings.events.iter().any(|pattern| matches(pattern, kind)) {
             return None;
         }
+
         let text = change.message.clone().filter(|text| !text.is_empty());
         let mut data = MessageData {
             environment: change.environment.clone(),
@@ -171,6 +175,7 @@ pub(super) fn messages(
             above.into_iter().map(|id| id.name).collect()
         });
         data.narrow(webhook)?;
+
         let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
         Some((
             index,

@@ -164,7 +164,10 @@ impl Webhooks {
     ) -> Result<AtRevision<Vec<Webhook>>, Error> {
         let view = self.managing(ctx, project, freshness).await?;
         let cipher = self.cipher(&view.state, project).await;
-        Ok(AtRevision::new(view.state.webhooks(project).map(|one| cipher.shown(one)).collect(), &view))
+        Ok(AtRevision::new(
+            view.state.webhooks(project).map(|webhook| cipher.shown(webhook)).collect(),
+            &view,
+        ))
     }
 
     /// At most `limit` attempts with their positions, the newest first.
@@ -263,8 +266,9 @@ fn find_message(view: &View, webhook: &Webhook, event: &str) -> Result<WebhookMe
     let revision =
         events::revision_of(event).filter(|at| *at > webhook.created_revision).ok_or_else(missing)?;
     let entry = view.archive.audit_entries(Revision(revision.0 - 1), 1)?.pop().ok_or_else(missing)?;
-    let from_event =
-        events::messages(&entry, webhook, &view.state)?.into_iter().skip_while(|(_, one)| one.id != event);
+    let from_event = events::messages(&entry, webhook, &view.state)?
+        .into_iter()
+        .skip_while(|(_, message)| message.id != event);
     let (_, message) = chat::combined(from_event, webhook).into_iter().next().ok_or_else(missing)?;
     Ok(message)
 }

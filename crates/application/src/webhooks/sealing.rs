@@ -117,14 +117,15 @@ impl Job for SealingJob {
 
     async fn due(&self, _: JobTime) -> Option<Duration> {
         let state = self.0.replica.view(Freshness::STALE).await.ok()?.state;
-        let has_work = state.all_webhooks().any(|one| !one.is_sealed());
+        let has_work = state.all_webhooks().any(|webhook| !webhook.is_sealed());
         (has_work && !state.header().read_only && self.0.seals(&state)).then_some(Duration::ZERO)
     }
 
     fn run<'a>(&'a mut self, _: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
             let state = self.0.replica.view(Freshness::STALE).await?.state;
-            let readable: Vec<&Webhook> = state.all_webhooks().filter(|one| !one.is_sealed()).collect();
+            let readable: Vec<&Webhook> =
+                state.all_webhooks().filter(|webhook| !webhook.is_sealed()).collect();
             // A project whose seed is lost must not hold back the others.
             let mut result = Ok(None);
             for webhook in readable {

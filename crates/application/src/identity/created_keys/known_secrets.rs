@@ -64,8 +64,8 @@ impl Users {
         let last_gap = trail.log.search(&gaps, None, 1).await?.first().map_or(0, |gap| gap.number);
         let is_in_state =
             |revision: Revision| revision <= state.revision() && state.header().gaps.has(revision.0);
-        records.retain(|one| one.number > last_gap);
-        records.sort_by_key(|one| one.number);
+        records.retain(|stored| stored.number > last_gap);
+        records.sort_by_key(|stored| stored.number);
 
         let held: BTreeMap<String, &ApiKey> =
             state.api_keys_held_by(user).into_iter().map(|key| (actor_of(key), key)).collect();

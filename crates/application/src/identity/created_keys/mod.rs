@@ -40,6 +40,7 @@ impl Users {
         revoke: bool,
     ) -> Result<CreatedKeys, Error> {
         let caller = self.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;
+
         let mut revoked = 0;
         if revoke {
             // A key without an origin is found through the key that created it. So revoke it first, or a retry would
@@ -55,6 +56,7 @@ impl Users {
                 }
             }
         }
+
         let after = self.callers.authenticate(ctx).await?;
         let left = CreatedKeys { revoked, ..self.valid_keys(&after, user).await? };
         let remaining = left.left.len() as u64 + left.more;

@@ -37,7 +37,7 @@ pub async fn find_lost_changes(
     // Read the end first, so that it is true even if a cluster still writes.
     let known_through = log.projected().await?.revision;
     let newest_record_at =
-        log.search(&AuditQuery::default(), None, 1).await?.first().map(|one| one.record.at);
+        log.search(&AuditQuery::default(), None, 1).await?.first().map(|stored| stored.record.at);
 
     let is_lost = |revision: Revision| revision > state.revision() || !state.header().gaps.has(revision.0);
     let mut finder = StepFinder::new(state);
@@ -84,10 +84,10 @@ async fn pruned(
 ) -> Result<Option<LostChangeWarning>, IdentityError> {
     let page = log.chain(1, OLDEST_RECORDS_MAX).await?;
     let older_records = state.header().audit_anchor.map_or(0, |anchor| anchor.end.number);
-    let oldest_change = page.records.iter().find_map(|one| one.record.revision);
+    let oldest_change = page.records.iter().find_map(|stored| stored.record.revision);
     let is_whole =
         page.pruned.number <= older_records || oldest_change.is_some_and(|(oldest, _)| oldest <= after);
-    let until = page.records.first().map(|one| one.record.at);
+    let until = page.records.first().map(|stored| stored.record.at);
     Ok((!is_whole).then_some(LostChangeWarning::Pruned { until }))
 }
 

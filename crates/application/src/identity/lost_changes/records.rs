@@ -24,8 +24,8 @@ pub(super) async fn changes_after(
         };
         found.extend(newest_first(log, &query, after).await?);
     }
-    found.sort_by_key(|one| one.number);
-    Ok(found.into_iter().map(|one| one.record).filter(|record| record.revision.is_some()).collect())
+    found.sort_by_key(|stored| stored.number);
+    Ok(found.into_iter().map(|stored| stored.record).filter(|record| record.revision.is_some()).collect())
 }
 
 /// The matching records. Stops at the first one with a revision up to `after`.
@@ -36,15 +36,15 @@ pub(super) async fn newest_first(
 ) -> Result<Vec<AuditRecord>, IdentityError> {
     let mut found: Vec<AuditRecord> = Vec::new();
     loop {
-        let page = log.search(query, found.last().map(|one| one.number), RECORDS_BATCH).await?;
+        let page = log.search(query, found.last().map(|stored| stored.number), RECORDS_BATCH).await?;
         if page.is_empty() {
             return Ok(found);
         }
-        for one in page {
-            if one.record.revision.is_some_and(|(revision, _)| revision <= after) {
+        for stored in page {
+            if stored.record.revision.is_some_and(|(revision, _)| revision <= after) {
                 return Ok(found);
             }
-            found.push(one);
+            found.push(stored);
         }
     }
 }

@@ -59,14 +59,17 @@ impl SignIn {
         let attempt =
             throttling.sign_in_attempt(account.as_str(), recent_network.as_deref(), &caller.origin.address);
         throttling.begin_attempt(&attempt).await?;
+
         let stored_hash = found.as_ref().and_then(|(_, stored_hash)| stored_hash.as_ref());
         let verdict = match self.passwords.check(&request.password, stored_hash).await {
             Ok(verdict) => verdict,
             Err(busy) => {
+                // No password was tried, so the attempt must not count as a failure.
                 throttling.withdraw_attempt(&attempt).await?;
                 return Err(busy.into());
             }
         };
+
         let user = found.as_ref().map(|(user, _)| user);
         let active = user.filter(|user| user.status == UserStatus::Active);
         let right = active.zip(stored_hash).filter(|_| verdict != PasswordVerdict::Wrong);
@@ -83,6 +86,7 @@ impl SignIn {
             self.guard.audit_failure(caller, user.map(|user| &user.id), act).await;
             return Err(Error::SignInFailed);
         };
+
         throttling.succeed_attempt(&attempt).await?;
         let stored_hash = match verdict {
             PasswordVerdict::RightButOld => self.passwords.rehash(user, &request.password, stored_hash).await,
@@ -106,9 +110,11 @@ impl SignIn {
             self.guard.audit_failure(caller, None, act).await;
             return Err(Error::SecondFactorFailed);
         };
+
         let challenge = Digest::of(&[request.challenge.expose_secret().as_bytes()]).to_string();
         let attempt = throttling.factor_attempt(&challenge, &pending.user, address).await?;
         throttling.begin_attempt(&attempt).await?;
+
         let Some((user, factor, password)) = self.steps.challenges.challenge_subject(&pending).await? else {
             throttling.fail_attempt(&attempt).await;
             return self.factor_failed(caller, &pending).await;
@@ -121,11 +127,13 @@ impl SignIn {
             self.guard.audit_failure(caller, Some(&user.id), act).await;
             return Err(Error::ClusterKeyMissing);
         }
+
         let Some(how) = self.steps.factors.check_factor(&user, &factor, &request.answer, &pending.id).await?
         else {
             throttling.fail_attempt(&attempt).await;
             return self.factor_failed(caller, &pending).await;
         };
+
         let FirstStep { method, device } = pending.first;
         let method = format!("{method}+{how}");
         throttling.succeed_attempt(&attempt).await?;

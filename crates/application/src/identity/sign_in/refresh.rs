@@ -24,6 +24,7 @@ impl SignIn {
             }
             rotated => rotated?,
         };
+
         match rotation {
             Rotation::Rotated { session, .. } => {
                 let user = self.passwords.users.get(&session.user).await?;

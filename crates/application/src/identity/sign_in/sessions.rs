@@ -48,6 +48,7 @@ impl SessionIssuer {
             self.guard.audit_failure(caller, Some(&user.id), act).await;
         }
         admitted?;
+
         let now = self.tokens.replica.now();
         let ends_at = later(now, self.rules.session_max);
         let session = Session {
@@ -60,6 +61,7 @@ impl SessionIssuer {
             idle_at: later(now, self.rules.session_idle).min(ends_at),
             ends_at,
         };
+
         let refresh = self.opaque.mint(TokenKind::Refresh);
         let sessions_max = self.rules.sessions_max;
         let networks = networks_of(&caller.origin.address);
@@ -71,6 +73,7 @@ impl SessionIssuer {
             sessions_max,
             networks,
         };
+
         let ended = match self.store.open(&new).await {
             // The user was deactivated, or the checked credentials have changed since.
             Err(IdentityError::Missing(ResourceKind::User) | IdentityError::StaleCredentials) => {
@@ -84,6 +87,7 @@ impl SessionIssuer {
         if !ended.is_empty() {
             self.epochs.flush_epochs().await;
         }
+
         let act = AuditedAction::done(AuditAction::AuthLogin, &user.id)
             .with("session", &session.id)
             .with("method", &session.method)

@@ -76,7 +76,9 @@ impl RoleStore for MemoryIdentityStore {
         self.change(|tables| {
             tables.raise(tables.users_by(|binding| binding.role == *name));
             tables.bindings.retain(|_, binding| binding.role != *name);
-            tables.invitations.retain(|_, one| one.role.as_ref().is_none_or(|(role, _)| role != name));
+            tables
+                .invitations
+                .retain(|_, invitation| invitation.role.as_ref().is_none_or(|(role, _)| role != name));
             Ok(tables.custom.remove(name).is_some())
         })
     }
@@ -124,7 +126,7 @@ impl GroupStore for MemoryIdentityStore {
                 group.parent = None;
             }
             tables.grouped.retain(|(group, _)| group != name);
-            tables.bindings.retain(|(_, one), _| *one != subject);
+            tables.bindings.retain(|(_, holder), _| *holder != subject);
             Ok(true)
         })
     }
@@ -209,13 +211,14 @@ impl OrganisationStore for MemoryIdentityStore {
             }
             let created_at = before.as_ref().map_or(organisation.created_at, |before| before.created_at);
             let kept = Organisation { created_at, ..organisation.clone() };
-            let newly = kept.second_factor_required && before.is_none_or(|one| !one.second_factor_required);
+            let newly =
+                kept.second_factor_required && before.is_none_or(|earlier| !earlier.second_factor_required);
             let name = kept.name.clone();
             tables.organisations.insert(kept.name.clone(), kept);
             if newly {
                 tables.raise(tables.users_by(|binding| match &binding.scope {
                     RoleScope::Platform => false,
-                    RoleScope::Organisation(one) => *one == name,
+                    RoleScope::Organisation(owner) => *owner == name,
                     RoleScope::Project(project) => tables.owners.get(project) == Some(&name),
                 }));
             }
@@ -238,7 +241,7 @@ impl OrganisationStore for MemoryIdentityStore {
     ) -> Result<Vec<Organisation>, IdentityError> {
         self.read(|tables| {
             let later = tables.organisations.values();
-            let later = later.filter(|one| after.is_none_or(|after| one.name > *after));
+            let later = later.filter(|organisation| after.is_none_or(|after| organisation.name > *after));
             later.take(limit as usize).cloned().collect()
         })
     }
@@ -282,7 +285,8 @@ impl OrganisationStore for MemoryIdentityStore {
     async fn named_projects(&self) -> Result<Vec<(ProjectName, Option<OrganisationName>)>, IdentityError> {
         self.read(|tables| {
             let bound = tables.bindings.keys().map(|(scope, _)| scope);
-            let invited = tables.invitations.values().filter_map(|one| Some(&one.role.as_ref()?.1));
+            let invited =
+                tables.invitations.values().filter_map(|invitation| Some(&invitation.role.as_ref()?.1));
             let scopes = bound.chain(invited).filter_map(|scope| match scope {
                 RoleScope::Project(project) => Some(project),
                 RoleScope::Platform | RoleScope::Organisation(_) => None,

@@ -23,7 +23,7 @@ impl EmailStore for MemoryIdentityStore {
                 let subject = Subject::User((*id).clone());
                 visible.everybody
                     || visible.own.as_ref() == Some(*id)
-                    || tables.bindings.keys().any(|(scope, one)| *one == subject && shown(scope))
+                    || tables.bindings.keys().any(|(scope, holder)| *holder == subject && shown(scope))
             };
             let found = users.iter().filter(is_visible).filter_map(|id| tables.users.get(id));
             found.map(|(user, _)| (user.id.clone(), user.email.clone())).collect()

@@ -18,10 +18,12 @@ impl HolderStore for MemoryIdentityStore {
     ) -> Result<Vec<RoleHolder>, IdentityError> {
         let is_wanted = |own: &ProjectName| project.map_or(user.is_some(), |project| project == own);
         self.read(|tables| {
-            let users = tables.users.values().map(|(one, _)| one);
+            let users = tables.users.values().map(|(account, _)| account);
             users
-                .filter(|one| one.status == UserStatus::Active && user.is_none_or(|user| *user == one.id))
-                .flat_map(|one| held(tables, one))
+                .filter(|account| {
+                    account.status == UserStatus::Active && user.is_none_or(|user| *user == account.id)
+                })
+                .flat_map(|account| held(tables, account))
                 .filter(|holder| holder.grant.project.as_ref().is_none_or(is_wanted))
                 .take(limit as usize)
                 .collect()
@@ -52,6 +54,7 @@ fn held(tables: &Tables, user: &User) -> Vec<RoleHolder> {
                 tables.owners.iter().filter(|(_, owner)| *owner == name).map(|(own, _)| Some(own)).collect()
             }
         };
+
         found.extend(projects.into_iter().map(|project| RoleHolder {
             user: user.id.clone(),
             email: user.email.clone(),

@@ -19,13 +19,14 @@ const POLLS_MAX: u32 = 1000;
 
 /// The remaining throttle delay at the time `at`, in milliseconds; 0 if there is none.
 fn wait(failures: &[Failure], rule: ThrottleRule, at: Timestamp, with_pending: bool) -> i64 {
-    let counts = |one: &&Failure| with_pending || !one.pending || at.0 - one.at.0 >= PENDING_MS_MAX;
+    let counts =
+        |failure: &&Failure| with_pending || !failure.pending || at.0 - failure.at.0 >= PENDING_MS_MAX;
     let counted: Vec<&Failure> =
-        failures.iter().filter(|one| at.0 - one.at.0 < rule.window_ms).filter(counts).collect();
+        failures.iter().filter(|failure| at.0 - failure.at.0 < rule.window_ms).filter(counts).collect();
     let Some(over) = counted.len().checked_sub(rule.free as usize + 1) else { return 0 };
     let doubled = 1_i64.checked_shl(u32::try_from(over).unwrap_or(u32::MAX)).filter(|factor| *factor > 0);
     let delay = doubled.map_or(rule.delay_max_ms, |factor| rule.delay_ms.saturating_mul(factor));
-    let last = counted.iter().map(|one| one.at.0).max().unwrap_or_default();
+    let last = counted.iter().map(|failure| failure.at.0).max().unwrap_or_default();
     (last + delay.min(rule.delay_max_ms) - at.0).max(0)
 }
 
@@ -52,7 +53,7 @@ impl Tables {
                 continue;
             }
             let this = Failure { at: attempt.at, pending: true };
-            if let Some(place) = failures.iter().position(|one| *one == this) {
+            if let Some(place) = failures.iter().position(|failure| *failure == this) {
                 failures.remove(place);
             }
             if failed {
@@ -115,12 +116,13 @@ impl ThrottleStore for MemoryIdentityStore {
                 if waits == 0 {
                     for (key, rule) in &attempt.keys {
                         let failures = tables.failures.entry(key.clone()).or_default();
-                        failures.retain(|one| attempt.at.0 - one.at.0 < rule.window_ms);
+                        failures.retain(|failure| attempt.at.0 - failure.at.0 < rule.window_ms);
                         failures.push(Failure { at: attempt.at, pending: attempt.pending });
                     }
                 }
                 Ok((refused, waits))
             })?;
+
             if waits == 0 {
                 return Ok(None);
             }
@@ -155,7 +157,8 @@ impl ThrottleStore for MemoryIdentityStore {
         self.read(|tables| {
             let counters = tables.failures.iter().filter(|(key, _)| key.starts_with(prefix));
             counters.fold(ThrottleStanding::default(), |standing, (_, all)| {
-                let failures = all.iter().filter(|one| at.0 - one.at.0 < rule.window_ms).count() as u64;
+                let failures =
+                    all.iter().filter(|failure| at.0 - failure.at.0 < rule.window_ms).count() as u64;
                 standing.with(ThrottleStanding { failures, delay_ms: wait(all, rule, at, true) })
             })
         })
@@ -177,7 +180,7 @@ impl ThrottleStore for MemoryIdentityStore {
 
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError> {
         self.change(|tables| {
-            let old = tables.failures.iter().filter(|(_, all)| all.iter().all(|one| one.at < before));
+            let old = tables.failures.iter().filter(|(_, all)| all.iter().all(|failure| failure.at < before));
             let old: Vec<String> = old.take(limit as usize).map(|(key, _)| key.clone()).collect();
             tables.failures.retain(|key, _| !old.contains(key));
             Ok(old.len() as u64)
@@ -229,7 +232,7 @@ impl AuditSourceStore for MemoryIdentityStore {
 
     async fn newest_changes(&self, through: Revision) -> Result<Vec<CopiedChange>, IdentityError> {
         self.read(|tables| {
-            let records = tables.audit.iter().map(|one| &one.record);
+            let records = tables.audit.iter().map(|stored| &stored.record);
             let revisions =
                 records.clone().filter_map(|record| record.revision).map(|(revision, _)| revision);
             let Some(revision) = revisions.filter(|revision| *revision <= through).max() else {
@@ -265,7 +268,7 @@ impl AuditLog for MemoryIdentityStore {
             let first = tables.projected.revision == from;
             if first {
                 let last_indexes: BTreeMap<Revision, u32> =
-                    tables.audit.iter().filter_map(|one| one.record.revision).collect();
+                    tables.audit.iter().filter_map(|stored| stored.record.revision).collect();
                 let mut records = records.to_vec();
                 for (revision, index) in records.iter_mut().filter_map(|record| record.revision.as_mut()) {
                     *index += last_indexes.get(revision).map_or(0, |last| last + 1);
@@ -283,7 +286,7 @@ impl AuditLog for MemoryIdentityStore {
 
     async fn created_or_deleted(&self, after: Revision) -> Result<Vec<DeletedResource>, IdentityError> {
         self.read(|tables| {
-            let records = tables.audit.iter().map(|one| &one.record);
+            let records = tables.audit.iter().map(|stored| &stored.record);
             records
                 .filter(|record| record.revision.is_some_and(|(revision, _)| revision > after))
                 .filter_map(|record| {
@@ -301,14 +304,14 @@ impl AuditLog for MemoryIdentityStore {
     ) -> Result<Vec<AuditRecord>, IdentityError> {
         self.read(|tables| {
             let older =
-                tables.audit.iter().rev().filter(|one| before.is_none_or(|before| one.number < before));
-            older.filter(|one| found(query, &one.record)).take(limit as usize).cloned().collect()
+                tables.audit.iter().rev().filter(|stored| before.is_none_or(|before| stored.number < before));
+            older.filter(|stored| found(query, &stored.record)).take(limit as usize).cloned().collect()
         })
     }
 
     async fn chain(&self, from: u64, limit: u32) -> Result<ChainPage, IdentityError> {
         self.read(|tables| {
-            let rest = tables.audit.iter().filter(|one| one.number >= from);
+            let rest = tables.audit.iter().filter(|stored| stored.number >= from);
             let records = rest.take(limit as usize).cloned().collect();
             ChainPage { pruned: tables.pruned, end: tables.end, records }
         })
@@ -316,8 +319,10 @@ impl AuditLog for MemoryIdentityStore {
 
     async fn prune(&self, through: ChainPosition) -> Result<u64, IdentityError> {
         self.change(|tables| {
-            let place = |one: &AuditRecord| ChainPosition { number: one.number, head: one.head };
-            let Some(last) = tables.audit.iter().position(|one| place(one) == through) else { return Ok(0) };
+            let place = |stored: &AuditRecord| ChainPosition { number: stored.number, head: stored.head };
+            let Some(last) = tables.audit.iter().position(|stored| place(stored) == through) else {
+                return Ok(0);
+            };
             tables.pruned = through;
             tables.audit.drain(..=last);
             Ok(last as u64 + 1)

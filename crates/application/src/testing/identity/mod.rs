@@ -44,6 +44,7 @@ pub fn identity(test: &TestApplication, rules: IdentityRules) -> TestIdentity {
     let passwords = Arc::new(PlainPasswords::default());
     let provider = Arc::new(ScriptedProvider::default());
     let observed = Arc::new(Notebook::default());
+
     let ports = IdentityPorts {
         users: store.clone(),
         emails: store.clone(),
@@ -72,6 +73,7 @@ pub fn identity(test: &TestApplication, rules: IdentityRules) -> TestIdentity {
         providers: provider.clone(),
         observer: observed.clone(),
     };
+
     let services = Identity::new(&test.ports, ports.clone(), rules);
     TestIdentity { services, ports, store, passwords, provider, observed }
 }

@@ -31,13 +31,13 @@ impl PersonalDataStore for MemoryIdentityStore {
     }
 
     async fn facts(&self, user: &UserId) -> Result<Vec<PersonalFact>, IdentityError> {
-        let fact = |one: &PersonalValue| PersonalFact {
+        let fact = |stored: &PersonalValue| PersonalFact {
             kind: "audit_value".to_owned(),
-            value: one.value.clone(),
-            at: Some(one.used_at),
+            value: stored.value.clone(),
+            at: Some(stored.used_at),
         };
         self.read(|tables| {
-            tables.personal.values().filter(|one| one.owner == user.as_str()).map(fact).collect()
+            tables.personal.values().filter(|stored| stored.owner == user.as_str()).map(fact).collect()
         })
     }
 
@@ -45,7 +45,9 @@ impl PersonalDataStore for MemoryIdentityStore {
         let ErasedAccount { id, email, name, at } = account.clone();
         self.change(|tables| {
             let before = tables.user(&id)?.clone();
-            tables.personal.retain(|_, one| one.owner != id.as_str() && one.owner != before.email.as_str());
+            tables
+                .personal
+                .retain(|_, stored| stored.owner != id.as_str() && stored.owner != before.email.as_str());
             tables.sessions.retain(|_, row| row.session.user != id);
             let after = User { email, name, status: UserStatus::Deactivated, updated_at: at, ..before };
             tables.users.insert(id.clone(), (after, None));

@@ -86,7 +86,7 @@ impl Notebook {
     /// The number of times that an event was recorded.
     pub fn count(&self, observation: Observation) -> usize {
         let observations = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        observations.iter().filter(|one| **one == observation).count()
+        observations.iter().filter(|recorded| **recorded == observation).count()
     }
 }
 

@@ -52,6 +52,7 @@ impl SessionStore for MemoryIdentityStore {
             if other_password || (has_factor && !new.credentials.second_factor) {
                 return Err(IdentityError::StaleCredentials);
             }
+
             let live = tables.sessions.values().filter(|kept| kept.is_live(at) && kept.session.user == *user);
             let mut live: Vec<&Session> = live.map(|kept| &kept.session).collect();
             live.sort_by_key(|session| std::cmp::Reverse(session.last_used_at));
@@ -62,6 +63,7 @@ impl SessionStore for MemoryIdentityStore {
             if !ended.is_empty() {
                 tables.raise([user.clone()]);
             }
+
             let kept = SessionRow {
                 session: new.session.clone(),
                 newest: new.refresh,
@@ -70,6 +72,7 @@ impl SessionStore for MemoryIdentityStore {
                 ended: false,
             };
             tables.sessions.insert(new.session.id.clone(), kept);
+
             let networks = tables.networks.entry(user.clone()).or_default();
             networks.extend(new.networks.iter().map(|network| (network.clone(), at)));
             while networks.len() > NETWORKS_MAX as usize {
@@ -119,7 +122,7 @@ impl SessionStore for MemoryIdentityStore {
 
     async fn end(&self, user: &UserId, session: &SessionId) -> Result<bool, IdentityError> {
         self.change(|tables| {
-            let ended = tables.revoke_sessions(|one| one.user == *user && one.id == *session);
+            let ended = tables.revoke_sessions(|stored| stored.user == *user && stored.id == *session);
             tables.raise(ended.first().map(|_| user.clone()));
             Ok(!ended.is_empty())
         })
@@ -127,7 +130,7 @@ impl SessionStore for MemoryIdentityStore {
 
     async fn end_all(&self, user: &UserId, keep: Option<&SessionId>) -> Result<u64, IdentityError> {
         self.change(|tables| {
-            let ended = tables.revoke_sessions(|one| one.user == *user && Some(&one.id) != keep);
+            let ended = tables.revoke_sessions(|stored| stored.user == *user && Some(&stored.id) != keep);
             tables.raise(ended.first().map(|_| user.clone()));
             Ok(ended.len() as u64)
         })
@@ -202,7 +205,8 @@ impl SecondFactorStore for MemoryIdentityStore {
         keep: Option<&SessionId>,
     ) -> Result<bool, IdentityError> {
         self.change(|tables| {
-            let Some((factor, codes)) = tables.factors.get_mut(user).filter(|(one, _)| !one.confirmed) else {
+            let Some((factor, codes)) = tables.factors.get_mut(user).filter(|(factor, _)| !factor.confirmed)
+            else {
                 return Ok(false);
             };
             factor.confirmed = true;

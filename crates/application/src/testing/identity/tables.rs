@@ -193,8 +193,12 @@ impl Tables {
 
     /// The groups of a user, including their ancestor groups.
     pub(super) fn groups_of(&self, user: &UserId) -> BTreeSet<GroupName> {
-        let mut open: Vec<GroupName> =
-            self.grouped.iter().filter(|(_, one)| one == user).map(|(group, _)| group.clone()).collect();
+        let mut open: Vec<GroupName> = self
+            .grouped
+            .iter()
+            .filter(|(_, member)| member == user)
+            .map(|(group, _)| group.clone())
+            .collect();
         let mut all = BTreeSet::new();
         while let Some(name) = open.pop() {
             if let Some(group) = self.groups.get(&name) {
@@ -212,7 +216,7 @@ impl Tables {
         let groups = self.groups_of(user);
         let user = user.clone();
         self.bindings.values().filter(move |binding| match &binding.subject {
-            Subject::User(one) => *one == user,
+            Subject::User(holder) => *holder == user,
             Subject::Group(group) => groups.contains(group),
         })
     }
@@ -302,8 +306,11 @@ impl Tables {
             Subject::Group(_) => {}
         }
         self.has_place(&binding.scope)?;
-        let others =
-            || self.bindings.keys().filter(|(scope, one)| (scope, one) != (&binding.scope, &binding.subject));
+        let others = || {
+            self.bindings
+                .keys()
+                .filter(|(scope, subject)| (scope, subject) != (&binding.scope, &binding.subject))
+        };
         let of_scope = others().filter(|(scope, _)| *scope == binding.scope).count();
         let of_subject = others().filter(|(_, subject)| *subject == binding.subject).count();
         if of_scope.max(of_subject) as u64 >= BINDINGS_MAX {
@@ -345,7 +352,7 @@ impl Tables {
     /// Removes all role bindings and invitations in a scope.
     pub(super) fn empty(&mut self, scope: &RoleScope) {
         self.raise(self.users_by(|binding| binding.scope == *scope));
-        self.bindings.retain(|(one, _), _| one != scope);
+        self.bindings.retain(|(bound_scope, _), _| bound_scope != scope);
         self.invitations.retain(|_, invitation| {
             invitation.role.as_ref().is_none_or(|(_, invited_to)| invited_to != scope)
         });

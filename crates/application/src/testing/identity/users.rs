@@ -81,6 +81,7 @@ impl UserStore for MemoryIdentityStore {
             user.name = change.name.clone().unwrap_or(user.name);
             user.second_factor_required =
                 change.second_factor_required.unwrap_or(user.second_factor_required);
+
             let status = change.status.unwrap_or(user.status);
             if user.status == UserStatus::Active && status == UserStatus::Deactivated {
                 tables.revoke_sessions(|session| session.user == *id);
@@ -88,6 +89,7 @@ impl UserStore for MemoryIdentityStore {
                 tables.invitations.retain(|_, invitation| invitation.invited_by != giver);
                 tables.raise([id.clone()]);
             }
+
             user.status = status;
             user.updated_at = at;
             if let Some((kept, _)) = tables.users.get_mut(id) {
@@ -152,6 +154,7 @@ impl AdmissionStore for MemoryIdentityStore {
                     }
                 }
             };
+
             let user = tables.create(new)?;
             let subject = Subject::User(user.id.clone());
             let environments = None;

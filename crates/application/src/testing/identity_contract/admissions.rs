@@ -55,8 +55,8 @@ async fn check_concurrent_bootstrap(stores: &Stores) {
     }));
     let (made, refused): (Vec<_>, Vec<_>) = all.await.into_iter().partition(Result::is_ok);
     assert_eq!(made.len(), 1, "one of the concurrent registrations succeeds");
-    for one in refused {
-        assert_eq!(refusal(one), "taken first user");
+    for result in refused {
+        assert_eq!(refusal(result), "taken first user");
     }
 }
 
@@ -146,8 +146,8 @@ async fn check_deactivation_revokes_invitations(stores: &Stores) {
     let giver = stores.new_user("giver").await;
     stores.new_user("other").await;
     let of_other = Invitation { invited_by: actor("other"), ..invitation("o", "bob", None) };
-    for one in [&invitation("g", "ada", None), &of_other] {
-        stores.admissions.invite(one).await.expect("an invitation");
+    for invited in [&invitation("g", "ada", None), &of_other] {
+        stores.admissions.invite(invited).await.expect("an invitation");
     }
     let found = stores.admissions.invitation(&digest("g")).await.expect("a read");
     assert_eq!(found, Some(invitation("g", "ada", None)));

@@ -65,8 +65,8 @@ async fn check_records_make_a_chain(stores: &Stores) {
     stores.audit.append(&[]).await.expect("nothing to write");
     stores.audit.append(&[record("d", 2)]).await.expect("written");
     let records = whole(stores).await;
-    assert_eq!(records.iter().map(|one| one.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
-    assert_eq!(records[..3].iter().map(|one| one.record.clone()).collect::<Vec<_>>(), written);
+    assert_eq!(records.iter().map(|stored| stored.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
+    assert_eq!(records[..3].iter().map(|stored| stored.record.clone()).collect::<Vec<_>>(), written);
     let page = stores.audit.chain(3, 1).await.expect("the chain");
     assert_eq!((page.pruned, page.end, &page.records[..]), (begin, place(&records[3]), &records[2..3]));
     let after = stores.audit.chain(5, 1).await.expect("the chain");
@@ -81,8 +81,8 @@ async fn check_many_records_keep_their_order(stores: &Stores) {
         .collect();
     stores.audit.append(&written).await.expect("written");
     let records = whole(stores).await;
-    assert!(records.iter().map(|one| one.number).eq(1..=150));
-    assert_eq!(records.into_iter().map(|one| one.record).collect::<Vec<_>>(), written);
+    assert!(records.iter().map(|stored| stored.number).eq(1..=150));
+    assert_eq!(records.into_iter().map(|stored| stored.record).collect::<Vec<_>>(), written);
 }
 
 async fn check_concurrent_writers_form_one_chain(stores: &Stores) {
@@ -105,8 +105,8 @@ async fn check_one_projector_writes(stores: &Stores) {
     assert_eq!(stores.audit.projected().await.expect("a read").revision, Revision(0));
     let batch = [of_revision(1, 0), of_revision(1, 1), of_revision(3, 0)];
     let all = together((0..8).map(|_| stores.audit.project(Revision(0), Revision(5), &batch))).await;
-    assert_eq!(all.iter().filter(|one| matches!(one, Ok(true))).count(), 1, "{all:?}");
-    assert_eq!(all.iter().filter(|one| matches!(one, Ok(false))).count(), 7, "{all:?}");
+    assert_eq!(all.iter().filter(|result| matches!(result, Ok(true))).count(), 1, "{all:?}");
+    assert_eq!(all.iter().filter(|result| matches!(result, Ok(false))).count(), 7, "{all:?}");
     assert_eq!(stores.audit.projected().await.expect("a read").revision, Revision(5));
     assert_eq!(whole(stores).await.len(), 3);
     let empty = stores.audit.project(Revision(5), Revision(9), &[]).await.expect("a result");
@@ -123,13 +123,14 @@ async fn check_two_clusters_copy_one_revision(stores: &Stores) {
         .map(|record| NewAuditRecord { request_id: "req-2".into(), ..record });
     assert!(audit.project(Revision(5), Revision(2), &second).await.expect("a result"));
 
-    let places = whole(stores).await.into_iter().filter_map(|one| one.record.revision);
+    let places = whole(stores).await.into_iter().filter_map(|stored| stored.record.revision);
     let places: Vec<_> = places.map(|(revision, index)| (revision.0, index)).collect();
     assert_eq!(places, [(1, 0), (1, 1), (3, 0), (1, 2), (2, 0)]);
 
     let newest = async |through: u64| {
         let changes = audit.newest_changes(Revision(through)).await.expect("a read").into_iter();
-        let mut found: Vec<_> = changes.map(|one| format!("{} {}", one.revision, one.request_id)).collect();
+        let mut found: Vec<_> =
+            changes.map(|change| format!("{} {}", change.revision, change.request_id)).collect();
         found.sort();
         found
     };
@@ -175,7 +176,7 @@ async fn check_created_or_deleted(stores: &Stores) {
 
 async fn found(stores: &Stores, query: &AuditQuery, before: Option<u64>, limit: u32) -> Vec<u64> {
     let records = stores.audit.search(query, before, limit).await.expect("records");
-    records.into_iter().map(|one| one.number).collect()
+    records.into_iter().map(|stored| stored.number).collect()
 }
 
 async fn check_search(stores: &Stores) {
@@ -188,10 +189,12 @@ async fn check_search(stores: &Stores) {
     };
     let records = [record("auth.login", 0), record("auth.login.totp", 10), denied, record("config.put", 30)];
     stores.audit.append(&records).await.expect("written");
+
     let all = AuditQuery::default();
     assert_eq!(found(stores, &all, None, 10).await, [4, 3, 2, 1], "the newest first");
     assert_eq!(found(stores, &all, None, 2).await, [4, 3]);
     assert_eq!(found(stores, &all, Some(3), 2).await, [2, 1]);
+
     let text = |text: &str| Some(text.to_owned());
     for (query, expected) in [
         (AuditQuery { action: text("auth.login"), ..all.clone() }, &[1][..]),

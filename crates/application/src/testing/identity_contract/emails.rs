@@ -23,12 +23,14 @@ async fn check_visible_users(stores: &Stores) {
     let team = stores.group("team", None).await;
     stores.groups.add(&team, &user_id("eve")).await.expect("the user is added to the group");
     stores.bind(Subject::Group(team), "viewer", in_project("a")).await;
+
     let check = async |names: &[&str], visible: &VisibleEmails, expected: &[&str]| {
         let users = names.iter().map(|name| user_id(name)).collect();
         let found = stores.emails.emails(&users, visible).await.expect("a read");
         let expected: BTreeMap<_, _> = expected.iter().map(|name| (user_id(name), email(name))).collect();
         assert_eq!(found, expected, "{visible:?}");
     };
+
     let all = ["ada", "bob", "cy", "dan", "eve", "fay", "nobody"];
     let none = VisibleEmails::default();
     check(&all, &none, &[]).await;

@@ -75,11 +75,13 @@ async fn check_all_sources_of_roles(stores: &Stores) {
     stores.groups.add(&leaf, &ada).await.expect("added");
     let top = stores.group("top", None).await;
     stores.groups.add(&top, &bob).await.expect("added");
+
     let acme = stores.organisation("acme", &["mill", "yard"]).await;
     stores.bind(Subject::User(ada.clone()), "viewer", in_project("shop")).await;
     stores.bind(Subject::Group(group_name("leaf")), "editor", in_project("shop")).await;
     stores.bind(Subject::Group(group_name("top")), "admin", in_project("bank")).await;
     stores.bind(Subject::Group(group_name("middle")), "viewer", RoleScope::Organisation(acme)).await;
+
     assert_eq!(
         shown(stores, &ada).await,
         ["bank:admin", "mill:viewer", "shop:editor", "shop:viewer", "yard:viewer"]
@@ -92,6 +94,7 @@ async fn check_all_sources_of_roles(stores: &Stores) {
     let direct = stores.holders.direct_rights(&ada).await.expect("rights");
     assert_eq!(direct.roles.into_keys().collect::<Vec<_>>(), [in_project("shop")]);
     assert_eq!(direct.groups, BTreeSet::from([leaf.clone()]));
+
     assert!(stores.groups.remove(&leaf, &ada).await.expect("removed"));
     assert_eq!(shown(stores, &ada).await, ["shop:viewer"]);
 }
@@ -125,7 +128,7 @@ async fn check_future_projects_of_organisations(stores: &Stores) {
     stores.bind(Subject::User(ada.clone()), "admin", in_project("shop")).await;
     assert_eq!(shown(stores, &ada).await, ["mill:viewer", "shop:admin", "yard:viewer"]);
     let ever = stores.roles.grants(&ada, GrantHorizon::Ever).await.expect("grants");
-    let ever: Vec<_> = ever.iter().map(|one| (one.project.is_some(), one.role.as_str())).collect();
+    let ever: Vec<_> = ever.iter().map(|grant| (grant.project.is_some(), grant.role.as_str())).collect();
     assert_eq!(ever, [(false, "editor"), (false, "viewer"), (true, "admin")]);
 }
 

@@ -109,8 +109,8 @@ impl Stores {
     pub(crate) async fn organisation(&self, name: &str, projects: &[&str]) -> OrganisationName {
         let made = organisation(name, false);
         self.organisations.put(&made, &PutMode::REPLACE).await.expect("an organisation");
-        for one in projects {
-            let owned = self.organisations.own(&project(one), None, Some(&made.name)).await;
+        for project_name in projects {
+            let owned = self.organisations.own(&project(project_name), None, Some(&made.name)).await;
             assert_eq!(owned.expect("the organisation owns a project"), OwnerChange::Moved);
         }
         made.name
@@ -131,9 +131,9 @@ impl Stores {
     /// Removes all entries of the outbox and returns their users.
     pub(crate) async fn drain(&self) -> BTreeSet<UserId> {
         let pending = self.outbox.pending(10_000).await.expect("the outbox");
-        let ids: Vec<_> = pending.iter().map(|one| one.id).collect();
+        let ids: Vec<_> = pending.iter().map(|entry| entry.id).collect();
         self.outbox.done(&ids).await.expect("entries are removed");
-        pending.into_iter().map(|one| one.user).collect()
+        pending.into_iter().map(|entry| entry.user).collect()
     }
 
     /// Empties the outbox and checks that it contained exactly the expected users.

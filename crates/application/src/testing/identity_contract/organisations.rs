@@ -75,6 +75,7 @@ async fn check_second_factor(stores: &Stores) {
     let bob = stores.new_user("bob").await;
     let cy = stores.new_user("cy").await;
     let dan = stores.new_user("dan").await;
+
     let strict = organisation("strict", true);
     stores.organisations.put(&strict, &PutMode::REPLACE).await.expect("an organisation");
     stores.organisations.own(&project("vault"), None, Some(&strict.name)).await.expect("owned");
@@ -82,11 +83,13 @@ async fn check_second_factor(stores: &Stores) {
     stores.group("crew", None).await;
     stores.group("inner", Some("crew")).await;
     stores.groups.add(&group_name("inner"), &bob).await.expect("added");
+
     let scope = || RoleScope::Organisation(strict.name.clone());
     stores.bind(Subject::User(ada.clone()), "viewer", scope()).await;
     stores.bind(Subject::Group(group_name("crew")), "viewer", scope()).await;
     stores.bind(Subject::User(cy.clone()), "viewer", in_project("vault")).await;
     stores.bind(Subject::User(dan.clone()), "viewer", RoleScope::Organisation(lax)).await;
+
     for (user, expected, why) in [
         (&ada, true, "a role in the organisation"),
         (&bob, true, "a role through groups"),
@@ -95,6 +98,7 @@ async fn check_second_factor(stores: &Stores) {
     ] {
         assert_eq!(stores.factors.is_required(user).await.expect("a read"), expected, "{why}");
     }
+
     let change = UserChange { second_factor_required: Some(true), ..UserChange::default() };
     stores.users.change(&dan, &change, at(2)).await.expect("changed");
     assert!(stores.factors.is_required(&dan).await.expect("a read"), "the account requires it");
@@ -116,6 +120,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     stores.bind(Subject::User(cy.clone()), "viewer", in_project("yard")).await;
     stores.bind(Subject::User(dan.clone()), "viewer", in_project("shop")).await;
     stores.drain().await;
+
     let put = async |required: bool| {
         stores.organisations.put(&organisation("acme", required), &PutMode::REPLACE).await.expect("a change");
     };
@@ -129,6 +134,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     stores.expect_raised("requiring a second factor again", &[]).await;
     put(false).await;
     stores.expect_raised("no longer requiring a second factor", &[]).await;
+
     put(true).await;
     stores.drain().await;
     stores.organisations.own(&project("yard"), None, Some(&acme)).await.expect("owned");
@@ -148,8 +154,10 @@ async fn check_forgetting_projects(stores: &Stores) {
     let invited = admissions::invitation("t", "cy", Some(("admin", in_project("shop"))));
     stores.admissions.invite(&invited).await.expect("an invitation");
     stores.drain().await;
+
     let named = stores.organisations.named_projects().await.expect("projects");
     assert_eq!(named, [(project("bank"), None), (project("shop"), Some(acme.clone()))]);
+
     stores.organisations.forget(&DeletedResource::Project(project("shop"))).await.expect("forgotten");
     stores.expect_raised("removing a project", &[&ada, &bob]).await;
     assert!(stores.organisations.projects(&acme).await.expect("projects").is_empty());
@@ -163,6 +171,7 @@ async fn check_forgetting_projects(stores: &Stores) {
         stores.admissions.invitations(at(1), 5).await.expect("a list").is_empty(),
         "the invitation is removed"
     );
+
     stores
         .organisations
         .forget(&DeletedResource::Project(project("shop")))
@@ -190,10 +199,10 @@ async fn check_forgetting_environments(stores: &Stores) {
     stores.expect_raised("removing an environment", &[&ada, &bob]).await;
     let members = stores.roles.members(&in_project("shop"), None, 5).await.expect("members");
     let left: Vec<_> = members.into_iter().map(|member| member.binding).collect();
-    let of = |user: &UserId| left.iter().find(|one| one.subject == Subject::User(user.clone()));
-    assert_eq!(of(&ada).map(|one| &one.environments), Some(&Some(environments(&["prod"]))));
+    let of = |user: &UserId| left.iter().find(|binding| binding.subject == Subject::User(user.clone()));
+    assert_eq!(of(&ada).map(|binding| &binding.environments), Some(&Some(environments(&["prod"]))));
     assert!(of(&bob).is_none(), "a role without environments is removed");
-    assert_eq!(of(&cy).map(|one| &one.environments), Some(&None));
+    assert_eq!(of(&cy).map(|binding| &binding.environments), Some(&None));
     stores
         .organisations
         .forget(&DeletedResource::Environment(id))

@@ -17,13 +17,13 @@ async fn check_oldest_first_until_done(stores: &Stores) {
         stores.users.change(&user, &off, at(1)).await.expect("a change");
     }
     let pending = stores.outbox.pending(2).await.expect("entries");
-    assert_eq!(pending.iter().map(|one| one.user.as_str()).collect::<Vec<_>>(), ["c", "a"]);
+    assert_eq!(pending.iter().map(|entry| entry.user.as_str()).collect::<Vec<_>>(), ["c", "a"]);
     assert_eq!(stores.outbox.pending(2).await.expect("entries"), pending, "reading removes nothing");
     stores.outbox.done(&[pending[0].id]).await.expect("done");
     stores.outbox.done(&[pending[0].id]).await.expect("removing twice has no effect");
     stores.outbox.done(&[]).await.expect("nothing done");
     let left = stores.outbox.pending(10).await.expect("entries");
-    assert_eq!(left.iter().map(|one| one.user.as_str()).collect::<Vec<_>>(), ["a", "b"]);
+    assert_eq!(left.iter().map(|entry| entry.user.as_str()).collect::<Vec<_>>(), ["a", "b"]);
 }
 
 async fn check_refused_changes_add_no_entries(stores: &Stores) {

@@ -80,7 +80,7 @@ async fn check_members(stores: &Stores) {
     assert_eq!(rest[0].binding.subject, group("z"));
     let middle = stores.roles.members(&in_project("shop"), Some(&user("a")), 2).await.expect("a page");
     assert_eq!(
-        middle.into_iter().map(|one| one.binding.subject).collect::<Vec<_>>(),
+        middle.into_iter().map(|member| member.binding.subject).collect::<Vec<_>>(),
         [user("b"), group("a")]
     );
 }
@@ -94,6 +94,7 @@ async fn check_custom_roles(stores: &Stores) {
     stores.roles.put_custom(&custom("auditor", &[]), &PutMode::REPLACE).await.expect("a role");
     let roles = stores.roles.custom().await.expect("roles");
     assert_eq!(roles, [custom("auditor", &[]), deployer.clone()], "by name");
+
     stores.bind(Subject::User(ada.clone()), "deployer", in_project("shop")).await;
     stores.drain().await;
     let less = CustomRole { updated_at: at(9), ..custom("deployer", &[Permission::DocumentRead]) };
@@ -103,6 +104,7 @@ async fn check_custom_roles(stores: &Stores) {
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants")[0].permissions,
         less.permissions
     );
+
     assert!(stores.roles.delete_custom(&deployer.name).await.expect("deleted"));
     stores.expect_raised("a deleted role", &[&ada]).await;
     assert!(stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty());
@@ -112,6 +114,7 @@ async fn check_custom_roles(stores: &Stores) {
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty(),
         "no user has the new role"
     );
+
     // An invitation with a deleted role must not grant a later role of the same name.
     let invited = super::admissions::invitation("t", "bob", Some(("deployer", in_project("shop"))));
     stores.admissions.invite(&invited).await.expect("an invitation");

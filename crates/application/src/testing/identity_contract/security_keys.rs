@@ -74,5 +74,5 @@ async fn check_a_step_is_taken_once(stores: &Stores) {
     assert_eq!(steps.get(&ada, PendingStep::KeySignIn).await.expect("a read"), None);
     assert!(!steps.take(&ada, code, "old").await.expect("a result"));
     let taken = together((0..10).map(|_| steps.take(&ada, code, "new"))).await;
-    assert_eq!(taken.into_iter().filter(|one| matches!(one, Ok(true))).count(), 1);
+    assert_eq!(taken.into_iter().filter(|result| matches!(result, Ok(true))).count(), 1);
 }

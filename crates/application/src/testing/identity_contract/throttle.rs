@@ -105,8 +105,8 @@ async fn check_success_resets_failures(stores: &Stores) {
     assert_eq!(begin(stores, &["network"], 3).await, None, "one of three attempts was withdrawn");
     assert_eq!(begin(stores, &["network"], 3).await, Some(100), "the other two still count");
     let same = [pending(&["name-2", "shared"], 7), pending(&["name-3", "shared"], 7)];
-    for one in &same {
-        assert_eq!(stores.throttle.begin(one).await.expect("a result"), None);
+    for attempt in &same {
+        assert_eq!(stores.throttle.begin(attempt).await.expect("a result"), None);
     }
     stores.throttle.succeed(&same[0]).await.expect("reset");
     stores.throttle.fail(&same[1]).await.expect("counted");
@@ -135,19 +135,19 @@ async fn begun(stores: &Stores, attempt: &ThrottledAttempt) {
 
 async fn check_pending_attempts_are_waited_for(stores: &Stores) {
     let first = [0, 1, 2].map(|ms| pending(&["other", "network"], ms));
-    for one in &first {
-        begun(stores, one).await;
+    for attempt in &first {
+        begun(stores, attempt).await;
     }
     // Twelve concurrent attempts begin while the first attempts are still pending. Each attempt waits, and none is
     // refused.
     let others = together((0..12).map(|n| async move {
-        let one = pending(&[&format!("name-{n}"), "network"], 3);
-        begun(stores, &one).await;
-        stores.throttle.succeed(&one).await.expect("reset");
+        let attempt = pending(&[&format!("name-{n}"), "network"], 3);
+        begun(stores, &attempt).await;
+        stores.throttle.succeed(&attempt).await.expect("reset");
     }));
     let end = async {
-        for one in &first {
-            stores.throttle.withdraw(one).await.expect("withdrawn");
+        for attempt in &first {
+            stores.throttle.withdraw(attempt).await.expect("withdrawn");
         }
     };
     futures::join!(others, end);
@@ -158,13 +158,13 @@ async fn check_pending_attempts_are_waited_for(stores: &Stores) {
 
 async fn check_pending_attempts_that_fail_count(stores: &Stores) {
     let all = [0, 1, 2].map(|ms| pending(&["k"], ms));
-    for one in &all {
-        begun(stores, one).await;
+    for attempt in &all {
+        begun(stores, attempt).await;
     }
     let waiting = async { stores.throttle.begin(&pending(&["k"], 2)).await.expect("a result") };
     let end = async {
-        for one in &all {
-            stores.throttle.fail(one).await.expect("counted");
+        for attempt in &all {
+            stores.throttle.fail(attempt).await.expect("counted");
         }
     };
     let (waited, ()) = futures::join!(waiting, end);
@@ -190,9 +190,9 @@ async fn check_withdrawn_attempts_do_not_count(stores: &Stores) {
         assert_eq!(begin(stores, &["k"], ms).await, None);
     }
     for ms in 2..6 {
-        let one = pending(&["k"], ms);
-        begun(stores, &one).await;
-        stores.throttle.withdraw(&one).await.expect("withdrawn");
+        let attempt = pending(&["k"], ms);
+        begun(stores, &attempt).await;
+        stores.throttle.withdraw(&attempt).await.expect("withdrawn");
     }
     assert_eq!(begin(stores, &["k"], 6).await, None);
     assert_eq!(begin(stores, &["k"], 6).await, Some(100), "earlier failures still count");

@@ -126,6 +126,7 @@ async fn check_passwords(stores: &Stores) {
         let before = before.map(hash);
         stores.users.set_password(&ada, before.as_ref(), &hash(new), sessions, at(1)).await.expect("a result")
     };
+
     assert!(set(Some("ada"), "same", SessionsOnPassword::Stay).await, "the password gets a new hash");
     for before in [Some("ada"), None] {
         assert!(
@@ -135,6 +136,7 @@ async fn check_passwords(stores: &Stores) {
     }
     assert_eq!(stores.users.password(&ada).await.expect("a read"), Some(hash("same")));
     stores.expect_raised("a new hash of the same password", &[]).await;
+
     let keep = session_id("s1");
     assert!(set(Some("same"), "new", SessionsOnPassword::EndExcept(&keep)).await);
     stores.expect_raised("another password", &[&ada]).await;
@@ -142,11 +144,13 @@ async fn check_passwords(stores: &Stores) {
     assert_eq!(live.into_iter().map(|session| session.id).collect::<Vec<_>>(), [keep]);
     assert!(set(Some("new"), "newer", SessionsOnPassword::End).await);
     assert!(stores.sessions.list(&ada, at(5)).await.expect("a list").is_empty());
+
     let nobody = stores
         .users
         .set_password(&user_id("nobody"), None, &hash("x"), SessionsOnPassword::Stay, at(6))
         .await;
     assert_eq!(refusal(nobody), "missing user");
+
     let cy = NewUser { password: None, ..new_user("cy") };
     let cy = stores.users.create(&cy).await.expect("a user without a password is created").id;
     assert!(

@@ -98,9 +98,9 @@ impl SecurityJob {
 
     /// The next untried event with another action or outcome than the blocked one. After the last, it starts over.
     async fn later_event(&mut self, blocked: Option<&AuditRecord>) -> Result<Option<AuditRecord>, JobError> {
-        let differs = |one: &AuditRecord| {
+        let differs = |stored: &AuditRecord| {
             blocked.is_none_or(|own| {
-                own.record.action != one.record.action || own.record.outcome != one.record.outcome
+                own.record.action != stored.record.action || own.record.outcome != stored.record.outcome
             })
         };
         let deadline = self.own.clock.steady() + RUN_TIME_MAX;
@@ -108,7 +108,8 @@ impl SecurityJob {
             let after = self.blockage.searched.take().or(blocked.map(StreamCursor::of));
             let batch =
                 self.own.audit.read_forwards(after.map_or(StreamStart::Oldest, StreamStart::After)).await?;
-            if let Some(found) = batch.records.into_iter().find(|one| is_security_event(one) && differs(one))
+            if let Some(found) =
+                batch.records.into_iter().find(|stored| is_security_event(stored) && differs(stored))
             {
                 self.blockage.searched = Some(StreamCursor::of(&found));
                 return Ok(Some(found));

@@ -31,11 +31,11 @@ const NOTABLE_ACTIONS: &[&str] = &[
 /// The actions of other areas that are not sent. A refused `security.undelivered` would cause the next one.
 const ROUTINE_ACTIONS: &[&str] = &["instance.enrol", "security.undelivered", "user.epoch"];
 
-pub(super) fn is_security_event(one: &AuditRecord) -> bool {
-    let action: &str = &one.record.action;
+pub(super) fn is_security_event(stored: &AuditRecord) -> bool {
+    let action: &str = &stored.record.action;
     let area = action.split_once('.').map_or(action, |(area, _)| area);
     let is_routine = ROUTINE_AREAS.contains(&area) || ROUTINE_ACTIONS.contains(&action);
-    one.record.outcome != AuditOutcome::Success || !is_routine || NOTABLE_ACTIONS.contains(&action)
+    stored.record.outcome != AuditOutcome::Success || !is_routine || NOTABLE_ACTIONS.contains(&action)
 }
 
 /// A message of the security webhook.
@@ -48,10 +48,10 @@ pub(super) struct SecurityEvent {
 
 impl SecurityEvent {
     /// The fields have the names that the API gives them.
-    pub(super) fn whole(one: &AuditRecord) -> Self {
-        let record = &one.record;
+    pub(super) fn whole(stored: &AuditRecord) -> Self {
+        let record = &stored.record;
         let data = json!({
-            "number": one.number,
+            "number": stored.number,
             "actor": &*record.actor,
             "address": record.address,
             "user_agent": record.user_agent,
@@ -62,13 +62,13 @@ impl SecurityEvent {
             "detail": serde_json::from_str::<Value>(&record.detail).unwrap_or_default(),
         });
         let kind = String::from(&*record.action);
-        Self { id: format!("audit_{}", StreamCursor::of(one)), kind, at: record.at, data }
+        Self { id: format!("audit_{}", StreamCursor::of(stored)), kind, at: record.at, data }
     }
 
     /// The event without any text that a caller can choose.
-    pub(super) fn reduced(one: &AuditRecord) -> Self {
-        let mut event = Self::whole(one);
-        event.id = format!("reduced_{}", StreamCursor::of(one));
+    pub(super) fn reduced(stored: &AuditRecord) -> Self {
+        let mut event = Self::whole(stored);
+        event.id = format!("reduced_{}", StreamCursor::of(stored));
         for field in ["user_agent", "resource", "request_id"] {
             event.data[field] = json!("");
         }

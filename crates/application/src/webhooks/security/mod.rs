@@ -88,12 +88,12 @@ impl SecurityJob {
         let deadline = self.own.clock.steady() + RUN_TIME_MAX;
         loop {
             let batch = self.read(cursor).await?;
-            for one in &batch.records {
-                if is_security_event(one) {
-                    Box::pin(self.deliver_or_pass_over(&SecurityEvent::whole(one), Some(one))).await?;
+            for stored in &batch.records {
+                if is_security_event(stored) {
+                    Box::pin(self.deliver_or_pass_over(&SecurityEvent::whole(stored), Some(stored))).await?;
                     self.pause = Duration::ZERO;
                 }
-                *cursor = StreamCursor::of(one);
+                *cursor = StreamCursor::of(stored);
                 if self.own.clock.steady() >= deadline || self.own.leadership.term() != time.term {
                     return Ok(());
                 }
