@@ -59,8 +59,8 @@ async fn a_key_for_the_base_cannot_remove_the_schema_of_production() {
     let prod = project.client.get(&project.path("/environments/prod/configs/db")).send().await.is(200).json();
     assert_eq!((&prod["content"], &prod["schema"]["name"]), (&json!({ "pool": 5 }), &json!("db")));
 
-    let trial = key.put(&format!("{db}?dry_run=true")).if_any().json(&json!({ "content": { "pool": 6 } }));
-    let effects = trial.send().await.is(200).json()["effects"].take();
+    let dry_run = key.put(&format!("{db}?dry_run=true")).if_any().json(&json!({ "content": { "pool": 6 } }));
+    let effects = dry_run.send().await.is(200).json()["effects"].take();
     let name = format!("{}/*", project.name);
     let text = "inherited documents that change and that you may not read: 1";
     assert_eq!(effects[1], json!({ "action": "update", "kind": "environment", "name": name, "text": text }));

@@ -3,7 +3,7 @@
 use crate::fixture::{admin, everywhere, project};
 use reqwest::Method;
 use serde_json::json;
-use testkit::{EVENTUALLY, Metrics, TestClient, contract, until, workspace};
+use testkit::{EVENTUALLY, Metrics, TestClient, api_spec, until, workspace};
 
 async fn metrics(client: &TestClient) -> Metrics {
     let answer = client.anonymous().get("/metrics").send().await.is(200);
@@ -103,8 +103,8 @@ async fn unknown_paths_and_methods_are_problems() {
     for path in ["/api", "/api/v1", "/api/v2/projects", "/api/v1/projects/p/none", "/%ff", "/metrics/x"] {
         client.get(path).undocumented().send().await.refused(404, "route_not_found");
     }
-    for (_, path) in contract().operations() {
-        let documented = |method: &str| contract().operations().contains(&(method.to_owned(), path.clone()));
+    for (_, path) in api_spec().operations() {
+        let documented = |method: &str| api_spec().operations().contains(&(method.to_owned(), path.clone()));
         let other = ["PUT", "DELETE", "PATCH", "POST"].into_iter().find(|method| !documented(method));
         let Some(other) = other else { continue };
         let method = Method::from_bytes(other.as_bytes()).expect("a method");

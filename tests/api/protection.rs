@@ -5,7 +5,7 @@ use crate::change_fixture::{EMERGENCY, PROPOSE, READ, TestUser, admin, each};
 use crate::protection_paths::{self, Estate, Filling, SidePath, put};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use testkit::{TestClient, contract, fresh_name, workspace};
+use testkit::{TestClient, api_spec, fresh_name, workspace};
 use tokio::task::LocalSet;
 
 /// Operations that cannot change anything protected, each group with the reason.
@@ -93,13 +93,13 @@ fn every_changing_operation_is_walked_or_harmless() {
     let id = |method: &str, template: &str| {
         document["paths"][template][method.to_lowercase()]["operationId"].as_str().expect("an operation")
     };
-    let operations = contract().operations();
+    let operations = api_spec().operations();
     let changing = operations.iter().filter(|(method, _)| method != "GET");
     let changing: BTreeSet<&str> = changing.map(|(method, template)| id(method, template)).collect();
     let paths = protection_paths::all();
     let walked = paths.iter().map(SidePath::route);
     let mut known: BTreeSet<&str> =
-        walked.map(|(method, path)| id(method, contract().template(&path).expect("a route"))).collect();
+        walked.map(|(method, path)| id(method, api_spec().template(&path).expect("a route"))).collect();
     for harmless in HARMLESS.iter().flat_map(|(_, ids)| ids.split_whitespace()).chain([APPLY]) {
         assert!(known.insert(harmless), "{harmless} is classified twice");
     }
@@ -167,7 +167,7 @@ async fn in_an_emergency(path: SidePath, user: TestUser) {
     // The alerts of a deleted project are deleted with it.
     if path.filling != Filling::Empty {
         let alerts = estate.desk.list("/alerts?state=open").await;
-        let alert = alerts.as_array().expect("a list").iter().find(|one| one["environment"] == "prod");
+        let alert = alerts.as_array().expect("a list").iter().find(|alert| alert["environment"] == "prod");
         let alert = alert.unwrap_or_else(|| panic!("no alert about prod: {alerts}"));
         assert_eq!(
             json!([alert["kind"], alert["message"], alert["actor"]]),

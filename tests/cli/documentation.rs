@@ -8,7 +8,7 @@ use crate::sessions::second_factor;
 use crate::shell::{CommandOutput, Shell};
 use std::collections::BTreeSet;
 use std::fs;
-use testkit::{DevCluster, contract, free_ports, guardian, workspace};
+use testkit::{DevCluster, api_spec, free_ports, guardian, workspace};
 
 /// The session with every client command.
 const EVERY_COMMAND: &str = "tests/cli/every_command.md";
@@ -110,11 +110,12 @@ fn split(text: &str, operations: &mut BTreeSet<(String, String)>) -> String {
         let (method, rest) = line.split_once(' ').expect("a method");
         let path = rest.trim_start_matches("http://").split_once('/').expect("a path").1;
         let path = format!("/{}", path.split(' ').next().unwrap_or_default());
-        // The drop-in endpoints follow the contracts of other systems.
+        // The drop-in endpoints follow the API descriptions of other systems.
         if path.starts_with("/compat/") {
             continue;
         }
-        let template = contract().template(&path).unwrap_or_else(|| panic!("{path} is not in the contract"));
+        let template =
+            api_spec().template(&path).unwrap_or_else(|| panic!("{path} is not in the API description"));
         operations.insert((method.to_owned(), template.to_owned()));
     }
     shown.join("\n")
@@ -249,7 +250,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
         "EXCEPTIONS is too long or has a called operation"
     );
     let called: BTreeSet<_> = operations.union(&excepted).cloned().collect();
-    let missing: Vec<_> = contract().operations().difference(&called).cloned().collect();
+    let missing: Vec<_> = api_spec().operations().difference(&called).cloned().collect();
     assert!(missing.is_empty(), "no command of {EVERY_COMMAND} calls {missing:#?}");
 }
 

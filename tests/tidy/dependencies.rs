@@ -39,7 +39,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     // This crate does not know the content of backups, so that servers and clients can use it.
     ("backup-files", &["backup-names"]),
     ("backup-names", &[]),
-    ("share", &[]),
+    ("limiter", &[]),
     // `planted` only with the feature `simulation`.
     ("domain", &["planted"]),
     // This crate is independent of Guardian.
@@ -57,17 +57,20 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("drop-in", &["application", "domain", "guardian-api"]),
     ("adapter-compat", &["application", "domain", "drop-in", "exact-json", "flag-rules", "format-writers"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-http", &["application", "domain", "drop-in", "exact-json", "guardian-api", "planted", "share"]),
+    (
+        "adapter-http",
+        &["application", "domain", "drop-in", "exact-json", "guardian-api", "limiter", "planted"],
+    ),
     ("adapter-backup", &["application", "backup-files", "domain"]),
     ("adapter-egress", &["application", "domain"]),
     ("adapter-kubernetes", &[]),
     ("adapter-pki", &["domain", "user-files"]),
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-raft", &["application", "domain", "planted", "share"]),
-    ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "planted", "share"]),
+    ("adapter-raft", &["application", "domain", "limiter", "planted"]),
+    ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "limiter", "planted"]),
     ("adapter-security", &["application", "domain"]),
-    ("adapter-sql", &["application", "domain", "share"]),
+    ("adapter-sql", &["application", "domain", "limiter"]),
     ("adapter-system", &["application", "domain"]),
     ("adapter-telemetry", &["operating-system"]),
     // The crates of `server` may know several adapters. No adapter knows them.
@@ -103,7 +106,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "application",
             "domain",
             "guardian-settings",
-            "share",
+            "limiter",
         ],
     ),
     (
@@ -148,8 +151,8 @@ const INSIDE: &[(&str, &[&str])] = &[
             "guardian-cli",
             "guardian-monitoring",
             "guardian-settings",
+            "limiter",
             "operating-system",
-            "share",
         ],
     ),
     // `e2e` contains only tests, whose dependencies are not restricted.

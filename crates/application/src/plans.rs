@@ -1,6 +1,6 @@
 //! The check of a plan: a sequence of changes to a project, each of which may depend on those before it.
 //!
-//! The use cases of the changes run on a trial state, so a plan is refused exactly as its changes would be.
+//! The use cases of the changes run on a planned state, so a plan is refused exactly as its changes would be.
 
 use crate::commit::{ChangeWarning, add_warnings};
 use crate::debug::debug_by_name;
@@ -13,7 +13,7 @@ use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
 use crate::schemas::{CreateSchema, Schemas, UpdateSchema};
 use crate::transactions::{Transact, Transactions};
-use crate::write::{Trial, Writer};
+use crate::write::{PlannedState, Writer};
 use async_trait::async_trait;
 use domain::access::authorize_somewhere;
 use domain::{
@@ -92,8 +92,9 @@ impl Plans {
         let inner = self.engine.clone();
         let real = view.state.clone();
         let engine = Arc::new(PlanEngine { inner, real, planned: Mutex::default() });
-        let writer = self.writer.on_trial(Trial::new(&self.replica, view, &ctx.route), engine.clone());
-        let trial = Self { replica: writer.replica.clone(), writer, engine };
+        let writer =
+            self.writer.on_planned_state(PlannedState::new(&self.replica, view, &ctx.route), engine.clone());
+        let planner = Self { replica: writer.replica.clone(), writer, engine };
         // The steps are no dry runs, because each must see those before it. Their commits reach only the copy.
         let ctx = RequestContext { dry_run: false, idempotency: None, ..ctx.clone() };
 
@@ -103,7 +104,7 @@ impl Plans {
             if self.replica.now() > deadline {
                 return Err(refused(None, Error::Overloaded(Overload::PlanCheck)));
             }
-            let made = Box::pin(trial.make(&ctx, step, &mut checked)).await;
+            let made = Box::pin(planner.make(&ctx, step, &mut checked)).await;
             made.map_err(|error| refused(Some(number), error))?;
         }
         Ok(checked)

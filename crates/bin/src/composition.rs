@@ -29,7 +29,7 @@ use guardian_monitoring::observers::{HttpMetrics, ProcessLog, RaftMetrics, count
 use guardian_monitoring::probes::NodeProbes;
 use guardian_settings::forwarded_for::ForwardedForWarning;
 use guardian_settings::{NodeKeyInventory, RootKeySettings, ServerSettings, Settings, admin_key};
-use share::ShareList;
+use limiter::LimiterList;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -125,8 +125,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     if let Some((identity, endpoint)) = identity.as_ref().zip(settings.security_webhook) {
         jobs.push(identity.security_job(endpoint, webhooks, node.clone()));
     }
-    let shares = ShareList::default();
-    node.list_shares(&shares);
+    let limiters = LimiterList::default();
+    node.list_limiters(&limiters);
     let stopping = watch::Sender::new(false);
     let forwarded = ForwardedForWarning::new(&data_dir, values.http.trusted_proxies);
     let peer_certificates = tokio::spawn(settings.peer_files.follow(settings.peer_tls, metrics.clone()));
@@ -141,7 +141,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         identity: identity.clone().map(|identity| identity as _),
         tls: tls.clone(),
         backups,
-        shares: shares.clone(),
+        limiters: limiters.clone(),
         data_dir,
     });
     let page = Arc::new(page);
@@ -157,7 +157,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         ids: Arc::new(RandomIds),
         request_timeout: Duration::from_millis(values.http.request_timeout_ms),
         watch: watch_rules(&values, &stopping),
-        edge: edge_rules(&values, NodeLog(Some(Arc::new(ProcessLog))), shares),
+        edge: edge_rules(&values, NodeLog(Some(Arc::new(ProcessLog))), limiters),
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);

@@ -13,7 +13,7 @@ const MIB: usize = 1024 * 1024;
 const REQUESTS_PER_CORE_MAX: usize = 256;
 
 /// The rules for requests.
-pub(crate) fn edge_rules(settings: &Settings, log: NodeLog, shares: share::ShareList) -> EdgeRules {
+pub(crate) fn edge_rules(settings: &Settings, log: NodeLog, limiters: limiter::LimiterList) -> EdgeRules {
     EdgeRules {
         trusted_proxies: settings.http.trusted_proxies,
         admin_networks: Some(&settings.http.admin_networks)
@@ -29,7 +29,7 @@ pub(crate) fn edge_rules(settings: &Settings, log: NodeLog, shares: share::Share
             per_principal_bytes: settings.limits.answer_mib_per_principal * MIB,
             total_bytes: settings.limits.answer_mib * MIB,
         },
-        shares,
+        limiters,
         log,
         settings: settings.without_secrets(),
     }

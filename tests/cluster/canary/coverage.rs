@@ -1,14 +1,14 @@
 //! Finds the operations that the scripts do not use.
 
 use std::collections::BTreeSet;
-use testkit::{contract, workspace};
+use testkit::{api_spec, workspace};
 
 /// One message for each operation of `openapi.yaml`, and each dialect of `docs/drop-in.md`, that is not among the
 /// methods and paths in `used`.
 pub fn unused(used: &[(String, String)]) -> Vec<String> {
-    let mut operations = contract().operations();
+    let mut operations = api_spec().operations();
     for (method, path) in used {
-        operations.remove(&(method.clone(), contract().template(path).unwrap_or_default().to_owned()));
+        operations.remove(&(method.clone(), api_spec().template(path).unwrap_or_default().to_owned()));
     }
     let page = std::fs::read_to_string(workspace().join("docs/drop-in.md")).expect("the page exists");
     let names = page.split("| `/compat/").skip(1).filter_map(|rest| rest.split('/').next());

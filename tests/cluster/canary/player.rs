@@ -7,7 +7,7 @@ use super::script::{Step, alternatives, first_word, lines};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use testkit::{Answer, EVENTUALLY, TestCluster, contract, wait_applied, within};
+use testkit::{Answer, EVENTUALLY, TestCluster, api_spec, wait_applied, within};
 
 /// The time that a wait gets once the test has failed.
 const AFTER_A_FAULT: Duration = Duration::from_secs(5);
@@ -169,6 +169,6 @@ fn judge(step: &Step, answer: &Answer) -> Result<(), String> {
     if let Some(text) = step.texts.iter().find(|text| !String::from_utf8_lossy(&whole).contains(*text)) {
         return Err(format!("the response lacks {text}"));
     }
-    // The drop-in endpoints are not in the contract.
-    contract().template(&step.path).map_or(Ok(()), |_| contract().judge(&step.method, &step.path, answer))
+    // The drop-in endpoints are not in the API description.
+    api_spec().template(&step.path).map_or(Ok(()), |_| api_spec().judge(&step.method, &step.path, answer))
 }

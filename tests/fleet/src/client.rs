@@ -3,7 +3,7 @@
 
 use crate::cluster::{Served, TIMEOUT, config, environment};
 use crate::delay::{COMMON_KEY, without_progress};
-use crate::scenario::{SECOND, START, Weather};
+use crate::scenario::{Disturbance, SECOND, START};
 use crate::work::ProcessWork;
 use crate::world::{Ailment, PRESENT, ProcessEvent, World};
 use application::KeyFilter;
@@ -92,7 +92,7 @@ impl World<'_> {
         let has_changed = self.read(slot);
         let deployment = self.deployment(slot);
         let process = self.process(slot);
-        if process.changes.iter().all(|one| one.is_wanted() == one.since.is_some()) {
+        if process.changes.iter().all(|change| change.is_wanted() == change.since.is_some()) {
             process.adopt();
             if has_changed || seen < self.cluster.common_revision {
                 self.report_state(slot);
@@ -143,20 +143,21 @@ impl World<'_> {
         let deployment = self.deployment(slot);
         let ailment = self.slots[slot].ailment;
         let process = self.process(slot);
-        let returns = process.changes.iter().any(|one| one.since.is_some() && one.served == Served::Earlier);
+        let returns =
+            process.changes.iter().any(|change| change.since.is_some() && change.served == Served::Earlier);
         let is_paced = process.has_new_candidate() || (returns && deployment.restarts && !deployment.is_old);
         process.is_taken_away =
             is_paced && ailment.is_none() && (process.is_serving() || process.is_taken_away);
-        for one in &mut process.changes {
-            one.since = one.is_wanted().then(|| one.since.unwrap_or(now));
-            one.is_confirmed &= one.since.is_some();
+        for change in &mut process.changes {
+            change.since = change.is_wanted().then(|| change.since.unwrap_or(now));
+            change.is_confirmed &= change.since.is_some();
         }
         process.adopt();
         process.loads += 1;
         process.is_starting |= deployment.restarts;
         process.is_failing = ailment == Some(Ailment::Failing);
         process.is_hung = false;
-        let runs = process.changes.map(|one| one.since.is_some());
+        let runs = process.changes.map(|change| change.since.is_some());
         process.errs_since = process.errs_since.filter(|_| runs[0]);
         process.work.harmed_since = process.work.harmed_since.filter(|_| runs[0]);
         let load = process.loads;
@@ -184,8 +185,8 @@ impl World<'_> {
         }
         process.is_starting = false;
         process.is_taken_away = false;
-        for one in &mut process.changes {
-            one.is_confirmed |= one.since.is_some() && !process.is_failing;
+        for change in &mut process.changes {
+            change.is_confirmed |= change.since.is_some() && !process.is_failing;
         }
         self.note_of(slot, format_args!("has loaded"));
         self.report_state(slot);
@@ -208,9 +209,11 @@ impl World<'_> {
         process.accepted = None;
         let next = ProcessEvent::Report { number: process.reports };
         let node = process.report_node;
-        if let Some(fault @ (Weather::LeaderKilled | Weather::NodeFrozen)) = self.cluster.fault_of(node) {
+        if let Some(fault @ (Disturbance::LeaderKilled | Disturbance::NodeFrozen)) =
+            self.cluster.fault_of(node)
+        {
             self.process(slot).report_node = self.cluster.good_node(node);
-            return self.after(if fault == Weather::NodeFrozen { TIMEOUT } else { 0 }, slot, next);
+            return self.after(if fault == Disturbance::NodeFrozen { TIMEOUT } else { 0 }, slot, next);
         }
         let report = self.compose_report(slot);
         self.process(slot).accepted = self.scenario.allows_delays.then(|| without_progress(report.clone()));
@@ -276,10 +279,10 @@ impl World<'_> {
         }
         let applied = process.applied;
         let mut changes = BTreeMap::new();
-        for (number, one) in (1..).zip(process.changes).filter(|(_, one)| one.is_candidate) {
-            if one.is_rejected {
+        for (number, change) in (1..).zip(process.changes).filter(|(_, change)| change.is_candidate) {
+            if change.is_rejected {
                 changes.insert(number, CandidateVerdict::Rejected("it fails".to_owned()));
-            } else if let Some(since) = one.since.filter(|_| one.is_confirmed) {
+            } else if let Some(since) = change.since.filter(|_| change.is_confirmed) {
                 changes.insert(number, CandidateVerdict::Applied);
                 vitals.proven_ms.insert(number, process.checked_at.saturating_sub(since).into());
             } else {
@@ -341,7 +344,7 @@ impl World<'_> {
     pub fn say_goodbye(&mut self, slot: usize) {
         let deployment = self.deployment(slot);
         let mut node = self.process(slot).report_node;
-        if self.cluster.fault_of(node) != Some(Weather::NodeCutOff) {
+        if self.cluster.fault_of(node) != Some(Disturbance::NodeCutOff) {
             node = self.cluster.good_node(node);
         }
         let boot_id = (!deployment.is_old).then(|| self.boot_id(slot));
@@ -365,21 +368,21 @@ impl Process {
     }
 
     fn is_served_candidate(&self) -> bool {
-        self.changes.iter().any(|one| one.served == Served::Candidate)
+        self.changes.iter().any(|change| change.served == Served::Candidate)
     }
 
     fn has_new_candidate(&self) -> bool {
         self.changes
             .iter()
-            .any(|one| one.served == Served::Candidate && one.is_wanted() && one.since.is_none())
+            .any(|change| change.served == Served::Candidate && change.is_wanted() && change.since.is_none())
     }
 
     /// From now on, reports describe the state that was last served.
     fn adopt(&mut self) {
         self.applied = self.seen;
         self.restart_for = None;
-        for one in &mut self.changes {
-            one.is_candidate = one.served == Served::Candidate;
+        for change in &mut self.changes {
+            change.is_candidate = change.served == Served::Candidate;
         }
     }
 }

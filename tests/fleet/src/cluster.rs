@@ -2,7 +2,7 @@
 //! controller. There is no Raft: a node that is cut off keeps an old view.
 
 use crate::delay::COMMON_KEY;
-use crate::scenario::{Layout, SECOND, Scenario, Weather};
+use crate::scenario::{Disturbance, Layout, SECOND, Scenario};
 use application::exchange::ExchangePull;
 use application::jobs::{Job, JobBoard, JobTime};
 use application::ports::{ChangeSignal, Clock as _, ConsensusError, Freshness, StateReader, View};
@@ -48,7 +48,7 @@ pub struct Node {
 
 #[derive(Clone, Copy)]
 pub struct Outage {
-    pub kind: Weather,
+    pub kind: Disturbance,
     pub node: usize,
     since: u32,
 }
@@ -243,7 +243,7 @@ impl SimulatedCluster {
         self.nodes[self.leader].app.exchange.note(&request_id(change))
     }
 
-    pub fn fault_of(&self, node: usize) -> Option<Weather> {
+    pub fn fault_of(&self, node: usize) -> Option<Disturbance> {
         self.outage.filter(|outage| outage.node == node).map(|outage| outage.kind)
     }
 
@@ -252,7 +252,7 @@ impl SimulatedCluster {
         (node + usize::from(self.fault_of(node).is_some())) % self.nodes.len()
     }
 
-    pub fn fail(&mut self, kind: Weather, node: usize, now: u32) {
+    pub fn fail(&mut self, kind: Disturbance, node: usize, now: u32) {
         self.outage = Some(Outage { kind, node, since: now });
         if node == self.leader {
             self.leader += 1;
@@ -262,7 +262,7 @@ impl SimulatedCluster {
     }
 
     pub fn heal(&mut self) {
-        if let Some(Outage { kind: Weather::LeaderKilled, node, .. }) = self.outage.take() {
+        if let Some(Outage { kind: Disturbance::LeaderKilled, node, .. }) = self.outage.take() {
             self.nodes[node] = Node::start(&self.test, node, self.nodes.len(), 9);
         }
         self.replicate();
@@ -274,7 +274,7 @@ impl SimulatedCluster {
             let own = &node.app.exchange;
             for (peer, other) in self.nodes.iter().enumerate().filter(|(peer, _)| *peer != id) {
                 if let Some(outage) = self.outage.filter(|outage| [id, peer].contains(&outage.node)) {
-                    if outage.kind == Weather::LeaderKilled || now >= outage.since + TIMEOUT {
+                    if outage.kind == Disturbance::LeaderKilled || now >= outage.since + TIMEOUT {
                         own.pull_failed(peer as u64);
                     }
                     continue;
@@ -309,7 +309,7 @@ impl SimulatedCluster {
         let view = block_on(self.test.node.view(Freshness::STALE)).expect("a view");
         self.revision = view.state.revision();
         self.guarded =
-            view.state.guards_of(&project()).flat_map(|one| one.environments.iter().cloned()).collect();
+            view.state.guards_of(&project()).flat_map(|guard| guard.environments.iter().cloned()).collect();
         for node in (0..self.nodes.len()).filter(|node| self.fault_of(*node).is_none()) {
             self.nodes[node].hold(Some(view.clone()));
         }

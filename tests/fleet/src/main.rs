@@ -8,6 +8,7 @@ mod client;
 mod cluster;
 mod delay;
 mod digest;
+mod disturbances;
 mod fixed;
 mod groups;
 mod harm;
@@ -15,7 +16,6 @@ mod oracle;
 mod promises;
 mod scenario;
 mod summary;
-mod weather;
 mod work;
 mod work_promises;
 mod workload;
@@ -32,7 +32,7 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 use summary::SeedRun;
-use workload::DisturbanceKind;
+use workload::WorkDisturbanceKind;
 use world::{Recording, World};
 
 /// The most commands that a rollout to 10,000 instances may write.
@@ -170,8 +170,11 @@ fn judge(runs: &[SeedRun]) -> bool {
 
 fn one(seed: u64) -> bool {
     let scenario = scenario_of(seed);
-    let Scenario { layout, changes, weather, disturbance, harm, plan, allows_delays, .. } = &scenario;
-    println!("{layout:?}, changes {changes:?}, weather {weather:?}, {disturbance:?}\nharm: {harm:?}");
+    let Scenario { layout, changes, disturbances, work_disturbance, harm, plan, allows_delays, .. } =
+        &scenario;
+    println!(
+        "{layout:?}, changes {changes:?}, disturbances {disturbances:?}, {work_disturbance:?}\nharm: {harm:?}"
+    );
     println!("reports may wait: {allows_delays}");
     let stages: Vec<_> = plan.stages.iter().map(|stage| (stage.percent, &stage.environments)).collect();
     println!(
@@ -206,8 +209,8 @@ fn mutants(count: usize, names: &[String]) -> bool {
     for fault in faults {
         let seeds = (0..u64::MAX).filter(|seed| can_show(&scenario_of(*seed), *fault));
         let mut planted = seeds.take(count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
-        if let Some(found) =
-            planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None, Recording::Nothing)))
+        if let Some(found) = planted
+            .find(|faulty| fails(faulty) && !fails(&run(faulty.scenario.seed, None, Recording::Nothing)))
         {
             let first = found.result.violations.keys().next();
             let how = first.map_or("a harmless change is stopped".to_owned(), |kind| format!("{kind:?}"));
@@ -222,12 +225,12 @@ fn mutants(count: usize, names: &[String]) -> bool {
 
 /// Some faults matter only in rare scenarios, so the search skips the others.
 fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
-    let is_calm_with = |kind| scenario.weather.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
+    let is_calm_with = |kind| scenario.disturbances.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
     let has_little_work = scenario.deployments[0].events_per_second == 0 && scenario.bake() < 60 * SECOND;
     match fault {
         RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
         RolloutFault::IdleCohortKept => {
-            is_calm_with(None) && scenario.is_disturbed_by(DisturbanceKind::BlueToGreen)
+            is_calm_with(None) && scenario.is_disturbed_by(WorkDisturbanceKind::BlueToGreen)
         }
         RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
         RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),

@@ -3,7 +3,7 @@
 
 use crate::cluster::request_id;
 use crate::promises::{Excuse, OrdinaryEnd, PassedStage, Symptom, Victim};
-use crate::scenario::{GUARD_SECONDS, SECOND, START, Scenario, Weather};
+use crate::scenario::{Disturbance, GUARD_SECONDS, SECOND, START, Scenario};
 use crate::world::World;
 use domain::{ChangeRequest, Ending, GuardState, StopCode};
 use std::collections::BTreeMap;
@@ -133,8 +133,8 @@ impl World<'_> {
 
     pub fn record_runs(&mut self, slot: usize) {
         let changes = self.process(slot).changes;
-        for (longest, one) in self.oracle.runs[self.slots[slot].deployment].iter_mut().zip(changes) {
-            *longest = one.since.map_or(0, |since| self.now - since).max(*longest);
+        for (longest, change) in self.oracle.runs[self.slots[slot].deployment].iter_mut().zip(changes) {
+            *longest = change.since.map_or(0, |since| self.now - since).max(*longest);
         }
     }
 
@@ -165,7 +165,7 @@ impl World<'_> {
                 }
             }
         }
-        let over = self.oracle.rollouts.iter().filter(|one| one.is_over).count();
+        let over = self.oracle.rollouts.iter().filter(|rollout| rollout.is_over).count();
         self.oracle.is_finished = over == self.scenario.changes.len() || self.now >= END;
         self.oracle.result.commands = self.cluster.test.node.proposals() - self.oracle.other_commands;
         if self.now >= END {
@@ -231,7 +231,7 @@ impl World<'_> {
             self.oracle.result.is_stopped_early =
                 self.oracle.rollouts[0].stages < self.scenario.plan.stages.len();
         }
-        if self.scenario.has(Weather::BrokenStable) {
+        if self.scenario.has(Disturbance::BrokenStable) {
             self.violate(Violation::FixAborted, format_args!("{reason}"));
         }
     }
@@ -277,7 +277,8 @@ impl World<'_> {
     /// wave. The time of a node's fault does not count.
     fn check_return(&mut self, change: usize, stopped_at: u32) {
         let waited = self.now - stopped_at.max(self.oracle.last_outage_at);
-        let slowest = self.scenario.deployments.iter().map(|one| one.startup).max().unwrap_or(0);
+        let slowest =
+            self.scenario.deployments.iter().map(|deployment| deployment.startup).max().unwrap_or(0);
         let waves = 200 / self.scenario.pace(100) * if self.scenario.changes.len() > 1 { 2 } else { 1 };
         let mut left = self.running_slots();
         left.retain(|slot| {

@@ -2,7 +2,7 @@
 //! use only what really happened, and every escape under them is counted.
 
 use crate::groups::Group;
-use crate::scenario::{CHURN, HarmKind, SECOND, START, Weather};
+use crate::scenario::{CHURN, Disturbance, HarmKind, SECOND, START};
 use crate::world::World;
 
 /// A process that has suffered the harm.
@@ -18,7 +18,7 @@ pub struct Victim {
     pub was_sick: bool,
 }
 
-/// The end of a process that the weather has caused.
+/// The end of a process that a disturbance has caused.
 pub struct OrdinaryEnd {
     pub deployment: usize,
     pub symptom: Symptom,
@@ -88,7 +88,7 @@ impl World<'_> {
     /// Why the stage may pass in spite of this victim; `None` if it must not.
     pub fn excuse(&self, stage: PassedStage, group: &Group, victim: &Victim) -> Option<Excuse> {
         let bake = self.scenario.bake();
-        let has_churn = CHURN.iter().any(|weather| self.scenario.has(*weather));
+        let has_churn = CHURN.iter().any(|disturbance| self.scenario.has(*disturbance));
         let is_recent = victim.at > stage.began + bake && self.now < victim.at + 45 * SECOND;
         let is_late = victim.ran_for >= bake || (has_churn && is_recent && victim.symptom == Symptom::Death);
         if victim.was_sick {
@@ -114,7 +114,7 @@ impl World<'_> {
             Symptom::Complaint | Symptom::Death => None,
             Symptom::Goodbye => {
                 let needed = if stage.stages == self.scenario.plan.stages.len() { 3 } else { 2 };
-                (count < 3 || alike.filter(|one| one.is_young).count() < needed)
+                (count < 3 || alike.filter(|other| other.is_young).count() < needed)
                     .then_some(Excuse::FewGoodbyes)
             }
             Symptom::Work => self.excuse_work(stage, group, victim),
@@ -129,7 +129,7 @@ impl World<'_> {
     /// is shorter than the bake, that life is enough. A life varies, so half of its mean is demanded.
     pub fn required_run(&self) -> u32 {
         let bake = self.scenario.bake();
-        let is_short = self.scenario.has(Weather::Recycling) && self.worker_life * 3 / 4 < bake;
+        let is_short = self.scenario.has(Disturbance::Recycling) && self.worker_life * 3 / 4 < bake;
         if is_short { self.worker_life / 2 } else { bake }
     }
 

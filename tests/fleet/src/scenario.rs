@@ -1,6 +1,6 @@
-//! What a seed stands for: a fleet, a plan, the weather and the harm. All times are in milliseconds.
+//! What a seed stands for: a fleet, a plan, the disturbances and the harm. All times are in milliseconds.
 
-use crate::workload::{Disturbance, WorkProfile};
+use crate::workload::{WorkDisturbance, WorkProfile};
 use domain::{EnvironmentName, PlanStage, RolloutPlan};
 use rand::rngs::SmallRng;
 use rand::{Rng, SeedableRng};
@@ -20,8 +20,8 @@ pub struct Scenario {
     /// The keys of each change. Only the first change can be harmful.
     pub changes: Vec<&'static [&'static str]>,
     pub plan: RolloutPlan,
-    pub weather: BTreeSet<Weather>,
-    pub disturbance: Option<Disturbance>,
+    pub disturbances: BTreeSet<Disturbance>,
+    pub work_disturbance: Option<WorkDisturbance>,
     pub harm: Option<Harm>,
     /// Whether reports may wait; see `delay.rs`.
     pub allows_delays: bool,
@@ -67,7 +67,7 @@ pub enum Grouping {
 }
 
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub enum Weather {
+pub enum Disturbance {
     DeployNewNames,
     DeploySameNames,
     ScaleOut,
@@ -86,21 +86,22 @@ pub enum Weather {
     BrokenStable,
 }
 
-pub const NODE_FAULTS: [Weather; 3] = [Weather::LeaderKilled, Weather::NodeCutOff, Weather::NodeFrozen];
-pub const CHURN: [Weather; 6] = [
-    Weather::DeployNewNames,
-    Weather::DeploySameNames,
-    Weather::ScaleOut,
-    Weather::ScaleIn,
-    Weather::Recycling,
-    Weather::SpotLosses,
+pub const NODE_FAULTS: [Disturbance; 3] =
+    [Disturbance::LeaderKilled, Disturbance::NodeCutOff, Disturbance::NodeFrozen];
+pub const CHURN: [Disturbance; 6] = [
+    Disturbance::DeployNewNames,
+    Disturbance::DeploySameNames,
+    Disturbance::ScaleOut,
+    Disturbance::ScaleIn,
+    Disturbance::Recycling,
+    Disturbance::SpotLosses,
 ];
-const OTHER_WEATHER: [Weather; 5] = [
-    Weather::SickInstances,
-    Weather::CrashLoops,
-    Weather::SlowStarts,
-    Weather::TwoRollouts,
-    Weather::LateGroup,
+const OTHER_DISTURBANCES: [Disturbance; 5] = [
+    Disturbance::SickInstances,
+    Disturbance::CrashLoops,
+    Disturbance::SlowStarts,
+    Disturbance::TwoRollouts,
+    Disturbance::LateGroup,
 ];
 
 #[derive(Clone, Copy, Debug)]
@@ -146,37 +147,37 @@ pub fn pick<T: Copy>(rng: &mut SmallRng, choices: &[T]) -> T {
 impl Scenario {
     pub fn new(seed: u64) -> Self {
         let rng = &mut SmallRng::seed_from_u64(seed);
-        let all = [&CHURN[..], &OTHER_WEATHER, &NODE_FAULTS].concat();
-        let mut weather = BTreeSet::new();
+        let all = [&CHURN[..], &OTHER_DISTURBANCES, &NODE_FAULTS].concat();
+        let mut disturbances = BTreeSet::new();
         for _ in 0..pick(rng, &[0, 1, 1, 1, 2, 2, 3]) {
             let next = pick(rng, &all);
             // One fault of a node leaves a quorum, and a fleet has one deploy at a time.
             for exclusive in [&NODE_FAULTS[..], &CHURN[..2]] {
-                weather.retain(|other| !(exclusive.contains(other) && exclusive.contains(&next)));
+                disturbances.retain(|other| !(exclusive.contains(other) && exclusive.contains(&next)));
             }
-            weather.insert(next);
+            disturbances.insert(next);
         }
         if rng.random_ratio(1, 40) {
-            weather = [Weather::BrokenStable].into();
+            disturbances = [Disturbance::BrokenStable].into();
         }
         let layout = pick(rng, &[Layout::OnlyProd, Layout::OnlyProd, Layout::Base, Layout::Overridden]);
         let mut changes = vec![pick(rng, &[&["a"][..], &["a", "b"]])];
-        if weather.contains(&Weather::TwoRollouts) {
+        if disturbances.contains(&Disturbance::TwoRollouts) {
             changes.push(&["c"]);
         }
         let mut scenario = Self {
             seed,
             history: rng.random_range(1800..=3600) * SECOND,
             layout,
-            deployments: deployments(rng, layout, &weather),
+            deployments: deployments(rng, layout, &disturbances),
             changes,
             plan: plan(rng, layout),
-            weather,
-            disturbance: None,
+            disturbances,
+            work_disturbance: None,
             harm: None,
             allows_delays: false,
         };
-        if !scenario.has(Weather::BrokenStable) && rng.random() {
+        if !scenario.has(Disturbance::BrokenStable) && rng.random() {
             scenario.harm = Some(scenario.choose_harm(rng));
         }
         scenario
@@ -193,18 +194,18 @@ impl Scenario {
             deployments: vec![Deployment { size: 10_000, grouping, is_old: false, restarts: true, ..any }],
             changes: vec![&["a"]],
             plan: RolloutPlan::new([1, 10, 50].map(|percent| PlanStage::new(percent, 60)).into()),
-            weather: BTreeSet::new(),
-            disturbance: None,
+            disturbances: BTreeSet::new(),
+            work_disturbance: None,
             harm: None,
             allows_delays: false,
         }
     }
 
-    pub fn has(&self, weather: Weather) -> bool {
-        self.weather.contains(&weather)
+    pub fn has(&self, disturbance: Disturbance) -> bool {
+        self.disturbances.contains(&disturbance)
     }
 
-    pub fn node_fault(&self) -> Option<Weather> {
+    pub fn node_fault(&self) -> Option<Disturbance> {
         NODE_FAULTS.into_iter().find(|fault| self.has(*fault))
     }
 
@@ -226,7 +227,8 @@ impl Scenario {
     /// How many of `size` instances may run a candidate once this number of stages has begun.
     pub fn share(&self, stages: usize, environment: &str, size: u32) -> u32 {
         let reaching = self.plan.stages[..stages].iter().filter(|stage| {
-            stage.environments.is_empty() || stage.environments.iter().any(|one| one.as_str() == environment)
+            stage.environments.is_empty()
+                || stage.environments.iter().any(|name| name.as_str() == environment)
         });
         (reaching.map(|stage| u32::from(stage.percent)).max().unwrap_or(0) * size).div_ceil(100)
     }
@@ -298,8 +300,8 @@ impl Deployment {
     }
 }
 
-fn deployments(rng: &mut SmallRng, layout: Layout, weather: &BTreeSet<Weather>) -> Vec<Deployment> {
-    let is_slow = weather.contains(&Weather::SlowStarts);
+fn deployments(rng: &mut SmallRng, layout: Layout, disturbances: &BTreeSet<Disturbance>) -> Vec<Deployment> {
+    let is_slow = disturbances.contains(&Disturbance::SlowStarts);
     let first = Deployment::new(rng, 0, is_slow);
     let mut all = vec![first];
     for service in 1..pick(rng, &[1, 1, 2, 2, 3]) {
@@ -312,7 +314,7 @@ fn deployments(rng: &mut SmallRng, layout: Layout, weather: &BTreeSet<Weather>) 
     if layout != Layout::OnlyProd {
         all.push(Deployment { environment: "staging", size: rng.random_range(1..=6), ..first });
     }
-    if weather.contains(&Weather::LateGroup) {
+    if disturbances.contains(&Disturbance::LateGroup) {
         let size = rng.random_range(4..=24);
         all.push(Deployment {
             is_late: true,

@@ -26,19 +26,19 @@ impl SeedRun {
         !self.is_harmful() && !self.result.stops.is_empty()
     }
 
-    fn weather(&self) -> Vec<String> {
-        let names: Vec<_> = self.scenario.weather.iter().map(|one| format!("{one:?}")).collect();
+    fn disturbances(&self) -> Vec<String> {
+        let names: Vec<_> = self.scenario.disturbances.iter().map(|kind| format!("{kind:?}")).collect();
         if names.is_empty() { vec!["Calm".to_owned()] } else { names }
     }
 
-    fn disturbance(&self) -> Vec<String> {
-        self.scenario.disturbance.iter().map(|disturbance| format!("{:?}", disturbance.kind)).collect()
+    fn work_disturbance(&self) -> Vec<String> {
+        self.scenario.work_disturbance.iter().map(|disturbance| format!("{:?}", disturbance.kind)).collect()
     }
 
     fn clients(&self) -> Vec<String> {
-        let has_old = self.scenario.deployments.iter().any(|one| one.is_old);
+        let has_old = self.scenario.deployments.iter().any(|deployment| deployment.is_old);
         let kind = if has_old { "with old clients" } else { "only new clients" };
-        let calm = self.scenario.weather.is_empty().then(|| format!("{kind}, calm"));
+        let calm = self.scenario.disturbances.is_empty().then(|| format!("{kind}, calm"));
         calm.into_iter().chain([kind.to_owned()]).collect()
     }
 }
@@ -66,15 +66,15 @@ pub fn print(runs: &[SeedRun]) {
 
     println!("Harmless changes that were stopped: {}", share(&harmless, SeedRun::is_false_alarm));
     for (reason, runs) in
-        grouped(&harmless, |run| run.result.stops.values().take(1).map(|one| gist(one)).collect())
+        grouped(&harmless, |run| run.result.stops.values().take(1).map(|stop| gist(stop)).collect())
     {
         println!("  {reason}: {}", seeds(&runs));
     }
     println!("Harmless changes: how many were stopped, and their duration over bakes and restarts:");
     for (name, runs) in grouped(&harmless, SeedRun::clients)
         .into_iter()
-        .chain(grouped(&harmless, SeedRun::weather))
-        .chain(grouped(&harmless, SeedRun::disturbance))
+        .chain(grouped(&harmless, SeedRun::disturbances))
+        .chain(grouped(&harmless, SeedRun::work_disturbance))
     {
         let ratios = spread(runs.iter().filter_map(|run| run.result.duration_ratio).collect());
         println!("  {name:23} {:24} {ratios}", share(&runs, SeedRun::is_false_alarm));
@@ -108,7 +108,7 @@ fn share(runs: &[&SeedRun], counts: impl Fn(&SeedRun) -> bool) -> String {
 }
 
 fn spread<T: PartialOrd + std::fmt::Display>(mut values: Vec<T>) -> String {
-    values.sort_by(|one, other| one.partial_cmp(other).expect("numbers"));
+    values.sort_by(|value, other| value.partial_cmp(other).expect("numbers"));
     let Some(most) = values.last() else { return "none".to_owned() };
     format!(
         "median {:.2}, p95 {:.2}, most {most:.2}",

@@ -4,7 +4,7 @@
 
 use crate::client::Process;
 use crate::scenario::{HarmKind, SECOND};
-use crate::workload::{DisturbanceKind, WorkProfile};
+use crate::workload::{WorkDisturbanceKind, WorkProfile};
 use crate::world::World;
 use rand::Rng;
 use rand::rngs::SmallRng;
@@ -39,20 +39,20 @@ impl World<'_> {
     /// The requests a second that callers send to this slot, apart from the change.
     pub fn demand(&self, slot: usize) -> f64 {
         let usual = self.deployment(slot).work.map_or(0.0, |work| work.per_second);
-        let Some(disturbance) = &self.scenario.disturbance else { return usual };
+        let Some(disturbance) = &self.scenario.work_disturbance else { return usual };
         let has_begun = self.now >= disturbance.time.start;
         let is_odd = slot % 2 == 1;
 
         match disturbance.kind {
-            DisturbanceKind::UnevenWorkers => usual * [2.0, 1.0, 0.5, 0.25][slot % 4],
-            DisturbanceKind::IdleWorkers if is_odd => 0.0,
-            DisturbanceKind::BlueToGreen if is_odd != has_begun => 0.0,
-            DisturbanceKind::DrainedHost
+            WorkDisturbanceKind::UnevenWorkers => usual * [2.0, 1.0, 0.5, 0.25][slot % 4],
+            WorkDisturbanceKind::IdleWorkers if is_odd => 0.0,
+            WorkDisturbanceKind::BlueToGreen if is_odd != has_begun => 0.0,
+            WorkDisturbanceKind::DrainedHost
                 if slot == disturbance.slot && disturbance.time.contains(&self.now) =>
             {
                 0.0
             }
-            DisturbanceKind::TrafficEnds if has_begun => 0.0,
+            WorkDisturbanceKind::TrafficEnds if has_begun => 0.0,
             _ => usual,
         }
     }
@@ -90,7 +90,7 @@ impl World<'_> {
         }
 
         counters.oldest_open_ms = 0;
-        if self.scenario.is_disturbed_by(DisturbanceKind::LongPolls)
+        if self.scenario.is_disturbed_by(WorkDisturbanceKind::LongPolls)
             && conditions.per_second > 0.0
             && conditions.harm.is_none()
         {
@@ -143,30 +143,32 @@ impl World<'_> {
     }
 
     fn disturb(&self, conditions: &mut WorkConditions, slot: usize, process: &Process) {
-        let Some(disturbance) = &self.scenario.disturbance else { return };
+        let Some(disturbance) = &self.scenario.work_disturbance else { return };
         let length = disturbance.time.end - disturbance.time.start;
         let is_hit = slot == disturbance.slot && disturbance.time.contains(&self.now);
         let changed_at = process.changes[0].since;
 
         match disturbance.kind {
             // A new process is as cold with the change as without it.
-            DisturbanceKind::ColdCache
+            WorkDisturbanceKind::ColdCache
                 if changed_at.is_some_and(|at| at > process.started && self.now < at + length) =>
             {
                 conditions.slowness = 6.0;
                 conditions.extra_cores = 0.7;
             }
-            DisturbanceKind::Scanner if is_hit => conditions.scans_per_second = 4.0 * conditions.per_second,
-            DisturbanceKind::NoisyNeighbour if is_hit => conditions.slowness = 5.0,
-            DisturbanceKind::BatchJobs => {
+            WorkDisturbanceKind::Scanner if is_hit => {
+                conditions.scans_per_second = 4.0 * conditions.per_second;
+            }
+            WorkDisturbanceKind::NoisyNeighbour if is_hit => conditions.slowness = 5.0,
+            WorkDisturbanceKind::BatchJobs => {
                 let phase = disturbance.time.start + slot as u32 * 137 * SECOND;
                 conditions.extra_cores = if (self.now + phase) % BATCH_INTERVAL < length { 0.9 } else { 0.0 };
             }
             // The work that still succeeds is the cheap one.
-            DisturbanceKind::Outage if self.now >= disturbance.time.start && changed_at.is_none() => {
+            WorkDisturbanceKind::Outage if self.now >= disturbance.time.start && changed_at.is_none() => {
                 conditions.error_rate = 0.7;
             }
-            DisturbanceKind::Outage => conditions.slowness = 8.0,
+            WorkDisturbanceKind::Outage => conditions.slowness = 8.0,
             _ => {}
         }
     }

@@ -3,8 +3,8 @@
 use crate::groups::Group;
 use crate::oracle::Violation;
 use crate::promises::{Excuse, PassedStage, Victim};
-use crate::scenario::{HarmKind, SECOND, START, Weather};
-use crate::workload::DisturbanceKind;
+use crate::scenario::{Disturbance, HarmKind, SECOND, START};
+use crate::workload::WorkDisturbanceKind;
 use crate::world::World;
 use std::collections::BTreeSet;
 
@@ -13,11 +13,11 @@ const PROMISED_RATE: f64 = 2.0;
 const LASTING: u32 = 15 * SECOND;
 /// The design's 120 seconds, and the time to notice the errors.
 const SHARED_FAILURE_MAX: u32 = 180 * SECOND;
-const MOVING_WORK: [DisturbanceKind; 4] = [
-    DisturbanceKind::UnevenWorkers,
-    DisturbanceKind::IdleWorkers,
-    DisturbanceKind::BlueToGreen,
-    DisturbanceKind::DrainedHost,
+const MOVING_WORK: [WorkDisturbanceKind; 4] = [
+    WorkDisturbanceKind::UnevenWorkers,
+    WorkDisturbanceKind::IdleWorkers,
+    WorkDisturbanceKind::BlueToGreen,
+    WorkDisturbanceKind::DrainedHost,
 ];
 
 impl World<'_> {
@@ -54,10 +54,13 @@ impl World<'_> {
 
     /// Where processes and nodes stay, a stage passes only after its cohort has done work, if the service has any.
     pub fn check_work(&mut self, stages: usize) {
-        let is_mild = |weather: &Weather| {
-            matches!(weather, Weather::SickInstances | Weather::CrashLoops | Weather::SlowStarts)
+        let is_mild = |disturbance: &Disturbance| {
+            matches!(
+                disturbance,
+                Disturbance::SickInstances | Disturbance::CrashLoops | Disturbance::SlowStarts
+            )
         };
-        if !self.scenario.weather.iter().all(is_mild)
+        if !self.scenario.disturbances.iter().all(is_mild)
             || self.scenario.harm.is_some_and(|harm| !harm.is_in_guard)
         {
             return;
@@ -82,10 +85,10 @@ impl World<'_> {
         }
     }
 
-    /// In calm weather, polite exits reach at most two instances beyond the cohort, and a shared failure ends soon.
+    /// Without disturbances, polite exits reach at most two instances beyond the cohort, and a shared failure ends soon.
     pub fn check_spread(&mut self) {
         let Some(harm) =
-            self.scenario.harm.filter(|harm| self.scenario.weather.is_empty() && !harm.is_in_guard)
+            self.scenario.harm.filter(|harm| self.scenario.disturbances.is_empty() && !harm.is_in_guard)
         else {
             return;
         };
@@ -109,10 +112,10 @@ impl World<'_> {
 
     /// Whether a disturbance changes the same measure in the past or on the stable instances.
     fn is_masked(&self, harm: HarmKind) -> bool {
-        let alike: &[DisturbanceKind] = match harm {
-            HarmKind::Slowdown => &[DisturbanceKind::NoisyNeighbour],
-            HarmKind::CpuSpin => &[DisturbanceKind::BatchJobs],
-            HarmKind::LostTraffic => &[DisturbanceKind::BlueToGreen, DisturbanceKind::DrainedHost],
+        let alike: &[WorkDisturbanceKind] = match harm {
+            HarmKind::Slowdown => &[WorkDisturbanceKind::NoisyNeighbour],
+            HarmKind::CpuSpin => &[WorkDisturbanceKind::BatchJobs],
+            HarmKind::LostTraffic => &[WorkDisturbanceKind::BlueToGreen, WorkDisturbanceKind::DrainedHost],
             _ => &[],
         };
         alike.iter().any(|kind| self.scenario.is_disturbed_by(*kind))

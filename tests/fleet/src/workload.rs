@@ -1,7 +1,7 @@
 //! The work of each deployment in a scenario, what disturbs it whatever the change is, and the harm that shows only in it.
 //! The disturbances are assumed, not measured in real fleets.
 
-use crate::scenario::{Deployment, Harm, HarmKind, SECOND, START, Scenario, Weather, pick};
+use crate::scenario::{Deployment, Disturbance, Harm, HarmKind, SECOND, START, Scenario, pick};
 use rand::Rng;
 use rand::rngs::SmallRng;
 use std::ops::Range;
@@ -35,8 +35,8 @@ pub enum LatencyShape {
 }
 
 #[derive(Clone, Debug)]
-pub struct Disturbance {
-    pub kind: DisturbanceKind,
+pub struct WorkDisturbance {
+    pub kind: WorkDisturbanceKind,
     /// For one that begins or ends.
     pub time: Range<u32>,
     /// For one that hits a single host.
@@ -44,7 +44,7 @@ pub struct Disturbance {
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum DisturbanceKind {
+pub enum WorkDisturbanceKind {
     UnevenWorkers,
     /// Every other instance has no work.
     IdleWorkers,
@@ -62,7 +62,7 @@ pub enum DisturbanceKind {
 }
 
 impl Scenario {
-    /// Has its own random numbers, so that the fleet and the weather of a seed do not depend on it.
+    /// Has its own random numbers, so that the fleet and the disturbances of a seed do not depend on it.
     pub fn add_work(&mut self, rng: &mut SmallRng) {
         for deployment in self.deployments.iter_mut().filter(|deployment| !deployment.is_old) {
             deployment.work = rng.random_ratio(7, 8).then(|| WorkProfile::of(deployment, rng));
@@ -81,17 +81,17 @@ impl Scenario {
         // What is promised about error rates depends on a known number of events.
         let has_errors =
             self.harm.is_some_and(|harm| matches!(harm.kind, HarmKind::Errors | HarmKind::SharedErrors));
-        if !has_errors && !self.has(Weather::BrokenStable) && rng.random_ratio(4, 5) {
-            self.disturbance = Some(self.choose_disturbance(rng));
+        if !has_errors && !self.has(Disturbance::BrokenStable) && rng.random_ratio(4, 5) {
+            self.work_disturbance = Some(self.choose_work_disturbance(rng));
         }
     }
 
-    pub fn is_disturbed_by(&self, kind: DisturbanceKind) -> bool {
-        self.disturbance.as_ref().is_some_and(|disturbance| disturbance.kind == kind)
+    pub fn is_disturbed_by(&self, kind: WorkDisturbanceKind) -> bool {
+        self.work_disturbance.as_ref().is_some_and(|disturbance| disturbance.kind == kind)
     }
 
-    fn choose_disturbance(&self, rng: &mut SmallRng) -> Disturbance {
-        use DisturbanceKind as Kind;
+    fn choose_work_disturbance(&self, rng: &mut SmallRng) -> WorkDisturbance {
+        use WorkDisturbanceKind as Kind;
 
         let mut kinds = vec![
             Kind::UnevenWorkers,
@@ -119,7 +119,7 @@ impl Scenario {
             30..300
         });
         let slot = rng.random_range(0..self.deployments[0].size as usize);
-        Disturbance { kind, time: start..start + seconds * SECOND, slot }
+        WorkDisturbance { kind, time: start..start + seconds * SECOND, slot }
     }
 }
 

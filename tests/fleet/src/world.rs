@@ -4,7 +4,7 @@ use crate::client::Process;
 use crate::cluster::SimulatedCluster;
 use crate::digest::DecisionDigest;
 use crate::oracle::{Oracle, RunResult};
-use crate::scenario::{Deployment, Grouping, SECOND, START, Scenario, Weather};
+use crate::scenario::{Deployment, Disturbance, Grouping, SECOND, START, Scenario};
 use application::{InstanceIdentity, RequestContext};
 use domain::{InstanceName, LabelName, LabelValue, Labels, Revision};
 use rand::SeedableRng;
@@ -25,9 +25,9 @@ pub struct World<'a> {
     pub slots: Vec<Slot>,
     pub rng: SmallRng,
     pub now: u32,
-    /// The usual life of a process under [`Weather::Recycling`].
+    /// The usual life of a process under [`Disturbance::Recycling`].
     pub worker_life: u32,
-    /// The mean life of a host under [`Weather::SpotLosses`], in seconds.
+    /// The mean life of a host under [`Disturbance::SpotLosses`], in seconds.
     pub host_life_seconds: u32,
     /// Those that have the errors of a harmed process.
     pub broken_deployments: BTreeSet<usize>,
@@ -75,7 +75,7 @@ pub enum FleetEvent {
     PlainWrite,
     CommonWrite,
     Rollout(usize),
-    Weather(Weather),
+    Disturbance(Disturbance),
     Heal,
     Add {
         deployment: usize,
@@ -238,7 +238,7 @@ impl<'a> World<'a> {
                 self.oracle.begin(self.cluster.test.node.proposals());
                 self.cluster.start_rollout(self.scenario, change);
             }
-            FleetEvent::Weather(weather) => self.begin_weather(weather),
+            FleetEvent::Disturbance(disturbance) => self.begin_disturbance(disturbance),
             FleetEvent::Heal => {
                 self.note(format_args!("the node is back"));
                 self.cluster.heal();

@@ -5,7 +5,7 @@ use crate::schemas::document;
 use crate::world::{Request, World};
 use fuzz::{Source, Target};
 use serde_json::Value;
-use testkit::contract;
+use testkit::api_spec;
 
 /// Maximum number of requests in one input.
 const REQUESTS_MAX: usize = 12;
@@ -235,7 +235,7 @@ fn request(source: &mut Source<'_>, operations: &[(String, String)]) -> Request 
 
 #[test]
 fn requests() {
-    let operations: Vec<_> = contract().operations().into_iter().collect();
+    let operations: Vec<_> = api_spec().operations().into_iter().collect();
     let world = World::new();
     Target::new("requests").rounds(100).bytes_max(600).check(|bytes| {
         let mut source = Source::new(bytes);

@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::Duration;
-use testkit::{Answer, contract};
+use testkit::{Answer, api_spec};
 use tokio::runtime::Runtime;
 use tower::ServiceExt as _;
 
@@ -38,7 +38,7 @@ static CODES: LazyLock<BTreeSet<(u16, String)>> = LazyLock::new(|| {
     text.lines().filter_map(pair).collect()
 });
 
-static OPERATIONS: LazyLock<BTreeSet<(String, String)>> = LazyLock::new(|| contract().operations());
+static OPERATIONS: LazyLock<BTreeSet<(String, String)>> = LazyLock::new(|| api_spec().operations());
 
 /// A request as bytes.
 #[derive(Clone, Debug, Default)]
@@ -227,7 +227,7 @@ fn judge(method: &str, route: &str, answer: &Answer) {
         assert!(answer.status < 500 || beyond, "{}", shown());
     }
     if OPERATIONS.contains(&(method.to_owned(), route.to_owned())) {
-        let judged = contract().judge(method, route, answer);
+        let judged = api_spec().judge(method, route, answer);
         assert_eq!(judged, Ok(()), "{} differs from openapi.yaml", shown());
     } else {
         assert!(answer.status >= 400 || matches!(method, "GET" | "HEAD"), "{}: not documented", shown());

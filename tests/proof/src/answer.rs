@@ -1,4 +1,4 @@
-//! Conversion of responses to outcomes. A response that violates the API contract becomes `Outcome::Odd`.
+//! Conversion of responses to outcomes. A response that violates the API description becomes `Outcome::Odd`.
 
 use crate::document::digest;
 use crate::event::{Meta, Outcome, Page, ReturnedVersion};
@@ -63,7 +63,7 @@ fn refused(answer: &Response) -> Result<Outcome, String> {
     }
     let failures = answer.body["failures"].as_array().into_iter().flatten();
     let failure =
-        |one: &Value| Ok((joined(name(one, "environment")?, name(one, "key")?), number(one, "version")?));
+        |item: &Value| Ok((joined(name(item, "environment")?, name(item, "key")?), number(item, "version")?));
     Ok(Outcome::Refused {
         status,
         code,

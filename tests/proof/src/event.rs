@@ -122,7 +122,7 @@ pub enum Outcome {
         /// The reason, as text.
         why: String,
     },
-    /// A response that the API contract does not permit. A change may or may not have been applied.
+    /// A response that the API description does not permit. A change may or may not have been applied.
     Odd {
         status: u16,
         /// The error, as text.

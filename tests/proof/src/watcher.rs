@@ -42,7 +42,7 @@ pub enum WatchRecord {
     },
     /// Everything up to the revision was sent.
     Bookmark { revision: u64 },
-    /// An event that the API contract does not permit.
+    /// An event that the API description does not permit.
     Odd {
         /// The error, as text.
         why: String,

@@ -268,10 +268,10 @@ fn a_contradictory_truth_is_detected() {
             spoil(versions.last_mut().expect("a version"));
         })
     };
-    assert!(schema(|one| one.maximum = None).contains(&Rule::Content));
-    assert!(schema(|one| one.digest.clear()).contains(&Rule::Content));
-    assert!(schema(|one| one.version += 1).contains(&Rule::Versions));
-    assert!(schema(|one| one.revision += 100_000).contains(&Rule::Versions));
+    assert!(schema(|stored| stored.maximum = None).contains(&Rule::Content));
+    assert!(schema(|stored| stored.digest.clear()).contains(&Rule::Content));
+    assert!(schema(|stored| stored.version += 1).contains(&Rule::Versions));
+    assert!(schema(|stored| stored.revision += 100_000).contains(&Rule::Versions));
 }
 
 #[test]
@@ -301,7 +301,7 @@ fn the_pages_of_a_list_have_one_revision_and_no_gaps() {
 }
 
 #[test]
-fn a_response_that_violates_the_contract_is_reported() {
+fn a_response_that_violates_the_api_description_is_reported() {
     let odd = Outcome::Odd { status: 200, why: "no items".to_owned() };
     assert_eq!(spoilt(|run| last(run, found).outcome = odd), [Rule::Form]);
 }

@@ -1,4 +1,4 @@
-//! The contract between the HTTP server and the drop-in endpoints, which are two adapters.
+//! The interface between the HTTP server and the drop-in endpoints, which are two adapters.
 //!
 //! A [`DropInDialect`] knows the paths, credentials and bodies of another system's protocol. The server authenticates
 //! the caller, applies the limits of a native read, and writes metrics, the access log and the audit. For each request

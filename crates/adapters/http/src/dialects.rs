@@ -3,8 +3,8 @@
 use crate::extract::{Caller, any_body};
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
-use crate::shares::{ReservedBytes, ResponseBudget, SlotPool};
 use crate::state::Api;
+use crate::tenant_limits::{ReservedBytes, ResponseBudget, SlotPool};
 use crate::watchers::WatchSlot;
 use application::ports::Freshness;
 use async_trait::async_trait;

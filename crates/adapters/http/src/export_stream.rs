@@ -3,7 +3,7 @@
 //! A response body is polled only when the client reads. A separate task therefore generates the parts and
 //! holds the slot, so that the slot is released even if the client stops reading.
 
-use crate::shares::ExportSlot;
+use crate::tenant_limits::ExportSlot;
 use axum::body::Body;
 use bytes::Bytes;
 use futures::{Stream, StreamExt};

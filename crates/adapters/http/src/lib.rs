@@ -42,10 +42,10 @@ mod request_info;
 mod resource_path;
 mod router;
 pub mod server;
-mod shares;
 mod state;
 mod strict;
 mod subject;
+mod tenant_limits;
 mod times;
 mod v1;
 mod watchers;
@@ -58,4 +58,4 @@ pub use ports::{
     Probes, Readiness, SiteRules, Traffic, WatchRules,
 };
 pub use router::{openapi_json, openapi_yaml, router};
-pub use shares::{ResponseBudgetRules, ResponseReservation};
+pub use tenant_limits::{ResponseBudgetRules, ResponseReservation};

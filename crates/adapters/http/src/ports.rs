@@ -1,7 +1,7 @@
 //! Ports and settings of this adapter besides the use cases: health, metrics, ids, limits.
 
 use crate::limit::LimitRules;
-use crate::shares::ResponseBudgetRules;
+use crate::tenant_limits::ResponseBudgetRules;
 use application::ports::IdGenerator;
 use serde_json::Value;
 use std::fmt;
@@ -195,7 +195,7 @@ pub struct EdgeRules {
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,
     /// The list to which the router adds its limiters.
-    pub shares: share::ShareList,
+    pub limiters: limiter::LimiterList,
     /// Access to the log filter.
     pub log: NodeLog,
     /// The settings of the node as a JSON object, without secrets, for support.

@@ -4,7 +4,7 @@ use crate::client_address::ClientAddress;
 use crate::limit::{Class, LimitExcess, LimitState};
 use crate::operation::{Handling, OperationInfo};
 use crate::problem::Problem;
-use crate::shares::{RequestSlot, Tenant};
+use crate::tenant_limits::{RequestSlot, Tenant};
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
 use application::{AddressRefusal, Error, Origin};
 use domain::{Actor, Digest, RequestId};

@@ -4,7 +4,7 @@ use crate::compress::PrecompressedText;
 use crate::limit::RateLimits;
 use crate::operation::Operations;
 use crate::ports::HttpPorts;
-use crate::shares::{DocumentThreads, RequestSlots, ResponseBudget, TransferSlots};
+use crate::tenant_limits::{DocumentThreads, RequestSlots, ResponseBudget, TransferSlots};
 use crate::watchers::Watchers;
 use application::Application;
 use http::HeaderValue;
@@ -46,14 +46,14 @@ impl ApiState {
         operations: &'static Operations,
         description: &'static LazyLock<ApiDescription>,
     ) -> Self {
-        let shares = &ports.edge.shares;
+        let limiters = &ports.edge.limiters;
         Self {
             watchers: Watchers::new(&ports),
-            transfer_slots: TransferSlots::new(shares),
-            document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second, shares),
-            response_budget: ResponseBudget::new(ports.edge.response_budget, shares),
+            transfer_slots: TransferSlots::new(limiters),
+            document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second, limiters),
+            response_budget: ResponseBudget::new(ports.edge.response_budget, limiters),
             limits: RateLimits::of_member(&ports.edge.limits, &app.exchange),
-            request_slots: RequestSlots::new(ports.edge.requests_max, shares),
+            request_slots: RequestSlots::new(ports.edge.requests_max, limiters),
             operations,
             description,
             cluster_id: OnceLock::new(),

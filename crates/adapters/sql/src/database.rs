@@ -8,8 +8,8 @@ use crate::query_observer::QueryObserver;
 use crate::row::SqlRow;
 use crate::settings::{ANSWER_SLACK, DatabaseSettings, DatabaseTarget};
 use crate::statement::{Statement, Value};
+use limiter::{Limiter, LimiterRules};
 use secrecy::SecretString;
-use share::{Share, ShareRules};
 use sqlx::ConnectOptions;
 use sqlx::sqlite::{
     SqliteConnectOptions, SqliteJournalMode, SqlitePool, SqlitePoolOptions, SqliteSynchronous,
@@ -20,7 +20,7 @@ use std::time::Duration;
 use tokio::sync::OnceCell;
 
 /// The attempts, such as sign-ins, that wait for unfinished attempts with the same throttle key.
-const WAITING_ATTEMPTS: ShareRules = ShareRules::new("waiting_sign_ins", 32, 256);
+const WAITING_ATTEMPTS: LimiterRules = LimiterRules::new("waiting_sign_ins", 32, 256);
 
 /// Maximum number of retries of a read on another connection. Changes are never retried.
 const READ_RETRIES: u32 = 2;
@@ -37,7 +37,7 @@ pub struct Database {
     prepared: Arc<OnceCell<()>>,
     observer: QueryObserver,
     /// Slots for sign-ins that wait until other attempts with the same throttle key have finished.
-    pub(crate) wait_slots: Share<String>,
+    pub(crate) wait_slots: Limiter<String>,
 }
 
 /// The connections of this process to its database.
@@ -113,7 +113,7 @@ impl Database {
             migrate,
             prepared: Arc::default(),
             observer: QueryObserver::default(),
-            wait_slots: Share::new(WAITING_ATTEMPTS),
+            wait_slots: Limiter::new(WAITING_ATTEMPTS),
         })
     }
 

@@ -5,7 +5,7 @@ use crate::error::SqlError;
 use crate::statement::{Statement, int, values};
 use crate::{Database, users};
 use application::ports::identity::{
-    IdentityError, LockStore, LockSummary, LostRightsChanges, User, UserStanding,
+    IdentityError, LockStore, LockSummary, LostRightsChanges, User, UserLockStatus,
 };
 use async_trait::async_trait;
 use domain::{RightsVersion, Timestamp, UserId};
@@ -39,12 +39,12 @@ async fn insert(transaction: &mut PooledConnection, users: &[UserId]) -> Result<
 
 #[async_trait]
 impl LockStore for Database {
-    async fn standing(&self, user: Option<&UserId>) -> Result<UserStanding, IdentityError> {
+    async fn lock_status(&self, user: Option<&UserId>) -> Result<UserLockStatus, IdentityError> {
         let select = "SELECT version, (SELECT count(*) FROM user_locks WHERE user_id = $1) AS locks
                       FROM rights_version";
         let row = self.read_one(select, &values![user.map_or("", UserId::as_str)]).await?;
         let row = row.ok_or_else(being_restored)?;
-        Ok(UserStanding {
+        Ok(UserLockStatus {
             version: RightsVersion(row.count("version")?),
             is_locked: row.get::<i64>("locks")? > 0,
         })

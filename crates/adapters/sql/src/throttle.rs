@@ -8,7 +8,7 @@ use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{Statement, Value, values};
 use application::ports::identity::{
-    IdentityError, PENDING_MS_MAX, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt,
+    IdentityError, PENDING_MS_MAX, ThrottleRule, ThrottleStatus, ThrottleStore, ThrottledAttempt,
 };
 use async_trait::async_trait;
 use domain::Timestamp;
@@ -225,22 +225,22 @@ impl ThrottleStore for Database {
         self.end(attempt, None, false).await
     }
 
-    async fn standing(
+    async fn status(
         &self,
         prefix: &str,
         rule: ThrottleRule,
         at: Timestamp,
-    ) -> Result<ThrottleStanding, IdentityError> {
+    ) -> Result<ThrottleStatus, IdentityError> {
         let counters = "SELECT COUNT(*) AS n, MAX(failed_at) AS newest FROM throttle_failures
                         WHERE key >= $1 AND key < $2 AND failed_at > $3 GROUP BY key";
         let since = at.0.saturating_sub(rule.window_ms);
-        let mut standing = ThrottleStanding::default();
+        let mut status = ThrottleStatus::default();
         for row in self.read(counters, &values![prefix, end_of(prefix).as_str(), since]).await? {
             let failures = row.count("n")?;
             let delay_ms = wait(failures, row.get("newest")?, &rule, at);
-            standing = standing.with(ThrottleStanding { failures, delay_ms });
+            status = status.with(ThrottleStatus { failures, delay_ms });
         }
-        Ok(standing)
+        Ok(status)
     }
 
     async fn lift(&self, prefix: &str) -> Result<(), IdentityError> {

@@ -1,6 +1,6 @@
 //! The candidates of the rollouts in progress, as this node has derived them from the stored commands.
 
-use crate::commit::{PlannedConfigs, TrialArchive, planned_configs};
+use crate::commit::{PlannedArchive, PlannedConfigs, planned_configs};
 use crate::layers::{MergeCache, present_blocking};
 use crate::ports::View;
 use domain::{
@@ -59,7 +59,7 @@ impl Candidate {
 
     /// The view after the change. Only the changed keys may be read in it: their other layers are locked.
     pub(crate) fn view(&self, present: &View) -> View {
-        let archive = Arc::new(TrialArchive::with_planned(present.archive.clone(), self.layers.clone()));
+        let archive = Arc::new(PlannedArchive::with_planned(present.archive.clone(), self.layers.clone()));
         View { state: self.after.clone(), archive, stale_for_ms: present.stale_for_ms }
     }
 }
@@ -73,7 +73,7 @@ pub(crate) fn differing_keys(
     commit: &Commit,
 ) -> AffectedKeys {
     let mut changed = changed_keys(&before.state, &after, &commit.events);
-    let archive = Arc::new(TrialArchive::with_planned(before.archive.clone(), planned_configs(commit)));
+    let archive = Arc::new(PlannedArchive::with_planned(before.archive.clone(), planned_configs(commit)));
     let after = View { state: after, archive, stale_for_ms: None };
     for (name, keys) in &mut changed {
         let environment = domain::EnvironmentId { project: project.clone(), name: name.clone() };

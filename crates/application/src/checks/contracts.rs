@@ -2,7 +2,7 @@
 //! that has not.
 
 use super::contract_cache::ContractCache;
-use crate::commit::{ScheduledView, TrialArchive, apply_to_copy};
+use crate::commit::{PlannedArchive, ScheduledView, apply_to_copy};
 use crate::debug::debug_by_name;
 use crate::error::{ContractViolation, Error};
 use crate::layers::{Merger, present};
@@ -78,7 +78,7 @@ impl ContractChecks {
         }
 
         // The new versions are not committed, so their merges must stay out of the cache of the node.
-        let archive = Arc::new(TrialArchive::with_configs(view.archive.clone(), committed));
+        let archive = Arc::new(PlannedArchive::with_configs(view.archive.clone(), committed));
         let after = View { state: Arc::new(after.clone()), archive, stale_for_ms: None };
         let cache = Arc::default();
 

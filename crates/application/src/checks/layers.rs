@@ -6,7 +6,7 @@
 use super::compare::{ChangeViews, Comparison};
 use super::schema::DocumentChecks;
 use super::segments::concerns_segments;
-use crate::commit::{CommitFuture, LayerEffects, TrialArchive, apply_to_copy, with_digests};
+use crate::commit::{CommitFuture, LayerEffects, PlannedArchive, apply_to_copy, with_digests};
 use crate::error::{BrokenDocuments, DocumentFailure, Error, StepFailure};
 use crate::ports::{Archive, View};
 use crate::request::RequestContext;
@@ -110,7 +110,7 @@ impl DocumentChecks {
         }
 
         let archive: Arc<dyn Archive> =
-            Arc::new(TrialArchive::with_configs(view.archive.clone(), &committed));
+            Arc::new(PlannedArchive::with_configs(view.archive.clone(), &committed));
         let after = View { state: Arc::new(state), archive, stale_for_ms: None };
         let mut comparison =
             Comparison::new(self, ctx, ChangeViews { before: view, after: after.clone(), since });

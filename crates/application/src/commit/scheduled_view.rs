@@ -1,6 +1,6 @@
 //! The state that a scheduled change will meet: the present one, after the earlier steps on its configs.
 
-use super::trial_archive::{PlannedConfigs, TrialArchive};
+use super::planned_archive::{PlannedArchive, PlannedConfigs};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext};
@@ -96,7 +96,7 @@ fn after_steps(view: View, steps: &[ChangeRequest], near: &BTreeSet<ConfigId>) -
         let commit = state.anticipate(step, near, &documents);
         versions.extend(commit.config_revisions().map(|made| ((made.id.clone(), made.version), made)));
     }
-    let archive = Arc::new(TrialArchive::with_planned(view.archive, Arc::new(versions)));
+    let archive = Arc::new(PlannedArchive::with_planned(view.archive, Arc::new(versions)));
     Ok(View { state: Arc::new(state), archive, stale_for_ms: view.stale_for_ms })
 }
 

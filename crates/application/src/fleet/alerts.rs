@@ -1,8 +1,8 @@
 //! The leader's job that opens and resolves the alerts on rejecting, lost, lagging and restarting instances. A message
 //! names instances, but no key and no reason, because more people read alerts than configs.
 
+use super::instance_state::InstanceJudge;
 use super::instances::Fleet;
-use super::standing::InstanceJudge;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;

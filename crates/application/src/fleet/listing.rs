@@ -2,8 +2,8 @@
 
 use super::by_key::InstancesByKey;
 use super::held_back::{HeldBackSearch, list_as_rejected};
+use super::instance_state::{InstanceCounts, InstanceJudge, InstanceState};
 use super::instances::Fleet;
-use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
 use crate::documents::history::Instant;
 use crate::error::Error;
 use crate::layers::past;

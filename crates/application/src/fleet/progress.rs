@@ -21,12 +21,12 @@ pub(crate) struct ReportDifference {
     /// The name, all events, and the bad ones.
     signals: Vec<(LabelName, u64, u64)>,
     /// The uptime, the CPU time, and the work.
-    measures: Option<(u64, Option<u64>, Option<CompactWork>)>,
+    measures: Option<(u64, Option<u64>, Option<PackedWork>)>,
 }
 
 /// The counters of work without their names, and the durations without the empty buckets at their end.
 #[derive(Debug, Deserialize, Serialize)]
-struct CompactWork([u64; 6], Vec<u64>);
+struct PackedWork([u64; 6], Vec<u64>);
 
 impl ReportDifference {
     /// `None` if the report has no base.
@@ -41,7 +41,7 @@ impl ReportDifference {
             proven_ms: vitals.proven_ms.clone(),
             signals: signals.collect(),
             measures: vitals.measures.as_deref().map(|MeasureCounters { uptime_ms, cpu_ms, work }| {
-                (*uptime_ms, *cpu_ms, work.as_ref().map(CompactWork::from))
+                (*uptime_ms, *cpu_ms, work.as_ref().map(PackedWork::from))
             }),
         })
     }
@@ -70,7 +70,7 @@ impl ReportDifference {
     }
 }
 
-impl From<&WorkCounters> for CompactWork {
+impl From<&WorkCounters> for PackedWork {
     fn from(work: &WorkCounters) -> Self {
         let WorkCounters { started, finished, failed, client_errors, throttled, oldest_open_ms, durations } =
             *work;
@@ -82,8 +82,8 @@ impl From<&WorkCounters> for CompactWork {
     }
 }
 
-impl From<CompactWork> for WorkCounters {
-    fn from(CompactWork(counters, buckets): CompactWork) -> Self {
+impl From<PackedWork> for WorkCounters {
+    fn from(PackedWork(counters, buckets): PackedWork) -> Self {
         let [started, finished, failed, client_errors, throttled, oldest_open_ms] = counters;
         let durations = std::array::from_fn(|bucket| buckets.get(bucket).copied().unwrap_or_default());
         Self { started, finished, failed, client_errors, throttled, oldest_open_ms, durations }

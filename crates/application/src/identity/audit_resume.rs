@@ -1,6 +1,6 @@
 //! Makes the audit log follow this cluster again, after another cluster has written to it.
 
-use super::audit_source::LogStanding;
+use super::audit_source::AuditLogStatus;
 use super::audit_trail::AuditedAction;
 use super::{Audit, AuditAction};
 use crate::error::{AuditStop, Error};
@@ -28,11 +28,11 @@ impl Audit {
         self.callers.require_for_change(ctx, Permission::ClusterWrite, Resource::Platform).await?;
         let projector = &self.projector;
         let position = projector.progress.read().await?;
-        match projector.standing().await? {
-            LogStanding::Stopped(AuditStop::OtherHistory) => {}
-            LogStanding::Stopped(stop) => return Err(Error::AuditStopped(stop)),
-            LogStanding::Unknown => return Err(Error::NoLeader),
-            LogStanding::Follows { after, .. } => {
+        match projector.log_status().await? {
+            AuditLogStatus::Stopped(AuditStop::OtherHistory) => {}
+            AuditLogStatus::Stopped(stop) => return Err(Error::AuditStopped(stop)),
+            AuditLogStatus::Unknown => return Err(Error::NoLeader),
+            AuditLogStatus::Follows { after, .. } => {
                 return Ok(AuditResumption { was_stopped: false, after, foreign_scopes: 0 });
             }
         }
@@ -71,15 +71,15 @@ impl Audit {
             .with("removed_roles_in", foreign.iter().map(name_of).collect::<Vec<_>>().join(" "));
         self.trail.audit_action(ctx, resumed).await;
         projector.source.record_use(UseKind::Audited, &view.state).await?;
-        projector.standing().await?;
+        projector.log_status().await?;
         Ok(AuditResumption { was_stopped: true, after, foreign_scopes: foreign.len() as u64 })
     }
 
     /// Fails if the changes of this cluster do not reach the audit log.
     pub(super) async fn require_following(&self) -> Result<(), Error> {
-        match self.projector.standing().await? {
-            LogStanding::Stopped(stop) => Err(Error::AuditStopped(stop)),
-            LogStanding::Follows { .. } | LogStanding::Unknown => Ok(()),
+        match self.projector.log_status().await? {
+            AuditLogStatus::Stopped(stop) => Err(Error::AuditStopped(stop)),
+            AuditLogStatus::Follows { .. } | AuditLogStatus::Unknown => Ok(()),
         }
     }
 

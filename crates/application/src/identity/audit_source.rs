@@ -25,7 +25,7 @@ pub const DATABASE_USE_MS: u64 = 10_000;
 const ENTRIES_PER_READ: usize = 16;
 
 /// How the audit log relates to this cluster.
-pub(super) enum LogStanding {
+pub(super) enum AuditLogStatus {
     /// The log is at `position`, and needs the entries of `view` that come after the revision `after`.
     Follows {
         view: View,
@@ -53,24 +53,24 @@ pub(super) struct AuditSource {
 }
 
 impl AuditSource {
-    pub(super) async fn standing(&self) -> Result<LogStanding, Error> {
+    pub(super) async fn log_status(&self) -> Result<AuditLogStatus, Error> {
         // The position is read before the view, so that a view which a leader confirms includes it.
         let position = self.log.projected().await?.revision;
         let mut view = self.replica.view(Freshness::STALE).await?;
         if view.state.header().cluster_id.is_none() {
-            return Ok(LogStanding::Unknown);
+            return Ok(AuditLogStatus::Unknown);
         }
 
         let other = self.use_by_other(&view.state).await?;
         if let Some(stop) = other.as_ref().and_then(|other| self.stop_if_running(other)) {
-            return Ok(LogStanding::Stopped(stop));
+            return Ok(AuditLogStatus::Stopped(stop));
         }
 
         if position > view.state.revision() {
             let (newest, is_unconfirmed) = newest_view(&self.replica).await?;
             if position > newest.state.revision() {
-                let stopped = LogStanding::Stopped(AuditStop::OtherHistory);
-                return Ok(if is_unconfirmed { LogStanding::Unknown } else { stopped });
+                let stopped = AuditLogStatus::Stopped(AuditStop::OtherHistory);
+                return Ok(if is_unconfirmed { AuditLogStatus::Unknown } else { stopped });
             }
             view = newest;
         }
@@ -80,7 +80,7 @@ impl AuditSource {
             && position.0 < view.state.header().gaps.resumed_at()
             && is_after_restore(&view, other.at)?
         {
-            return Ok(LogStanding::Stopped(AuditStop::OtherHistory));
+            return Ok(AuditLogStatus::Stopped(AuditStop::OtherHistory));
         }
 
         let is_lost = !view.state.header().gaps.has(position.0);
@@ -90,10 +90,10 @@ impl AuditSource {
             // The log had fallen behind the backup from which this cluster was restored.
             NewestChange::Own(newest) if is_lost => newest,
             NewestChange::Own(_) | NewestChange::Foreign => {
-                return Ok(LogStanding::Stopped(AuditStop::OtherHistory));
+                return Ok(AuditLogStatus::Stopped(AuditStop::OtherHistory));
             }
         };
-        Ok(LogStanding::Follows { view, position, after })
+        Ok(AuditLogStatus::Follows { view, position, after })
     }
 
     /// The stop that another running cluster causes, if there is one.

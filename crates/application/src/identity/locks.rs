@@ -11,7 +11,7 @@ use super::views::newest_view;
 use super::{AnonymousCaller, AuditAction};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::ports::identity::{IdentityError, LockStore, LostRightsChanges, Observation, UserStanding};
+use crate::ports::identity::{IdentityError, LockStore, LostRightsChanges, Observation, UserLockStatus};
 use crate::ports::{Freshness, Overload, View};
 use crate::replica::LocalReplica;
 use crate::request::Origin;
@@ -47,8 +47,8 @@ impl UserLocks {
         } else {
             (self.replica.view(Freshness::STALE).await?, true)
         };
-        let standing = self.compare(&view, None).await?;
-        self.remember(standing.version, unconfirmed);
+        let status = self.compare(&view, None).await?;
+        self.remember(status.version, unconfirmed);
         self.compare_anchor(&view).await?;
         self.audit.observer.observe(Observation::Locks(self.store.summary().await?));
         Ok(())
@@ -74,12 +74,12 @@ impl UserLocks {
             return Err(Error::UserLocked);
         }
         let seen = *self.seen();
-        let standing = self.compare(view, user).await?;
-        self.remember(standing.version, unconfirmed);
-        if unconfirmed && is_recorded(view) && seen.is_none_or(|seen| standing.version < seen) {
+        let status = self.compare(view, user).await?;
+        self.remember(status.version, unconfirmed);
+        if unconfirmed && is_recorded(view) && seen.is_none_or(|seen| status.version < seen) {
             return Err(Error::NoLeader);
         }
-        if standing.is_locked { Err(Error::UserLocked) } else { Ok(()) }
+        if status.is_locked { Err(Error::UserLocked) } else { Ok(()) }
     }
 
     /// Whether the rights of the user must not be used in this epoch. Call it after reading the rights: the database
@@ -110,16 +110,16 @@ impl UserLocks {
         Err(Error::Overloaded(Overload::IdentityDatabase))
     }
 
-    /// The standing of a user, in a database that has at least the version of the view.
-    async fn compare(&self, view: &View, user: Option<&UserId>) -> Result<UserStanding, Error> {
+    /// The lock status of a user, in a database that has at least the version of the view.
+    async fn compare(&self, view: &View, user: Option<&UserId>) -> Result<UserLockStatus, Error> {
         let to = known_version(view);
         for _ in 0..ATTEMPTS_MAX {
-            let standing = self.store.standing(user).await?;
-            if standing.version >= to {
-                return Ok(standing);
+            let status = self.store.lock_status(user).await?;
+            if status.version >= to {
+                return Ok(status);
             }
-            let users = view.state.users_changed_after(standing.version).cloned().collect();
-            let lost = LostRightsChanges { from: standing.version, to, users, at: self.replica.now() };
+            let users = view.state.users_changed_after(status.version).cloned().collect();
+            let lost = LostRightsChanges { from: status.version, to, users, at: self.replica.now() };
             // Before the lock, which ends the comparison: an interrupted erasure is then tried again.
             for user in &lost.users {
                 if view.state.is_erased(user) {

@@ -5,7 +5,7 @@
 //! from the oldest retained entry. The projector stops if the log follows another cluster.
 
 use super::audit_progress::AuditProgress;
-use super::audit_source::{AuditSource, LogStanding};
+use super::audit_source::{AuditLogStatus, AuditSource};
 use super::callers::AuthorizedCaller;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
@@ -67,20 +67,20 @@ enum BadEntry {
 impl Projector {
     /// The revision up to which the audit log has the chain. Fails while the audit has stopped.
     pub(crate) async fn projected(&self) -> Result<Revision, Error> {
-        match self.standing().await? {
-            LogStanding::Follows { after, .. } => Ok(after),
-            LogStanding::Stopped(stop) => Err(Error::AuditStopped(stop)),
-            LogStanding::Unknown => Err(Error::NoLeader),
+        match self.log_status().await? {
+            AuditLogStatus::Follows { after, .. } => Ok(after),
+            AuditLogStatus::Stopped(stop) => Err(Error::AuditStopped(stop)),
+            AuditLogStatus::Unknown => Err(Error::NoLeader),
         }
     }
 
     /// Compares the audit log with this cluster, and records that the cluster uses the database. Must be called on some
     /// node about every second.
     pub async fn watch(&self) -> Result<(), Error> {
-        match self.standing().await? {
-            LogStanding::Follows { .. } => self.source.renew_use(UseKind::Audited).await,
-            LogStanding::Stopped(_) => self.source.renew_use(UseKind::Stopped).await,
-            LogStanding::Unknown => Ok(()),
+        match self.log_status().await? {
+            AuditLogStatus::Follows { .. } => self.source.renew_use(UseKind::Audited).await,
+            AuditLogStatus::Stopped(_) => self.source.renew_use(UseKind::Stopped).await,
+            AuditLogStatus::Unknown => Ok(()),
         }
     }
 
@@ -90,18 +90,18 @@ impl Projector {
     }
 
     /// Compares the audit log with this cluster, and remembers a stop.
-    pub(super) async fn standing(&self) -> Result<LogStanding, Error> {
-        let standing = Box::pin(self.source.standing()).await?;
-        match &standing {
-            LogStanding::Follows { .. } => *self.stopped() = None,
-            LogStanding::Stopped(cause) if self.stop().as_ref() != Some(cause) => {
+    pub(super) async fn log_status(&self) -> Result<AuditLogStatus, Error> {
+        let status = Box::pin(self.source.log_status()).await?;
+        match &status {
+            AuditLogStatus::Follows { .. } => *self.stopped() = None,
+            AuditLogStatus::Stopped(cause) if self.stop().as_ref() != Some(cause) => {
                 let view = self.replica.view(Freshness::STALE).await?;
                 let complete_through = Box::pin(self.source.complete_through(&view)).await?;
                 *self.stopped() = Some(StoppedAudit { cause: cause.clone(), complete_through });
             }
-            LogStanding::Stopped(_) | LogStanding::Unknown => {}
+            AuditLogStatus::Stopped(_) | AuditLogStatus::Unknown => {}
         }
-        Ok(standing)
+        Ok(status)
     }
 
     fn stopped(&self) -> MutexGuard<'_, Option<StoppedAudit>> {
@@ -128,7 +128,7 @@ impl Projector {
     }
 
     async fn project(&self) -> Result<bool, Error> {
-        let LogStanding::Follows { view, position: from, after } = self.standing().await? else {
+        let AuditLogStatus::Follows { view, position: from, after } = self.log_status().await? else {
             return Ok(false);
         };
         self.progress.reached.store(after.0, Ordering::Relaxed);

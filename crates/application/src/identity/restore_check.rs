@@ -35,7 +35,7 @@ pub async fn compare_with_backup(
         Some(anchor) => !has_record(audit, anchor.end).await?,
         None => false,
     };
-    let is_older = is_older || state.header().rights_version > Some(locks.standing(None).await?.version);
+    let is_older = is_older || state.header().rights_version > Some(locks.lock_status(None).await?.version);
     let mut missing_projects = organisations.named_projects().await?;
     missing_projects.retain(|(project, _)| state.project(project).is_none());
     let missing_users = missing_users(state, users).await?;

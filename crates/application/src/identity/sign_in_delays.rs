@@ -6,7 +6,7 @@ use super::audit_trail::AuditedAction;
 use super::callers::{Callers, refuse_own_account};
 use super::sign_in_guard::SignInGuard;
 use crate::error::Error;
-use crate::ports::identity::ThrottleStanding;
+use crate::ports::identity::ThrottleStatus;
 use crate::request::RequestContext;
 use domain::{Permission, Resource, UserId};
 
@@ -19,14 +19,14 @@ pub struct SignInDelays {
 
 impl SignInDelays {
     /// The state of the account's counters for passwords and second factors, over all networks.
-    pub async fn get(&self, ctx: &RequestContext, user: &UserId) -> Result<ThrottleStanding, Error> {
+    pub async fn get(&self, ctx: &RequestContext, user: &UserId) -> Result<ThrottleStatus, Error> {
         self.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         let throttling = &self.guard.throttling;
-        let mut standing = ThrottleStanding::default();
+        let mut status = ThrottleStatus::default();
         for (prefix, rule) in throttling.counters_of(&self.callers.user(user).await?).await? {
-            standing = standing.with(throttling.store.standing(&prefix, rule, self.callers.now()).await?);
+            status = status.with(throttling.store.status(&prefix, rule, self.callers.now()).await?);
         }
-        Ok(standing)
+        Ok(status)
     }
 
     /// Resets these counters. That allows more guesses, so the caller must have all rights of the user.

@@ -1,8 +1,8 @@
 //! Decides whether a key can be removed and what an operator should do next, and says so in sentences.
 
+use super::entries::KeyOverviewEntry;
 use super::needs::{KeyDependent, KeyNeed, NeedExtent};
 use super::reports::ReportedKeys;
-use super::standing::KeyStanding;
 use crate::ports::HeldKeyKind::{Backup, Cluster, PeerCa, Pepper, Root, ServerCa, Signing};
 use crate::ports::{HeldKey, KeyStage};
 use domain::Timestamp;
@@ -11,17 +11,17 @@ const RESTART: &str = "Then restart each of them, one at a time.";
 
 /// Why a key must not be removed yet.
 pub(super) fn keep_because(
-    standing: &KeyStanding,
+    entry: &KeyOverviewEntry,
     reported: &ReportedKeys,
     now: Timestamp,
 ) -> Option<String> {
-    if !standing.used_by.is_empty() {
-        return Some(format!("it is in use on {}", standing.used_by.join(", ")));
+    if !entry.used_by.is_empty() {
+        return Some(format!("it is in use on {}", entry.used_by.join(", ")));
     }
     if !reported.unreported.is_empty() {
         return Some(format!("the keys of {} are not known", reported.unreported.join(", ")));
     }
-    let reasons: Vec<String> = standing.needs.iter().map(|need| reason(*need, now)).collect();
+    let reasons: Vec<String> = entry.needs.iter().map(|need| reason(*need, now)).collect();
     (!reasons.is_empty()).then(|| reasons.join(", and "))
 }
 
@@ -39,19 +39,18 @@ fn reason(need: KeyNeed, now: Timestamp) -> String {
 
 /// The next step for the keys of one kind. A rotation gives the new key to all members, has them use it, waits until
 /// nothing needs the old key, and removes that.
-pub(super) fn next_step(keys: &[KeyStanding], reported: &ReportedKeys) -> Option<String> {
-    let in_stage = |stage| keys.iter().filter(move |standing| standing.key.stage == stage);
-    let mut wanted: Vec<&KeyStanding> = in_stage(KeyStage::Current).chain(in_stage(KeyStage::Next)).collect();
-    wanted.sort_by_key(|standing| {
-        let is_next =
-            |key: &HeldKey| key.fingerprint == standing.key.fingerprint && key.stage == KeyStage::Next;
+pub(super) fn next_step(keys: &[KeyOverviewEntry], reported: &ReportedKeys) -> Option<String> {
+    let in_stage = |stage| keys.iter().filter(move |entry| entry.key.stage == stage);
+    let mut wanted: Vec<&KeyOverviewEntry> =
+        in_stage(KeyStage::Current).chain(in_stage(KeyStage::Next)).collect();
+    wanted.sort_by_key(|entry| {
+        let is_next = |key: &HeldKey| key.fingerprint == entry.key.fingerprint && key.stage == KeyStage::Next;
         let is_awaited = reported.notes.values().any(|note| note.keys.iter().any(is_next));
-        (is_awaited, standing.key.created_at, standing.held_by.len())
+        (is_awaited, entry.key.created_at, entry.held_by.len())
     });
 
     // A missing key may stay missing for long, so it must not hide the steps of a later rotation.
-    let mut steps: Vec<String> =
-        in_stage(KeyStage::Missing).map(|standing| bring_back(&standing.key)).collect();
+    let mut steps: Vec<String> = in_stage(KeyStage::Missing).map(|entry| bring_back(&entry.key)).collect();
     let rotation_step = spread(&wanted, reported)
         .or_else(|| wait_for_reports(keys, reported))
         .or_else(|| switch_to(&wanted.last()?.key, reported))
@@ -75,12 +74,12 @@ fn bring_back(key: &HeldKey) -> String {
 }
 
 /// Asks for the newest of the wanted keys that some member lacks.
-fn spread(wanted: &[&KeyStanding], reported: &ReportedKeys) -> Option<String> {
-    let standing = wanted.iter().rfind(|standing| standing.held_by.len() < reported.notes.len())?;
-    let lacking = reported.notes.keys().filter(|name| !standing.held_by.contains(name));
+fn spread(wanted: &[&KeyOverviewEntry], reported: &ReportedKeys) -> Option<String> {
+    let entry = wanted.iter().rfind(|entry| entry.held_by.len() < reported.notes.len())?;
+    let lacking = reported.notes.keys().filter(|name| !entry.held_by.contains(name));
     let lacking = lacking.map(String::as_str).collect::<Vec<_>>().join(", ");
-    let copy = format!("Copy {} from {} to {lacking}", standing.key.name, standing.held_by.first()?);
-    Some(match standing.key.kind {
+    let copy = format!("Copy {} from {} to {lacking}", entry.key.name, entry.held_by.first()?);
+    Some(match entry.key.kind {
         Signing | Pepper | Cluster => format!("{copy}, with the setting identity.secrets_in_use. {RESTART}"),
         Backup => format!("{copy}. {RESTART}"),
         Root => format!("{copy}."),
@@ -88,7 +87,7 @@ fn spread(wanted: &[&KeyStanding], reported: &ReportedKeys) -> Option<String> {
     })
 }
 
-fn wait_for_reports(keys: &[KeyStanding], reported: &ReportedKeys) -> Option<String> {
+fn wait_for_reports(keys: &[KeyOverviewEntry], reported: &ReportedKeys) -> Option<String> {
     let names = reported.unreported.join(", ");
     (keys.len() > 1 && !names.is_empty())
         .then(|| format!("Start, upgrade or remove {names}, whose keys are not known."))
@@ -115,7 +114,7 @@ fn switch_to(key: &HeldKey, reported: &ReportedKeys) -> Option<String> {
     })
 }
 
-fn retire(old: &KeyStanding) -> String {
+fn retire(old: &KeyOverviewEntry) -> String {
     let name = &old.key.name;
     let Some((need, why)) = old.needs.first().zip(old.keep_because.as_ref()) else { return remove(old) };
     let way = match need.what {
@@ -134,7 +133,7 @@ fn retire(old: &KeyStanding) -> String {
     format!("Keep {name}, because {why}.{way}")
 }
 
-fn remove(old: &KeyStanding) -> String {
+fn remove(old: &KeyOverviewEntry) -> String {
     let step = format!("Remove {} from {}", old.key.name, old.held_by.join(", "));
     let dumps = "Keep a copy for earlier dumps of the identity database.";
     let backups = "Keep a copy for earlier backups.";

@@ -2,14 +2,14 @@
 //! Operators add and remove the keys themselves, as files.
 
 mod advice;
+mod entries;
 mod jobs;
 mod needs;
 mod reports;
 mod reseal;
-mod standing;
 
+pub use entries::{KeyGroup, KeyOverviewEntry};
 pub use needs::{KeyDependent, KeyNeed, NeedExtent};
-pub use standing::{KeyGroup, KeyStanding};
 
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -99,7 +99,7 @@ impl KeyRotations {
             }
         }
         let stored = StoredNeeds::count(self.ports.as_ref(), &view.state, &mut omissions).await;
-        let mut kinds = standing::groups(&reported, &stored, now);
+        let mut kinds = entries::groups(&reported, &stored, now);
 
         if let Err(why) = self.list_users(&mut kinds, may(Permission::UserRead)).await {
             omissions.push(format!("The users of old keys are not listed: {why}."));
@@ -123,17 +123,17 @@ impl KeyRotations {
     /// Adds their users to the keys that are not current. The error says why that is not possible.
     async fn list_users(&self, kinds: &mut [KeyGroup], is_permitted: bool) -> Result<(), String> {
         let Some(users) = self.ports.as_ref().and_then(|ports| ports.users.as_ref()) else { return Ok(()) };
-        for standing in kinds.iter_mut().flat_map(|group| &mut group.keys) {
-            let Some(what) = credential_of(standing.key.kind) else { continue };
-            let has_users = standing.needs.iter().any(|need| matches!(need.extent, NeedExtent::Count(_)));
-            if standing.key.stage == KeyStage::Current || !has_users {
+        for entry in kinds.iter_mut().flat_map(|group| &mut group.keys) {
+            let Some(what) = credential_of(entry.key.kind) else { continue };
+            let has_users = entry.needs.iter().any(|need| matches!(need.extent, NeedExtent::Count(_)));
+            if entry.key.stage == KeyStage::Current || !has_users {
                 continue;
             }
             if !is_permitted {
                 return Err(format!("that needs {}", Permission::UserRead.as_str()));
             }
-            let listed = users.store.users_of_key(what, &standing.key.reference, USERS_LISTED_MAX).await;
-            standing.users = listed.map_err(|error| {
+            let listed = users.store.users_of_key(what, &entry.key.reference, USERS_LISTED_MAX).await;
+            entry.users = listed.map_err(|error| {
                 tracing::warn!(error = with_causes(&error), "users of an old key not listed");
                 error.to_string()
             })?;

@@ -1,8 +1,8 @@
 //! The steps of a rotation, as the overview sees them.
 
+use super::entries::{KeyGroup, groups};
 use super::needs::StoredNeeds;
 use super::reports::{HeldKeysNote, ReportedKeys};
-use super::standing::{KeyGroup, groups};
 use crate::ports::HeldKeyKind::{Backup, Cluster, Pepper, Root, Signing};
 use crate::ports::{CountsByKey, HeldKey, HeldKeyKind, KeyStage};
 use domain::Timestamp;
@@ -41,7 +41,7 @@ fn group(kind: HeldKeyKind, reported: &ReportedKeys, count: Option<u64>) -> KeyG
 }
 
 fn can_remove_a(group: &KeyGroup) -> bool {
-    group.keys.iter().any(|standing| standing.key.name == "a" && standing.keep_because.is_none())
+    group.keys.iter().any(|entry| entry.key.name == "a" && entry.keep_because.is_none())
 }
 
 /// Also checks that the key `a` can be removed exactly if the step says so.

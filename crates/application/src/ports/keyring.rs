@@ -38,7 +38,7 @@ pub trait Keyring: Send + Sync {
 
     /// The cipher for dry runs in a project without a seed. It is the same until the process ends, and never stored.
     /// Fails if the node has no root key.
-    fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault>;
+    fn dry_run_cipher(&self) -> Result<Arc<dyn ValueCipher>, KeyFault>;
 }
 
 /// Authenticated encryption with the seeds of one project. Only the current seed seals.

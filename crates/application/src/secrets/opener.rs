@@ -33,11 +33,11 @@ impl Opener {
         state: Arc<State>,
         project: &ProjectName,
     ) -> Self {
-        // The seed of a trial state has no name.
+        // The seed of a planned state has no name.
         let cipher = match (keyring, state.seed(project).filter(|row| !row.seed.id.is_empty())) {
             (None, _) => Err(KeyFault::NotConfigured),
             (Some(keyring), Some(row)) => keyring.cipher(row).await,
-            (Some(keyring), None) => keyring.trial(),
+            (Some(keyring), None) => keyring.dry_run_cipher(),
         };
         Self { cipher, state }
     }

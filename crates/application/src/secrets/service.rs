@@ -65,7 +65,7 @@ impl SecretValues {
     /// The keyring, if it has a root key.
     pub(crate) fn usable_keyring(&self, state: &State) -> Result<&dyn Keyring, SecretError> {
         let keyring = self.keyring.as_deref().ok_or(KeyFault::NotConfigured);
-        let usable = keyring.and_then(|keyring| keyring.trial().map(|_| keyring));
+        let usable = keyring.and_then(|keyring| keyring.dry_run_cipher().map(|_| keyring));
         usable.map_err(|fault| SecretError::of_key(fault, state))
     }
 

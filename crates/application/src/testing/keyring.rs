@@ -46,7 +46,7 @@ impl Keyring for FakeKeyring {
         Ok(Arc::new(FakeCipher { seed: row.seed.id.clone(), earlier, counter: self.counter.clone() }))
     }
 
-    fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
+    fn dry_run_cipher(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
         Ok(Arc::new(FakeCipher { seed: String::new(), earlier: Vec::new(), counter: self.counter.clone() }))
     }
 }

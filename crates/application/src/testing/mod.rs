@@ -1,13 +1,13 @@
-//! Fakes of all ports, an application built on the fakes, and the contract tests that fakes and real adapters must both
-//! pass. Only for tests; production code does not use this module.
+//! Fakes of all ports, an application built on the fakes, and the conformance tests that fakes and real adapters must
+//! both pass. Only for tests; production code does not use this module.
 
 mod archive;
 mod clock;
-pub mod contract;
+pub mod conformance;
 mod endpoints;
 pub mod identity;
 #[cfg(feature = "testing")]
-pub mod identity_contract;
+pub mod identity_conformance;
 mod ids;
 mod keyring;
 mod keys;

@@ -8,17 +8,17 @@ use std::sync::Arc;
 /// Compiles every schema with [`SchemaEngine::compile_exported`].
 pub(super) struct ImportEngine {
     inner: Arc<dyn SchemaEngine>,
-    is_trial: bool,
+    is_planning: bool,
 }
 
 impl ImportEngine {
     pub(super) fn new(inner: Arc<dyn SchemaEngine>) -> Self {
-        Self { inner, is_trial: false }
+        Self { inner, is_planning: false }
     }
 
-    /// An engine that bypasses the cache, because the versions in a trial are not really registered.
-    pub(super) fn for_trial(inner: Arc<dyn SchemaEngine>) -> Self {
-        Self { inner, is_trial: true }
+    /// An engine that bypasses the cache, because the versions in a planned state are not really registered.
+    pub(super) fn for_planning(inner: Arc<dyn SchemaEngine>) -> Self {
+        Self { inner, is_planning: true }
     }
 }
 
@@ -39,7 +39,7 @@ impl SchemaEngine for ImportEngine {
         version: SchemaVersion,
         archive: &dyn Archive,
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
-        if self.is_trial {
+        if self.is_planning {
             return Err(SchemaFault::Missing(id.name.to_string(), version.0));
         }
         self.inner.committed(id, version, archive).await

@@ -10,7 +10,7 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::projects::{BaseChange, UpdateEnvironment};
 use crate::request::{RequestContext, yield_now};
-use crate::write::{Trial, WriteOutcome};
+use crate::write::{PlannedState, WriteOutcome};
 use domain::access::authorize_somewhere;
 use domain::{
     Binding, ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, ProjectName, Rejection,
@@ -75,7 +75,7 @@ pub struct Import {
     pub(super) known: ImportIndex,
     pub(super) report: ImportReport,
     /// A copy of the state plus the schemas that are planned but not registered yet.
-    pub(super) trial: Option<Trial>,
+    pub(super) planned_state: Option<PlannedState>,
     /// With `Replace`: the configs not to delete. In a scheduled import: those of the file.
     pub(super) configs_to_keep: BTreeSet<ConfigId>,
     /// With `Replace`: the schemas that these configs are bound to.
@@ -137,7 +137,7 @@ impl Transfer {
                 given
             },
             known: ImportIndex::default(),
-            trial: None,
+            planned_state: None,
             report: ImportReport { revision: view.state.revision(), ..ImportReport::default() },
             configs_to_keep: BTreeSet::new(),
             bound_schemas: BTreeSet::new(),
@@ -314,7 +314,7 @@ impl Import {
         }
 
         // The planned schemas are registered now, so the next window finds them in the real state.
-        self.trial = None;
+        self.planned_state = None;
         Box::pin(self.execute(planned)).await;
         self.known.planned_bytes = 0;
     }

@@ -14,7 +14,7 @@ use crate::ports::{CompiledSchema, SchemaFault, View};
 use crate::projects::{BaseChange, CreateEnvironment, UpdateEnvironment};
 use crate::request::RequestContext;
 use crate::schemas::{CreateSchema, Schemas, UpdateSchema};
-use crate::write::Trial;
+use crate::write::PlannedState;
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
     Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Environment, EnvironmentId, EnvironmentName,
@@ -144,7 +144,7 @@ impl Import {
         }
 
         let live = view.state.schema(&id);
-        let with_planned = self.trial.as_ref().map_or_else(|| view.clone(), Trial::now);
+        let with_planned = self.planned_state.as_ref().map_or_else(|| view.clone(), PlannedState::now);
         let equal_version = match live {
             Some(live) => self.known.find(&with_planned, live, record, newest)?,
             None => None,
@@ -200,7 +200,7 @@ impl Import {
         Ok(Some(ImportAction::Schema { id, record: record.clone(), new }))
     }
 
-    /// Registers the version in the in-memory trial state, with the same use case as the real import. If a reference
+    /// Registers the version in the in-memory planned state, with the same use case as the real import. If a reference
     /// would change its meaning, refuses the newest version and skips an older one.
     async fn try_schema(
         &mut self,
@@ -212,11 +212,13 @@ impl Import {
     ) -> Result<VersionSlot, Error> {
         let writer = &self.tools.writer;
         let route = &self.ctx.route;
-        let trial =
-            self.trial.get_or_insert_with(|| Trial::new(&writer.replica, view.clone(), route)).clone();
-        let engine = std::sync::Arc::new(ImportEngine::for_trial(self.tools.engine.clone()));
-        let schemas = Schemas::new(writer.on_trial(trial.clone(), engine.clone()), engine);
-        let view = trial.now();
+        let planned_state = self
+            .planned_state
+            .get_or_insert_with(|| PlannedState::new(&writer.replica, view.clone(), route))
+            .clone();
+        let engine = std::sync::Arc::new(ImportEngine::for_planning(self.tools.engine.clone()));
+        let schemas = Schemas::new(writer.on_planned_state(planned_state.clone(), engine.clone()), engine);
+        let view = planned_state.now();
         // The write goes to the copy of the state. It is no dry run, because later records must see this version.
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
 

@@ -24,7 +24,7 @@ impl Writer {
     ) -> Result<Vec<ChangeWarning>, Error> {
         let is_concerned = matches!(ctx.route, ChangeRoute::Propose(_) | ChangeRoute::Review(_))
             || matches!(command, Command::Policy(_));
-        if self.is_trial || !is_concerned {
+        if self.is_planning || !is_concerned {
             return Ok(Vec::new());
         }
         let Some(project) = command.properties().project else { return Ok(Vec::new()) };

@@ -1,4 +1,4 @@
-//! The standing of a change request, as one caller may see it.
+//! The status of a change request, as one caller may see it.
 
 use crate::cohorts::RolloutProgress;
 use crate::commit::ChangeWarning;

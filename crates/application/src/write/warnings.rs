@@ -22,8 +22,8 @@ impl Writer {
         let now = self.replica.now();
         let mut warnings = Vec::new();
         let mut occasion = WarningOccasion::Preview;
-        if self.is_trial {
-            warnings = self.freezes_of_trial(ctx, &view, command);
+        if self.is_planning {
+            warnings = self.freezes_ahead(ctx, &view, command);
         } else if ctx.route.schedule().is_some() {
             view = Box::pin(ScheduledView::of(ctx, view, &command.layers(), now)).await?.view;
         } else if self.becomes_request(ctx, command) {
@@ -38,8 +38,8 @@ impl Writer {
         Ok(warnings)
     }
 
-    /// Warns of the freezes that the command would meet, because on a trial state they do not refuse it.
-    fn freezes_of_trial(&self, ctx: &RequestContext, view: &View, command: &Command) -> Vec<ChangeWarning> {
+    /// Warns of the freezes that the command would meet, because on a planned state they do not refuse it.
+    fn freezes_ahead(&self, ctx: &RequestContext, view: &View, command: &Command) -> Vec<ChangeWarning> {
         let Some(project) = command.properties().project else { return Vec::new() };
         let now = self.replica.now();
         let subjects = command.layers().into_iter().cloned().map(ChangeSubject::Config).collect();

@@ -1,10 +1,10 @@
 //! The steps that all writes share.
 
 use super::outcome::WriteOutcome;
+use super::planned_state::PlannedState;
 use super::queues::WriteQueues;
 use super::routes::routed;
 use super::summary::summary;
-use super::trial::Trial;
 use crate::change_warnings::freeze_warnings;
 use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
 use crate::cohorts::Cohorts;
@@ -40,8 +40,8 @@ pub(crate) struct Writer {
     /// The servers that the plan of a rollout may name.
     metrics: Option<Arc<dyn MetricSource>>,
     pub(super) queues: Arc<WriteQueues>,
-    /// Whether the state is a [`Trial`], on which commands take no route.
-    pub(super) is_trial: bool,
+    /// Whether the state is a [`PlannedState`], on which commands take no route.
+    pub(super) is_planning: bool,
 }
 
 debug_by_name!(Writer);
@@ -63,20 +63,24 @@ impl Writer {
             cohorts,
             metrics,
             queues: Arc::default(),
-            is_trial: false,
+            is_planning: false,
         })
     }
 
-    /// A writer whose changes reach only the trial. The engine must not cache the trial's schemas.
-    pub(crate) fn on_trial(&self, trial: Trial, engine: Arc<dyn SchemaEngine>) -> Arc<Self> {
-        let trial = Arc::new(trial);
-        let replica = LocalReplica::new(trial.clone(), self.replica.env.clone());
+    /// A writer whose changes reach only the planned state. The engine must not cache the planned state's schemas.
+    pub(crate) fn on_planned_state(
+        &self,
+        planned_state: PlannedState,
+        engine: Arc<dyn SchemaEngine>,
+    ) -> Arc<Self> {
+        let planned_state = Arc::new(planned_state);
+        let replica = LocalReplica::new(planned_state.clone(), self.replica.env.clone());
         Arc::new(Self {
             checks: DocumentChecks { replica: replica.clone(), engine, secrets: self.checks.secrets.clone() },
-            committer: Committer::new(replica.clone(), trial),
+            committer: Committer::new(replica.clone(), planned_state),
             replica,
             queues: Arc::default(),
-            is_trial: true,
+            is_planning: true,
             ..self.clone()
         })
     }
@@ -129,7 +133,7 @@ impl Writer {
     ) -> CommitFuture<'a, ()> {
         Box::pin(async move {
             let system = RequestContext::new(Actor::System, ctx.request_id.clone());
-            if !self.is_trial {
+            if !self.is_planning {
                 let secrets = &self.checks.secrets;
                 return secrets.ensure_seed(&system, &self.replica, &self.committer, project).await.map(drop);
             }
@@ -178,7 +182,7 @@ impl Writer {
 
             let mut command = self.routed(ctx, command);
             // A change request meets the contracts again when it is applied.
-            if let Some(verdicts) = verdicts.filter(|_| !self.is_trial && !ctx.route.is_proposal()) {
+            if let Some(verdicts) = verdicts.filter(|_| !self.is_planning && !ctx.route.is_proposal()) {
                 command =
                     Command::Contract(ContractCommand::Checked { verdicts, command: Box::new(command) });
             }
@@ -197,7 +201,7 @@ impl Writer {
     }
 
     pub(super) fn becomes_request(&self, ctx: &RequestContext, command: &Command) -> bool {
-        ctx.route.is_proposal() && !self.is_trial && command.is_reviewable()
+        ctx.route.is_proposal() && !self.is_planning && command.is_reviewable()
     }
 
     /// The outcome of a proposal that needs no new request: it is a retry, or it would change nothing.
@@ -262,7 +266,7 @@ impl Writer {
     }
 
     pub(super) fn routed(&self, ctx: &RequestContext, command: Command) -> Command {
-        if self.is_trial { command } else { routed(ctx, command) }
+        if self.is_planning { command } else { routed(ctx, command) }
     }
 
     /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed. A new

@@ -15,8 +15,8 @@ async fn a_lift_covers_unknown_networks_and_no_other_account() {
         assert_eq!(refused(sign_in.login(&hotel, login(name, "wrong")).await), "SignInFailed");
     }
     assert_eq!(refused(delays.lift(&own, &ann.id).await), "Invalid");
-    let standing = delays.get(&world.test.admin, &ann.id).await.expect("permitted");
-    assert_eq!((standing.failures, standing.delay_ms), (5, 1000));
+    let status = delays.get(&world.test.admin, &ann.id).await.expect("permitted");
+    assert_eq!((status.failures, status.delay_ms), (5, 1000));
     delays.lift(&world.test.admin, &ann.id).await.expect("permitted");
     sign_in.login(&hotel, login("ann", PASSWORD)).await.expect("no delay");
     assert_eq!(refused(sign_in.login(&hotel, login("bob", PASSWORD)).await), "TooManyAttempts");

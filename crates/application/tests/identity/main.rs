@@ -32,11 +32,11 @@ mod two_clusters;
 mod world;
 
 use application::testing::identity::MemoryIdentityStore;
-use application::testing::identity_contract::{Stores, all};
+use application::testing::identity_conformance::{Stores, all};
 use std::sync::Arc;
 
 #[tokio::test]
-async fn the_fakes_pass_the_contract_of_the_stores() {
+async fn the_fake_stores_pass_the_conformance_tests() {
     all(async || {
         let store = Arc::new(MemoryIdentityStore::default());
         Stores {

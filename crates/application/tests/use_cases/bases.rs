@@ -273,8 +273,9 @@ async fn configs_that_lose_an_inherited_schema_are_named() {
     let configs = &world.test.application.configs;
     let admin = &world.test.admin;
     let request = put_request("a", r#"{"x":2}"#, BindingChange::Set(None), at(1));
-    let trial = RequestContext { dry_run: true, ..admin.clone() };
-    let planned = configs.put(&trial, request.clone()).await.and_then(WriteOutcome::changed).expect("valid");
+    let dry_run = RequestContext { dry_run: true, ..admin.clone() };
+    let planned =
+        configs.put(&dry_run, request.clone()).await.and_then(WriteOutcome::changed).expect("valid");
     assert_eq!(planned.unbound, [of("eu", "a"), of("prod", "a")]);
     let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
     let shown = |effect: &Effect| {
@@ -295,7 +296,7 @@ async fn configs_that_lose_an_inherited_schema_are_named() {
 async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
     let world = World::layered().await;
     world.put("a", "1").await;
-    let trial = RequestContext { dry_run: true, ..world.test.admin.clone() };
+    let dry_run = RequestContext { dry_run: true, ..world.test.admin.clone() };
     let id = environment("eu");
     let base = BaseChange::Set(None);
     let request = UpdateEnvironment { id, expected: None, base, is_abstract: None, description: None };
@@ -303,7 +304,7 @@ async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
         .test
         .application
         .projects
-        .update_environment(&trial, request)
+        .update_environment(&dry_run, request)
         .await
         .and_then(WriteOutcome::changed)
         .expect("valid");

@@ -144,12 +144,20 @@ async fn the_replicated_state_enforces_the_rule_from_format_version_3() {
 #[tokio::test]
 async fn a_dry_run_counts_the_inherited_documents_that_the_caller_may_not_read() {
     let world = World::bound_below(3).await;
-    let trial = RequestContext { dry_run: true, ..world.writer_of(&["default"]).await };
+    let dry_run = RequestContext { dry_run: true, ..world.writer_of(&["default"]).await };
     let put = put_request("a", r#"{"n":1}"#, BindingChange::Keep, Precondition::Any);
-    let planned =
-        world.test.application.configs.put(&trial, put).await.and_then(WriteOutcome::changed).expect("valid");
+    let planned = world
+        .test
+        .application
+        .configs
+        .put(&dry_run, put)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("valid");
     let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
-    let shown: Vec<_> =
-        effects.iter().map(|one| (one.name.as_str(), one.unreadable, one.after.is_some())).collect();
+    let shown: Vec<_> = effects
+        .iter()
+        .map(|effect| (effect.name.as_str(), effect.unreadable, effect.after.is_some()))
+        .collect();
     assert_eq!(shown, [("p/default/a", 0, true), ("p/*", 2, false)]);
 }

@@ -45,16 +45,16 @@ mod watch;
 mod webhooks;
 mod world;
 
-use application::testing::{SingleNode, application, contract};
+use application::testing::{SingleNode, application, conformance};
 
 #[tokio::test]
-async fn the_fake_passes_the_contract() {
+async fn the_fake_passes_the_conformance_tests() {
     let node = SingleNode::new();
-    contract::check_all(&node, &node).await;
+    conformance::check_all(&node, &node).await;
 }
 
 #[tokio::test]
-async fn the_contract_passes_on_a_cluster_with_data() {
+async fn the_conformance_tests_pass_on_a_cluster_with_data() {
     let test = application();
-    contract::check_all(&*test.node, &*test.node).await;
+    conformance::check_all(&*test.node, &*test.node).await;
 }

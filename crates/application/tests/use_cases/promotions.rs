@@ -100,12 +100,12 @@ async fn a_value_that_both_changed_needs_a_decision() {
             r#"{"pool":9,"url":"staging"}"#,
         ),
     ] {
-        let trial = RequestContext { dry_run: true, ..world.test.admin.clone() };
+        let dry_run = RequestContext { dry_run: true, ..world.test.admin.clone() };
         let planned = world
             .test
             .application
             .transactions
-            .promote(&trial, request)
+            .promote(&dry_run, request)
             .await
             .and_then(WriteOutcome::changed)
             .expect("decided");

@@ -25,7 +25,7 @@ impl World {
             .item
     }
 
-    async fn churn(&self, key: &str) {
+    async fn put_and_delete(&self, key: &str) {
         self.put(key, "1").await;
         self.delete(key).await;
     }
@@ -55,8 +55,8 @@ impl World {
 async fn a_purge_frees_the_history_and_versions_are_not_reused() {
     let world = World::new().await;
     world.put("a", "0").await;
-    world.churn("a").await;
-    world.churn("b").await;
+    world.put_and_delete("a").await;
+    world.put_and_delete("b").await;
     world.put("live", "1").await;
     assert_eq!(world.purge(&everything()).await, PurgeReport { purged: 2, kept: 0, more: false });
     assert_eq!(world.test.node.state().usage(&project("p")).history, HistorySize::default());
@@ -142,11 +142,11 @@ async fn a_purge_does_not_hide_a_deletion_from_an_earlier_check() {
 async fn a_selection_limits_time_environment_and_number() {
     let world = World::new().await;
     world.environment("other", None, false).await.expect("created");
-    world.churn("old").await;
+    world.put_and_delete("old").await;
     world.test.clock.advance(10);
     let before = Some(world.test.ports.env.clock.now());
     for n in 0..=PURGED_CONFIGS_MAX {
-        world.churn(&format!("new{n}")).await;
+        world.put_and_delete(&format!("new{n}")).await;
     }
     let environments = [environment("other").name].into();
     assert_eq!(world.purge(&PurgeSelection { environments, ..everything() }).await.purged, 0);
@@ -160,9 +160,9 @@ async fn deleted_configs_expire_only_by_a_policy_or_with_their_project() {
     let world = World::new().await;
     let app = &world.test.application;
     let admin = &world.test.admin;
-    world.churn("old").await;
+    world.put_and_delete("old").await;
     world.test.clock.advance(100 * DAY_MS);
-    world.churn("new").await;
+    world.put_and_delete("new").await;
     assert_eq!(world.expire().await, 0);
     app.purges.set_policy(admin, project("p"), Some(DAY_MS)).await.expect("permitted");
     assert_eq!((world.expire().await, world.tombstones()), (1, vec!["new".to_owned()]));
@@ -177,7 +177,7 @@ async fn deleted_configs_expire_only_by_a_policy_or_with_their_project() {
 #[tokio::test]
 async fn a_purge_needs_its_permission_and_format_and_names_only_readable_configs() {
     let world = World::new().await;
-    world.churn("a").await;
+    world.put_and_delete("a").await;
     let purges = &world.test.application.purges;
     let deleter = world.key(&[Permission::DocumentDelete, Permission::DocumentWrite]).await;
     assert!(purges.purge(&deleter, &everything()).await.is_err());

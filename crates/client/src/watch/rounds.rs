@@ -29,10 +29,10 @@ const START_GRACE: Duration = Duration::from_secs(2);
 
 /// Remembers how a stream fares. Clones share it.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct NodeRounds(watch::Sender<StreamStanding>);
+pub(crate) struct NodeRounds(watch::Sender<StreamStatus>);
 
 #[derive(Debug, Default)]
-struct StreamStanding {
+struct StreamStatus {
     failure: Option<String>,
     /// Whether a node has accepted the stream since its last failure.
     is_accepted: bool,
@@ -48,8 +48,8 @@ impl NodeRounds {
     /// only busy, and more streams would delay it further, so it gets more time.
     pub(crate) async fn start_overdue(&self, limit: Duration) {
         sleep(limit).await;
-        let mut standing = self.0.subscribe();
-        drop(timeout(patient(START_GRACE), standing.wait_for(|standing| !standing.is_accepted)).await);
+        let mut status = self.0.subscribe();
+        drop(timeout(patient(START_GRACE), status.wait_for(|status| !status.is_accepted)).await);
     }
 
     pub(crate) fn longest_pause() -> Duration {
@@ -57,7 +57,7 @@ impl NodeRounds {
     }
 
     pub(super) fn set_failure(&self, failure: Option<String>) {
-        self.0.send_replace(StreamStanding { is_accepted: failure.is_none(), failure });
+        self.0.send_replace(StreamStatus { is_accepted: failure.is_none(), failure });
     }
 
     /// Also fails if every node is too old, or is behind the id with which the call `resumes`.
@@ -73,7 +73,7 @@ impl NodeRounds {
                 let (at, node) = endpoints.current();
                 let failure = match attempt(&call, patient(mem::replace(&mut limit, ATTEMPT_TIMEOUT))).await {
                     Ok(Ok(response)) => {
-                        self.0.send_modify(|standing| standing.is_accepted = true);
+                        self.0.send_modify(|status| status.is_accepted = true);
                         return Ok(response);
                     }
                     Ok(Err(failure)) => failure,

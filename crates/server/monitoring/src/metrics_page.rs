@@ -16,7 +16,7 @@ use application::jobs::JobPhase;
 use application::ports::{Clock as _, KeyReport};
 use application::{Configs, SecretValues};
 use domain::{AlertKind, AuditEntry, ReviewCounts, Revision, Timestamp};
-use share::ShareList;
+use limiter::LimiterList;
 use std::fmt::Debug;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -46,7 +46,7 @@ pub struct MetricSources {
     pub identity: Option<Arc<dyn IdentityGaugeSource>>,
     pub tls: Option<ClientTls>,
     pub backups: Option<Arc<ScheduledBackups>>,
-    pub shares: ShareList,
+    pub limiters: LimiterList,
     pub data_dir: PathBuf,
 }
 
@@ -97,7 +97,7 @@ impl MetricsPage {
         let (hits, misses) = self.of.configs.merge_lookups();
         metrics.cache("merged_documents", hits, misses);
         self.report_jobs(stats.leads());
-        for load in self.of.shares.loads() {
+        for load in self.of.limiters.loads() {
             metrics.limit(load.name, load.used, load.max, load.waiting);
         }
         metrics

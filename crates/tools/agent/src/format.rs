@@ -2,7 +2,7 @@
 
 use guardian_client::api::Document;
 use guardian_toolkit::follow::secrets::DETAILS_WITHHELD;
-use guardian_toolkit::writer::env_file::{self, EnvDialect};
+use guardian_toolkit::writer::env_file::{self, EnvSyntax};
 use guardian_toolkit::writer::{properties, toml, yaml};
 use serde::Deserialize;
 use std::path::Path;
@@ -63,10 +63,10 @@ impl TargetFormat {
             Self::Yaml => yaml::from_json(document.as_str()).map_err(|failure| failure.message().to_owned()),
             Self::Toml => toml::write(document),
             Self::Properties => properties::write(document),
-            Self::Env => env_file::write(document, EnvDialect::Shell),
-            Self::Dotenv => env_file::write(document, EnvDialect::Dotenv),
-            Self::Docker => env_file::write(document, EnvDialect::Docker),
-            Self::Systemd => env_file::write(document, EnvDialect::Systemd),
+            Self::Env => env_file::write(document, EnvSyntax::Shell),
+            Self::Dotenv => env_file::write(document, EnvSyntax::Dotenv),
+            Self::Docker => env_file::write(document, EnvSyntax::Docker),
+            Self::Systemd => env_file::write(document, EnvSyntax::Systemd),
             Self::Raw => document.parse().map_err(|_| "only a string can be written as raw text".to_owned()),
         };
         if text.is_err() && !document.secrets().is_empty() {

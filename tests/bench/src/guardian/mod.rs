@@ -1,7 +1,7 @@
 //! Guardian through its HTTP/1.1 API: one keep-alive connection for each client.
 //!
 //! The constant parts of requests (paths, headers, the body except for its changing digits) are built once. This module
-//! depends only on the contract in `openapi.yaml`.
+//! depends only on `openapi.yaml`.
 
 mod client;
 mod load_client;

@@ -23,7 +23,7 @@ use crate::settings::Endpoints;
 const API_KEY: &str = "gdn_dev_test";
 const CONFIGS: &str = "/api/v1/projects/demo/environments/default/configs/";
 
-/// How the server departs from the contract.
+/// How the server departs from the API description.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fault {
     None,

@@ -63,7 +63,7 @@ pub fn check(events: &[Event], truth: &Truth) -> Report {
     );
     for event in events {
         if let Outcome::Odd { why, .. } = &event.outcome {
-            findings.about(Rule::Form, event, format!("the response violates the contract: {why}"));
+            findings.about(Rule::Form, event, format!("the response violates the API description: {why}"));
         }
     }
     findings.report(events.len())

@@ -67,7 +67,7 @@ pub enum Rule {
     Schema,
     /// A watcher receives every change once, in order, and nothing else.
     Watch,
-    /// A response has the form that the API contract requires.
+    /// A response has the form that the API description requires.
     Form,
 }
 

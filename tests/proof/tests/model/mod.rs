@@ -1,4 +1,4 @@
-//! An in-memory server that satisfies the API contract, with optional bugs.
+//! An in-memory server that satisfies the API description, with optional bugs.
 //!
 //! It keeps every version with its revision, so any earlier state can be read. The only state of a node is the revision
 //! that it has applied.
@@ -105,7 +105,7 @@ pub enum Bug {
     PrunedShown,
     /// Reports a retained version as pruned.
     PrunedInvented,
-    /// Returns the state at a wrong revision for a snapshot read.
+    /// Answers a read at one revision with the state of another.
     PastElsewhere,
 }
 

@@ -1,6 +1,6 @@
-//! A client that checks every response against the API contract, `openapi.yaml`.
+//! A client that checks every response against the API description, `openapi.yaml`.
 
-use crate::openapi::{check_problem, contract};
+use crate::openapi::{api_spec, check_problem};
 use crate::{Answer, EventStream, fresh_name, leaks};
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
@@ -159,13 +159,13 @@ impl Call {
         self
     }
 
-    /// Marks a request that the contract does not contain. Only the form of an error is checked.
+    /// Marks a request that the API description does not contain. Only the form of an error is checked.
     pub fn undocumented(mut self) -> Self {
         self.documented = false;
         self
     }
 
-    /// Sends the request. Panics if there is no response, or if the response violates the contract.
+    /// Sends the request. Panics if there is no response, or if the response violates the API description.
     pub async fn send(self) -> Answer {
         let what = format!("{} {}", self.method, self.path);
         self.try_send().await.unwrap_or_else(|error| panic!("{what}: {}", error.message))
@@ -193,11 +193,11 @@ impl Call {
         }
         let body = response.bytes().await?.to_vec();
         let answer = Answer { request: format!("{method} {path}"), status, headers, body };
-        contract().check(method.as_str(), &path, &answer);
+        api_spec().check(method.as_str(), &path, &answer);
         Err(TransportError { unsent: false, message: format!("{status} {}", answer.code()) })
     }
 
-    /// Sends the request. Panics if the response violates the contract.
+    /// Sends the request. Panics if the response violates the API description.
     pub async fn try_send(self) -> Result<Answer, TransportError> {
         let Self { method, path, request, documented } = self;
         let response = request.send().await?;
@@ -207,7 +207,7 @@ impl Call {
         let answer = Answer { request: format!("{method} {path}"), status, headers, body };
         leaks::answer(method.as_str(), &answer);
         if documented {
-            contract().check(method.as_str(), &path, &answer);
+            api_spec().check(method.as_str(), &path, &answer);
         } else if status >= 400 {
             let kind = answer.header("content-type");
             assert_eq!(kind, Some("application/problem+json"), "{method} {path}: {status}");

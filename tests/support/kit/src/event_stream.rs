@@ -1,7 +1,7 @@
 //! An open stream of watch events.
 
 use crate::client::TransportError;
-use crate::openapi::contract;
+use crate::openapi::api_spec;
 use reqwest::Response;
 use serde_json::Value;
 use std::time::Duration;
@@ -58,12 +58,12 @@ impl EventStream {
         }
     }
 
-    /// The next event, checked against the contract; panics if there is none.
+    /// The next event, checked against the API description; panics if there is none.
     pub async fn next(&mut self) -> StreamEvent {
         let next = self.try_next().await.unwrap_or_else(|error| panic!("{}", error.message));
         let event = next.expect("the stream is open");
         let is_of_project = self.response.url().path().ends_with("/events");
-        contract().check_event(if is_of_project { "project" } else { &event.event }, &event.data());
+        api_spec().check_event(if is_of_project { "project" } else { &event.event }, &event.data());
         event
     }
 

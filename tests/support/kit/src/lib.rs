@@ -1,6 +1,6 @@
 //! The test kit: real processes, clients that check every response against `openapi.yaml`, and waiting with
 //! deadlines. It uses only the program's external interfaces: its command line, its settings and its HTTP
-//! contract.
+//! API.
 
 mod answer;
 mod binary;
@@ -41,7 +41,7 @@ pub use latency::report_latency;
 pub use leader::{agreed_leader, term};
 pub use metrics::Metrics;
 pub use node::{Node, NodeConfig};
-pub use openapi::{Contract, contract};
+pub use openapi::{ApiSpec, api_spec};
 pub use ports::free_ports;
 pub use print::print;
 pub use project::{Project, fresh_name};

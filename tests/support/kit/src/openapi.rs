@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 /// An API document with a cached validator for each response body.
 #[derive(Debug)]
-pub struct Contract {
+pub struct ApiSpec {
     document: Value,
     components: Value,
     /// The path templates, each with its segments. A parameter is `None`.
@@ -18,18 +18,18 @@ pub struct Contract {
 }
 
 /// The committed `openapi.yaml`, parsed once per process.
-pub fn contract() -> &'static Contract {
-    static CONTRACT: LazyLock<Contract> = LazyLock::new(|| {
+pub fn api_spec() -> &'static ApiSpec {
+    static API_SPEC: LazyLock<ApiSpec> = LazyLock::new(|| {
         let path = workspace().join("openapi.yaml");
         let text = std::fs::read_to_string(&path)
             .unwrap_or_else(|error| panic!("{}: {error}; `guardian openapi` writes it", path.display()));
-        Contract::new(yaml_serde::from_str(&text).expect("openapi.yaml is YAML"))
+        ApiSpec::new(yaml_serde::from_str(&text).expect("openapi.yaml is YAML"))
     });
-    &CONTRACT
+    &API_SPEC
 }
 
-impl Contract {
-    /// A contract from an `OpenAPI` 3.1 document.
+impl ApiSpec {
+    /// Reads an `OpenAPI` 3.1 document.
     pub fn new(document: Value) -> Self {
         assert!(
             document["openapi"].as_str().is_some_and(|version| version.starts_with("3.1")),
@@ -53,7 +53,7 @@ impl Contract {
         paths.iter().flat_map(of).collect()
     }
 
-    /// Whether the contract documents this operation; `template` is its path template.
+    /// Whether the API description documents this operation; `template` is its path template.
     pub fn has(&self, method: &str, template: &str) -> bool {
         self.document["paths"][template].get(method.to_lowercase()).is_some()
     }
@@ -63,7 +63,7 @@ impl Contract {
         self.path(path).map(|(template, _)| template.as_str())
     }
 
-    /// Panics unless the contract permits this response to `method` on `path`, which is a path or its
+    /// Panics unless the API description permits this response to `method` on `path`, which is a path or its
     /// template.
     #[track_caller]
     pub fn check(&self, method: &str, path: &str, answer: &Answer) {
@@ -153,7 +153,8 @@ impl Contract {
     pub fn check_examples(&self) {
         let mut missing = Vec::new();
         let paths = self.document["paths"].as_object().expect("the document has paths").values();
-        for operation in paths.flat_map(|item| item.as_object().into_iter().flatten()).map(|(_, one)| one) {
+        for operation in paths.flat_map(|item| item.as_object().into_iter().flatten()).map(|(_, fault)| fault)
+        {
             let responses = operation["responses"].as_object().into_iter().flatten();
             let good = responses.filter(|(status, _)| status.starts_with('2')).map(|(_, response)| response);
             for part in good.map(|response| self.resolve(response)).chain([&operation["requestBody"]]) {
@@ -191,7 +192,7 @@ impl Contract {
             assert!(
                 fault.is_none(),
                 "{name} without a dry run: {}",
-                fault.map(|one| one.to_string()).unwrap_or_default()
+                fault.map(|fault| fault.to_string()).unwrap_or_default()
             );
         }
     }
@@ -200,7 +201,7 @@ impl Contract {
         let schema = self.resolve(schema);
         let parts = ["allOf", "anyOf", "oneOf"].iter().filter_map(|name| schema[*name].as_array()).flatten();
         let items =
-            [&schema["items"], &schema["properties"]["items"]].into_iter().filter(|one| one.is_object());
+            [&schema["items"], &schema["properties"]["items"]].into_iter().filter(|items| items.is_object());
         schema.get("example").is_some() || parts.chain(items).any(|part| self.has_example(part))
     }
 
@@ -210,7 +211,7 @@ impl Contract {
         pointer.map_or(part, |pointer| self.document.pointer(pointer).unwrap_or(&Value::Null))
     }
 
-    /// Panics unless the contract permits this data of a watch event.
+    /// Panics unless the API description permits this data of a watch event.
     #[track_caller]
     pub fn check_event(&self, event: &str, data: &Value) {
         let schema = match event {
@@ -278,7 +279,7 @@ fn take_common(body: &mut Value, is_dry_run: bool) -> Result<Value, String> {
     Ok(Value::Object(common))
 }
 
-/// Checks the members that every problem has, including problems that the contract does not contain.
+/// Checks the members that every problem has, including problems that the API description does not contain.
 pub(crate) fn check_problem(answer: &Answer) -> Result<(), String> {
     let body: Value = serde_json::from_slice(&answer.body).map_err(|error| error.to_string())?;
     let text = |name: &str| body[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);

@@ -137,7 +137,7 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
     let progress = summary.progress.as_ref()?;
     let stage = stage_number(summary)?;
     let stage_body = |(expected, number): (&u32, u32)| {
-        let standing = match summary.ending {
+        let label = match summary.ending {
             _ if number > stage => "pending",
             _ if number < stage => "passed",
             None => "running",
@@ -145,7 +145,7 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
             Some(_) => "stopped",
         };
         let started_at = rollout.stages.get(number as usize - 1).map(|begun| begun.at.to_string());
-        StageProgressBody { state: standing.to_owned(), expected: *expected, started_at }
+        StageProgressBody { state: label.to_owned(), expected: *expected, started_at }
     };
     let member = |member: &CohortMember| CohortInstanceBody {
         id: member.name.to_string(),

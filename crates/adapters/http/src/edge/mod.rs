@@ -21,8 +21,8 @@ use crate::extract::asked_wait;
 use crate::problem::{Code, Problem};
 use crate::reply::REVISION;
 use crate::request_info::RequestInfo;
-use crate::shares::{ResponseBudget, ResponseReservation};
 use crate::state::Api;
+use crate::tenant_limits::{ResponseBudget, ResponseReservation};
 use audit::AuditedRequest;
 use axum::body::HttpBody as _;
 use axum::extract::Request;
@@ -30,8 +30,8 @@ use axum::response::{IntoResponse as _, Response};
 use domain::RequestId;
 use futures::future::BoxFuture;
 use http::{HeaderMap, HeaderName, HeaderValue};
+use limiter::RequestTimes;
 use observe::RequestObserver;
-use share::RequestTimes;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -114,7 +114,7 @@ where
         let is_strict = is_strict_client(request.headers());
 
         let answering = self.inner.call(request);
-        let serving = Box::pin(share::with_deadline(deadline, async move {
+        let serving = Box::pin(limiter::with_deadline(deadline, async move {
             let Ok(response) = answering.await;
             // Compression comes first, so that the budget is charged for the bytes that stay in memory.
             let response = compress::whole(response, coding).await;

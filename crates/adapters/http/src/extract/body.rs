@@ -5,9 +5,9 @@
 use crate::media_type::is_media_type;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
-use crate::shares::TenantThreads;
 use crate::state::Api;
 use crate::strict::Strict;
+use crate::tenant_limits::TenantThreads;
 use axum::body::BodyDataStream;
 use axum::extract::{FromRequest, Request};
 use bytes::{Bytes, BytesMut};

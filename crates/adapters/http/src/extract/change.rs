@@ -65,7 +65,7 @@ impl FromRequestParts<Api> for ChangeContext {
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Problem> {
         let Caller(ctx) = Caller::from_request_parts(parts, api).await?;
-        let Query(trial) = Query::<DryRunQuery>::from_request_parts(parts, api).await?;
+        let Query(dry_run_query) = Query::<DryRunQuery>::from_request_parts(parts, api).await?;
         let Query(MessageQuery { message }) = Query::from_request_parts(parts, api).await?;
         let message = (!message.as_str().is_empty()).then_some(message);
         let key = idempotency_key(&parts.headers)?;
@@ -75,7 +75,7 @@ impl FromRequestParts<Api> for ChangeContext {
             Some(_) => Query::<RouteQuery>::from_request_parts(parts, api).await?.0.route()?,
             None => ChangeRoute::Direct,
         };
-        let ctx = RequestContext { dry_run: trial.dry_run, route, origin, ..ctx };
+        let ctx = RequestContext { dry_run: dry_run_query.dry_run, route, origin, ..ctx };
 
         // A digest of the head and the body tells a retry from another request with the same idempotency key. The head
         // is stored now, so that a large body can be hashed on the thread that parses it.

@@ -45,7 +45,7 @@ type KeyedLimiter = RateLimiter<u64, Buckets, TokioClock, StateInformationMiddle
 
 /// The limiters of the node.
 pub(crate) struct RateLimits {
-    limiters: Arc<[Option<Limiter>; Class::ALL.len()]>,
+    limiters: Arc<[Option<ClassLimiter>; Class::ALL.len()]>,
     hasher: RandomState,
     /// Passes usage to the other members; `None` if the limits hold for each node.
     members: Option<Arc<MemberExchange>>,
@@ -70,7 +70,7 @@ impl From<LimitExcess> for Problem {
 
 impl RateLimits {
     pub(crate) fn new(rules: &LimitRules) -> Self {
-        let limiter = |class: Class| class.limit(rules).and_then(|limit| Limiter::new(class, limit));
+        let limiter = |class: Class| class.limit(rules).and_then(|limit| ClassLimiter::new(class, limit));
         Self { limiters: Arc::new(Class::ALL.map(limiter)), hasher: RandomState::new(), members: None }
     }
 
@@ -133,7 +133,7 @@ pub(crate) fn network(address: IpAddr) -> IpAddr {
 }
 
 /// The limiter of one class.
-struct Limiter {
+struct ClassLimiter {
     class: Class,
     limit: RateLimit,
     keyed: KeyedLimiter,
@@ -147,7 +147,7 @@ struct Limiter {
     full: AtomicBool,
 }
 
-impl Limiter {
+impl ClassLimiter {
     fn new(class: Class, limit: RateLimit) -> Option<Self> {
         let period = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
         let quota = Quota::with_period(period)?.allow_burst(limit.requests.try_into().ok()?);

@@ -195,8 +195,8 @@ impl Problem {
     }
 }
 
-impl From<share::ShareRefusal> for Problem {
-    fn from(share::ShareRefusal { name, is_of_node, max }: share::ShareRefusal) -> Self {
+impl From<limiter::LimiterRefusal> for Problem {
+    fn from(limiter::LimiterRefusal { name, is_of_node, max }: limiter::LimiterRefusal) -> Self {
         let detail = if is_of_node {
             format!(
                 "this node has reached its limit of {max} concurrent {name}; try again later, or use another node"

@@ -9,7 +9,7 @@ use super::tls::{TlsSource, accept};
 use super::{Backlogged, ConnectionRules, EarlyClose, RequestSpans};
 use crate::client_address::TlsConnection;
 use crate::edge::ProbesOnly;
-use crate::shares::ResponseReservation;
+use crate::tenant_limits::ResponseReservation;
 use axum::Router;
 use axum::extract::ConnectInfo;
 use hyper::body::Incoming;

@@ -4,7 +4,7 @@
 use super::access::AccessLog;
 use super::connection_table::ConnectionState;
 use crate::edge::AccessRecord;
-use crate::shares::ResponseReservation;
+use crate::tenant_limits::ResponseReservation;
 use axum::body::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use hyper::rt::Executor;

@@ -6,8 +6,8 @@ use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, Proj
 use crate::openapi::{COMMON, IN_PROJECT, SECRETS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
-use crate::shares::Tenant;
 use crate::state::Api;
+use crate::tenant_limits::Tenant;
 use application::{
     ChangeResult, CommitMode, ExportHeader, Import, ImportMode, ImportReport, ImportRequest, RequestContext,
     Totals,
@@ -17,8 +17,8 @@ use axum::response::Response;
 use domain::{Message, ProjectName};
 use guardian_api::ImportReportBody;
 use http::StatusCode;
+use limiter::LimiterPortion;
 use serde_json::Value;
-use share::SharePortion;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -103,7 +103,7 @@ async fn begin(
     ctx: &RequestContext,
     asked: ImportTarget,
     lines: &mut Lines,
-) -> Result<(SharePortion<Tenant>, Import), Problem> {
+) -> Result<(LimiterPortion<Tenant>, Import), Problem> {
     let ImportTarget { project, mode, change_bases, message } = asked;
     api.app.transfer.may_import(ctx, &project).await?;
     let first = lines.first().await?;

@@ -6,7 +6,9 @@ use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
 use crate::times::rfc3339;
-use application::key_rotation::{KeyGroup, KeyNeed, KeyOverview, KeyStanding, NeedExtent, PlatformKeyAge};
+use application::key_rotation::{
+    KeyGroup, KeyNeed, KeyOverview, KeyOverviewEntry, NeedExtent, PlatformKeyAge,
+};
 use application::ports::{Freshness, HeldKeyKind, KeyStage};
 use axum::extract::State;
 use axum::response::Response;
@@ -55,29 +57,29 @@ fn group_body(group: KeyGroup) -> KeyGroupBody {
     };
     KeyGroupBody {
         kind: kind.to_owned(),
-        keys: group.keys.into_iter().map(standing_body).collect(),
+        keys: group.keys.into_iter().map(entry_body).collect(),
         differing_members: group.differing_members,
         next_step: group.next_step,
     }
 }
 
-fn standing_body(standing: KeyStanding) -> KeyStandingBody {
-    let state = match standing.key.stage {
+fn entry_body(entry: KeyOverviewEntry) -> KeyStandingBody {
+    let state = match entry.key.stage {
         KeyStage::Current => "current",
         KeyStage::Next => "next",
         KeyStage::Old => "old",
         KeyStage::Missing => "missing",
     };
     KeyStandingBody {
-        name: standing.key.name,
-        fingerprint: standing.key.fingerprint,
-        created_at: standing.key.created_at.map(rfc3339),
+        name: entry.key.name,
+        fingerprint: entry.key.fingerprint,
+        created_at: entry.key.created_at.map(rfc3339),
         state: state.to_owned(),
-        held_by: standing.held_by,
-        used_by: standing.used_by,
-        needed_by: standing.needs.into_iter().map(need_body).collect(),
-        keep_because: standing.keep_because,
-        users: standing.users,
+        held_by: entry.held_by,
+        used_by: entry.used_by,
+        needed_by: entry.needs.into_iter().map(need_body).collect(),
+        keep_because: entry.keep_because,
+        users: entry.users,
     }
 }
 

@@ -60,9 +60,9 @@ async fn get_sign_in_delay(
     Caller(ctx): Caller,
     path: UserPath,
 ) -> Result<Response, Problem> {
-    let standing = api.app.identity()?.delays.get(&ctx, &path.user).await?;
-    let delay_seconds = standing.delay_ms.unsigned_abs().div_ceil(1000);
-    Ok(Reply::json(StatusCode::OK, &SignInDelayBody { failures: standing.failures, delay_seconds })?.done())
+    let status = api.app.identity()?.delays.get(&ctx, &path.user).await?;
+    let delay_seconds = status.delay_ms.unsigned_abs().div_ceil(1000);
+    Ok(Reply::json(StatusCode::OK, &SignInDelayBody { failures: status.failures, delay_seconds })?.done())
 }
 
 /// Lift the sign-in delay of a user

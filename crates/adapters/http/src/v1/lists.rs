@@ -11,8 +11,8 @@ use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, REVEAL, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
-use crate::shares::{ReservedBytes, Tenant};
 use crate::state::Api;
+use crate::tenant_limits::{ReservedBytes, Tenant};
 use application::ports::{Consistency, Freshness};
 use application::{
     ConfigList, LIST_CONTENT_BYTES_MAX, Moment, Page, PageRequest, RequestContext, ResolvedConfig,

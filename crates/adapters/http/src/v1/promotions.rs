@@ -11,8 +11,8 @@ use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, LIST, READ, r
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
-use crate::shares::Tenant;
 use crate::state::Api;
+use crate::tenant_limits::Tenant;
 use application::{CompareEnvironments, ComparedConfig};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;

@@ -3,8 +3,8 @@
 use super::watching::enter;
 use crate::extract::{IfNoneMatch, ReadQuery, WaitQuery};
 use crate::problem::Problem;
-use crate::shares::{RequestSlot, SlotPool, Tenant};
 use crate::state::Api;
+use crate::tenant_limits::{RequestSlot, SlotPool, Tenant};
 use application::ports::{Consistency, Freshness};
 use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
 use domain::{ConfigId, ProjectName};

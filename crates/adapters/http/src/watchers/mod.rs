@@ -13,7 +13,7 @@ use application::ports::{ChangePosition, ConfigChange};
 use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
 use first_states::FirstStates;
-use share::{Share, SharePortion, ShareRules};
+use limiter::{Limiter, LimiterPortion, LimiterRules};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -36,9 +36,9 @@ pub(crate) struct Watchers {
     pub(crate) puts: Arc<EncodedPuts>,
     pub(crate) first_states: FirstStates,
     /// The watchers per project.
-    projects: Share<ProjectName>,
+    projects: Limiter<ProjectName>,
     /// The watchers per principal in a project.
-    actors: Share<(ProjectName, Actor)>,
+    actors: Limiter<(ProjectName, Actor)>,
 }
 
 /// An encoded event.
@@ -59,8 +59,8 @@ struct EventCache {
 
 /// A watcher slot, released on drop.
 pub(crate) struct WatchSlot {
-    _project: SharePortion<ProjectName>,
-    _actor: SharePortion<(ProjectName, Actor)>,
+    _project: LimiterPortion<ProjectName>,
+    _actor: LimiterPortion<(ProjectName, Actor)>,
     observer: Arc<dyn HttpObserver>,
     stopping: watch::Receiver<bool>,
 }
@@ -69,7 +69,7 @@ impl Watchers {
     pub(crate) fn new(ports: &HttpPorts) -> Self {
         let rules = &ports.watch;
         let limits = WatcherLimits::of(rules.watchers_max);
-        let share = ShareRules::new("watchers", limits.node, limits.node);
+        let slots = LimiterRules::new("watchers", limits.node, limits.node);
         Self {
             limits,
             heartbeat: rules.heartbeat,
@@ -78,8 +78,8 @@ impl Watchers {
             texts: Mutex::default(),
             puts: Arc::default(),
             first_states: FirstStates::default(),
-            projects: ports.edge.shares.add(Share::new(share)),
-            actors: Share::new(ShareRules { node_max: ShareRules::UNLIMITED, ..share }),
+            projects: ports.edge.limiters.add(Limiter::new(slots)),
+            actors: Limiter::new(LimiterRules { node_max: LimiterRules::UNLIMITED, ..slots }),
         }
     }
 

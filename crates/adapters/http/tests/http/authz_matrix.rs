@@ -74,7 +74,8 @@ impl World {
         while server.identity().services.projector.run().await.expect("the changes are in the audit") {}
         server.send("PUT", "/api/v1/groups/g", &[], r#"{"display_name":"G"}"#).await.is(200);
         server.send("PUT", "/api/v1/organisations/o", &[], r#"{"display_name":"O"}"#).await.is(200);
-        let permissions: Vec<&str> = domain::Permission::ALL.iter().map(|one| one.as_str()).collect();
+        let permissions: Vec<&str> =
+            domain::Permission::ALL.iter().map(|permission| permission.as_str()).collect();
         let mut keys = BTreeMap::from([("platform-key", server.test.admin_secret.clone())]);
         let mut names = BTreeMap::from([
             ("project", "demo".to_owned()),
@@ -149,7 +150,7 @@ impl World {
             self.prepare().await;
         }
         // Use one address per permission, so that failures with one key do not throttle the other keys.
-        let number = Permission::ALL.iter().position(|one| *one == permission).unwrap_or_default();
+        let number = Permission::ALL.iter().position(|known| *known == permission).unwrap_or_default();
         let request = self.request(endpoint, case).header("x-forwarded-for", format!("198.51.{number}.1"));
         let request = request.header("x-api-key", &self.keys[permission.as_str()]);
         let body = self.body(case);
@@ -174,8 +175,8 @@ impl World {
             path = path.replace(&format!("{{{name}}}"), value);
         }
         assert!(!path.contains('{'), "{path}: a parameter has no value");
-        let trial = if endpoint.tried { "?dry_run=true" } else { case.query };
-        let mut request = Request::builder().method(endpoint.method.as_str()).uri(format!("{path}{trial}"));
+        let query = if endpoint.tried { "?dry_run=true" } else { case.query };
+        let mut request = Request::builder().method(endpoint.method.as_str()).uri(format!("{path}{query}"));
         if !case.body.is_empty() {
             request = request.header("content-type", case.kind);
         }
@@ -275,7 +276,7 @@ async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
         answers.insert(*permission, status);
     }
     let first = answers.values().next().copied();
-    if let Some(status) = first.filter(|status| answers.values().all(|one| one == status)) {
+    if let Some(status) = first.filter(|status| answers.values().all(|answer| answer == status)) {
         write!(line, " every={status}").expect("writing to a string succeeds");
         return line;
     }
@@ -314,7 +315,7 @@ fn endpoints() -> Vec<Endpoint> {
                 id: text(&operation["operationId"]),
                 method: method.to_uppercase(),
                 path: path.clone(),
-                tried: parameters.clone().any(|one| one["name"] == "dry_run"),
+                tried: parameters.clone().any(|parameter| parameter["name"] == "dry_run"),
             });
         }
     }

@@ -41,7 +41,7 @@ fn the_committed_document_is_up_to_date() {
 #[test]
 fn every_body_has_a_valid_example() {
     let document = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
-    testkit::Contract::new(document).check_examples();
+    testkit::ApiSpec::new(document).check_examples();
 }
 
 /// Headers that the introduction of the compact document describes for all operations.
@@ -77,7 +77,8 @@ fn expanded(mut document: Value) -> Value {
         }
     };
     for item in document["paths"].as_object_mut().expect("paths").values_mut() {
-        for operation in item.as_object_mut().expect("an item").values_mut().filter(|one| one.is_object()) {
+        for operation in item.as_object_mut().expect("an item").values_mut().filter(|entry| entry.is_object())
+        {
             // An operation without authentication has no `security` in one form of the document, and an empty list in
             // the other.
             if operation["security"].is_null() {

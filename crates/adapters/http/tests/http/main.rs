@@ -1,4 +1,4 @@
-//! Tests of the API contract, in process: the real router and use cases with fake ports.
+//! Tests of the API description, in process: the real router and use cases with fake ports.
 
 mod access;
 mod actor_emails;

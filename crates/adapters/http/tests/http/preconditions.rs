@@ -83,9 +83,9 @@ async fn a_read_with_the_current_entity_tag_returns_304() {
 #[tokio::test]
 async fn no_change_ignores_a_precondition_header() {
     let server = Server::new().await;
-    let contract = server.send("GET", "/docs/openapi.json", &[], "").await.is(200).json();
+    let description = server.send("GET", "/docs/openapi.json", &[], "").await.is(200).json();
     let mut refused = 0;
-    for (path, item) in contract["paths"].as_object().expect("paths") {
+    for (path, item) in description["paths"].as_object().expect("paths") {
         for method in ["put", "post", "patch", "delete"] {
             let operation = &item[method];
             if operation["security"].is_null() {

@@ -1,7 +1,7 @@
 //! The leader's replies to membership changes.
 
 use super::proto;
-use crate::network::{ChangeError, MembershipReceipt};
+use crate::network::{ChangeError, CompletedMembershipChange};
 use application::ports::{MemberFault, MemberRefusal};
 use proto::forward_failure::Kind as FailureKind;
 use proto::member_refusal::Kind;
@@ -42,13 +42,13 @@ fn fault(kind: Kind) -> Option<MemberFault> {
     })
 }
 
-impl From<Result<MembershipReceipt, ChangeError>> for proto::MembersReply {
-    fn from(result: Result<MembershipReceipt, ChangeError>) -> Self {
+impl From<Result<CompletedMembershipChange, ChangeError>> for proto::MembersReply {
+    fn from(result: Result<CompletedMembershipChange, ChangeError>) -> Self {
         let failure = |kind: FailureKind, message| {
             Outcome::Failure(proto::ForwardFailure { kind: kind.into(), message })
         };
         let outcome = match result {
-            Ok(MembershipReceipt { revision, changed, index, leader }) => {
+            Ok(CompletedMembershipChange { revision, changed, index, leader }) => {
                 Outcome::Done(proto::MembersDone { revision, changed, index, leader })
             }
             Err(ChangeError::Rejected(outcome)) => Outcome::Rejected(outcome),
@@ -65,9 +65,9 @@ impl From<Result<MembershipReceipt, ChangeError>> for proto::MembersReply {
 
 impl proto::MembersReply {
     /// The result that the leader reported. If the reply cannot be decoded, the outcome is unknown.
-    pub fn into_result(self) -> Result<MembershipReceipt, ChangeError> {
+    pub fn into_result(self) -> Result<CompletedMembershipChange, ChangeError> {
         match self.outcome {
-            Some(Outcome::Done(done)) => Ok(MembershipReceipt {
+            Some(Outcome::Done(done)) => Ok(CompletedMembershipChange {
                 revision: done.revision,
                 changed: done.changed,
                 index: done.index,
@@ -115,7 +115,7 @@ mod tests {
             let received = proto::MembersReply::from(Err(error)).into_result().expect_err("an error");
             assert_eq!(format!("{received:?}"), sent);
         }
-        let done = MembershipReceipt { revision: 1, changed: true, index: 2, leader: 3 };
+        let done = CompletedMembershipChange { revision: 1, changed: true, index: 2, leader: 3 };
         assert_eq!(proto::MembersReply::from(Ok(done)).into_result().expect("done"), done);
     }
 }

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    ChangeError, MembershipReceipt, NodeStatus, PeerHandler, PeerIdentity, PeerListener, PeerService,
+    ChangeError, CompletedMembershipChange, NodeStatus, PeerHandler, PeerIdentity, PeerListener, PeerService,
     PeerServiceConfig, PeerTls, Peers, ProposeError, Tcp, TlsError, peer_dns_name,
 };
 use crate::log_store::{LogStore, LogStoreConfig};
@@ -99,11 +99,11 @@ impl PeerHandler for Echo {
         Ok(())
     }
 
-    async fn change_members(&self, _: Bytes) -> Result<MembershipReceipt, ChangeError> {
+    async fn change_members(&self, _: Bytes) -> Result<CompletedMembershipChange, ChangeError> {
         Err(ChangeError::NotDone("not here".into()))
     }
 
-    async fn hand_over(&self, _: Option<u64>) -> Result<MembershipReceipt, ChangeError> {
+    async fn hand_over(&self, _: Option<u64>) -> Result<CompletedMembershipChange, ChangeError> {
         Err(ChangeError::NotDone("not here".into()))
     }
 

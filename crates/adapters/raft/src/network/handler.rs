@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use domain::FORMAT_VERSION_MIN;
 
-use super::{ChangeError, FleetFailure, LostEntries, MembershipReceipt};
+use super::{ChangeError, CompletedMembershipChange, FleetFailure, LostEntries};
 use crate::codec::proto;
 use crate::space::Level;
 use crate::type_config::{LogId, NodeId, RaftSnapshot, Vote};
@@ -78,10 +78,10 @@ pub trait PeerHandler: Send + Sync + 'static {
     async fn join(&self) -> Result<(), String>;
 
     /// Admits, updates or retires a member, if this node is the leader.
-    async fn change_members(&self, command: Bytes) -> Result<MembershipReceipt, ChangeError>;
+    async fn change_members(&self, command: Bytes) -> Result<CompletedMembershipChange, ChangeError>;
 
     /// Transfers leadership from this node to `to`, or to the most up-to-date member.
-    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError>;
+    async fn hand_over(&self, to: Option<NodeId>) -> Result<CompletedMembershipChange, ChangeError>;
 
     /// Responds to a pull of the fleet's table. Waits a few seconds for changes.
     async fn fleet(&self, _pull: Bytes) -> Result<Bytes, FleetFailure> {

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 /// A completed membership change.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct MembershipReceipt {
+pub struct CompletedMembershipChange {
     /// The revision at which the change was accepted, or the current revision if nothing changed. 0 for a leadership
     /// transfer.
     pub revision: u64,

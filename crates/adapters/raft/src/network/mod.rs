@@ -36,7 +36,7 @@ pub use self::error::{FleetFailure, ForwardError, PeerError};
 pub(crate) use self::fleet_serve::ServedFleet;
 pub use self::handler::{NodeStatus, PeerHandler, ProposeError};
 pub use self::listener::PeerListener;
-pub use self::members::{ChangeError, MembershipReceipt};
+pub use self::members::{ChangeError, CompletedMembershipChange};
 pub use self::peers::{PeerHello, Peers};
 pub use self::regression::LostEntries;
 pub use self::server::{PeerService, PeerServiceConfig};

@@ -16,8 +16,8 @@ use super::channel::{Addresses, PeerChannels, PeerConnection, dial_at};
 use super::forward::ForwardClient;
 use super::regression::{Acknowledged, Acknowledgements, LogFinding, LostEntries};
 use super::{
-    CONNECT_TIMEOUT, ChangeError, ForwardError, MembershipReceipt, NodeStatus, PeerError, PeerTls, Sockets,
-    WIRE_VERSION,
+    CONNECT_TIMEOUT, ChangeError, CompletedMembershipChange, ForwardError, NodeStatus, PeerError, PeerTls,
+    Sockets, WIRE_VERSION,
 };
 use crate::codec::{proto, required};
 use crate::observe::{NoRaftObserver, Observer};
@@ -266,7 +266,7 @@ impl Peers {
         leader: NodeId,
         command: Bytes,
         deadline: Instant,
-    ) -> Result<MembershipReceipt, ChangeError> {
+    ) -> Result<CompletedMembershipChange, ChangeError> {
         let mut client = self.connected(leader, deadline).await?;
         let call = client.change_members(proto::ChangeMembersRequest { command });
         let reply = answer(leader, deadline, call).await;
@@ -279,7 +279,7 @@ impl Peers {
         leader: NodeId,
         to: Option<NodeId>,
         deadline: Instant,
-    ) -> Result<MembershipReceipt, ChangeError> {
+    ) -> Result<CompletedMembershipChange, ChangeError> {
         let mut client = self.connected(leader, deadline).await?;
         let call = client.hand_over(proto::HandOverRequest { to: to.unwrap_or_default() });
         let reply = answer(leader, deadline, call).await;

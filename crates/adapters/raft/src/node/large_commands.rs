@@ -3,7 +3,7 @@
 
 use application::Overload;
 use domain::{Command, ProjectName};
-use share::{Share, SharePortion, ShareRefusal, ShareRules};
+use limiter::{Limiter, LimiterPortion, LimiterRefusal, LimiterRules};
 use std::time::Duration;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
@@ -27,28 +27,28 @@ pub(super) struct LargeCommands {
     /// Rate of large documents for each project, in bytes per second; 0 means unlimited.
     bytes_per_second: u64,
     /// The bytes of the waiting and running commands.
-    pub(super) queued: Share<Option<ProjectName>>,
-    turns: Share<Option<ProjectName>>,
+    pub(super) queued: Limiter<Option<ProjectName>>,
+    turns: Limiter<Option<ProjectName>>,
     /// One permit for each KiB that the leader may replicate.
     window: Semaphore,
 }
 
 /// Holds a project's turn until it is dropped; `None` for a small command.
-type WriteTurn = Option<[SharePortion<Option<ProjectName>>; 2]>;
+type WriteTurn = Option<[LimiterPortion<Option<ProjectName>>; 2]>;
 
 impl LargeCommands {
     pub(super) fn new(bytes_per_second: u64) -> Self {
         let name = Overload::LargeCommands.name();
-        let turns = ShareRules {
+        let turns = LimiterRules {
             per_second: bytes_per_second,
             burst: BURST,
-            ..ShareRules::new(name, 1, ShareRules::UNLIMITED)
+            ..LimiterRules::new(name, 1, LimiterRules::UNLIMITED)
         };
-        let queued = Share::new(ShareRules::new(name, PROJECT_BYTES_MAX, NODE_BYTES_MAX));
+        let queued = Limiter::new(LimiterRules::new(name, PROJECT_BYTES_MAX, NODE_BYTES_MAX));
         Self {
             bytes_per_second,
             queued,
-            turns: Share::new(turns),
+            turns: Limiter::new(turns),
             window: Semaphore::new(WINDOW_KIB as usize),
         }
     }
@@ -66,7 +66,7 @@ impl LargeCommands {
 
     /// Waits for the project's turn, in order of arrival. Fails at the request's deadline, or if too many bytes are
     /// already queued for the project or the node. A small command does not wait.
-    pub(super) async fn turn(&self, command: &Command) -> Result<WriteTurn, ShareRefusal> {
+    pub(super) async fn turn(&self, command: &Command) -> Result<WriteTurn, LimiterRefusal> {
         let command = command.properties();
         let bytes = command.content_bytes() + command.operations_bytes();
         if bytes < LARGE_BYTES || self.bytes_per_second == 0 {
@@ -147,8 +147,8 @@ mod tests {
         let long = put("one", 900_000);
         let mut refused = 0;
         for _ in 0..8 {
-            let times = share::RequestTimes::new(Duration::from_millis(100), Duration::ZERO);
-            refused += usize::from(share::with_deadline(Some(times), large.turn(&long)).await.is_err());
+            let times = limiter::RequestTimes::new(Duration::from_millis(100), Duration::ZERO);
+            refused += usize::from(limiter::with_deadline(Some(times), large.turn(&long)).await.is_err());
         }
         assert!(refused > 0, "a turn that comes after the deadline is refused at once");
     }

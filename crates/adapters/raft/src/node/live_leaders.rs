@@ -20,7 +20,7 @@ impl LiveLeaders {
         Self { election_timeout, live_until: Mutex::default() }
     }
 
-    /// Records a message of `leader`. A read-only member has no other sign, because only voters learn of a transfer.
+    /// Records a message of `leader`. A learner has no other sign, because only voters learn of a transfer.
     pub(super) fn heard(&self, leader: NodeId) {
         self.extend(leader, self.election_timeout.lease());
     }

@@ -4,7 +4,7 @@
 use super::members::{change_here, hand_over_here};
 use super::{NodeState, RaftNode};
 use crate::codec::command::{decode_outcome, encode_command};
-use crate::network::{ChangeError, MembershipReceipt};
+use crate::network::{ChangeError, CompletedMembershipChange};
 use crate::type_config::NodeId;
 use application::ports::{ConsensusError, Membership, MembershipError, MembershipOutcome};
 use async_trait::async_trait;
@@ -65,13 +65,16 @@ impl NodeState {
     pub(super) async fn change_members(
         self: &Arc<Self>,
         command: &Proposal<Command>,
-    ) -> Result<MembershipReceipt, MembershipError> {
+    ) -> Result<CompletedMembershipChange, MembershipError> {
         let payload = encode_command(command).map_err(|error| ConsensusError::Failed(error.into()))?;
         self.ask_leader(&Question::MembershipChange(payload.into())).await
     }
 
     /// Sends the request to the leader. Retries if the request had no effect because there was no leader.
-    async fn ask_leader(self: &Arc<Self>, question: &Question) -> Result<MembershipReceipt, MembershipError> {
+    async fn ask_leader(
+        self: &Arc<Self>,
+        question: &Question,
+    ) -> Result<CompletedMembershipChange, MembershipError> {
         let deadline = Instant::now() + CHANGE_TIMEOUT;
         while let Some(leader) = self.leader_by(deadline).await {
             match self.ask(leader, question, deadline).await {
@@ -97,7 +100,7 @@ impl NodeState {
         leader: NodeId,
         question: &Question,
         deadline: Instant,
-    ) -> Result<MembershipReceipt, ChangeError> {
+    ) -> Result<CompletedMembershipChange, ChangeError> {
         match question {
             Question::MembershipChange(command) if leader == self.node_id => {
                 change_here(self.clone(), command.clone()).await

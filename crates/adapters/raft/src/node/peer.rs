@@ -6,7 +6,7 @@ use super::{NodeState, members};
 use crate::disk;
 use crate::log_store::OnFatal;
 use crate::network::{
-    ChangeError, FleetFailure, LostEntries, MembershipReceipt, NodeStatus, PeerHandler, ProposeError,
+    ChangeError, CompletedMembershipChange, FleetFailure, LostEntries, NodeStatus, PeerHandler, ProposeError,
 };
 use crate::space::Level;
 use crate::store::disk_engine::STATE_FILE;
@@ -116,14 +116,14 @@ impl PeerHandler for Handler {
         answered.await.unwrap_or_else(|_| Err("this node is stopping".to_owned()))
     }
 
-    async fn change_members(&self, command: Bytes) -> Result<MembershipReceipt, ChangeError> {
+    async fn change_members(&self, command: Bytes) -> Result<CompletedMembershipChange, ChangeError> {
         if !self.takes_part() {
             return Err(ChangeError::NotDone("this node does not participate in the cluster yet".to_owned()));
         }
         members::change_here(self.0.clone(), command).await
     }
 
-    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError> {
+    async fn hand_over(&self, to: Option<NodeId>) -> Result<CompletedMembershipChange, ChangeError> {
         members::hand_over_here(&self.0, to).await
     }
 

@@ -89,7 +89,7 @@ fn sealing_refusal(shared: &NodeState, payload: &[u8]) -> Option<Bytes> {
 
 impl RaftNode {
     /// Adds the limiters of this node to the list.
-    pub fn list_shares(&self, list: &share::ShareList) {
+    pub fn list_limiters(&self, list: &limiter::LimiterList) {
         list.add(self.shared.large.queued.clone());
     }
 }

@@ -94,14 +94,14 @@ impl Drop for CancelOnDrop {
 /// start of one extends the deadline for the others.
 async fn await_start(mut started: oneshot::Receiver<()>) -> Result<(), CheckFault> {
     let earliest = Instant::now() + START_WAIT_MIN;
-    while timeout_at(share::deadline().max(earliest), &mut started).await.is_err() {
+    while timeout_at(limiter::deadline().max(earliest), &mut started).await.is_err() {
         // Another job of the request may have started without having been polled yet.
         tokio::task::yield_now().await;
-        if share::deadline() <= Instant::now() {
+        if limiter::deadline() <= Instant::now() {
             return Err(CheckFault::Busy);
         }
     }
-    share::extend_deadline();
+    limiter::extend_deadline();
     Ok(())
 }
 
@@ -112,8 +112,8 @@ impl Pool {
     }
 
     /// Runs a job of a project and waits for its result. The job receives a flag that is set when the caller
-    /// no longer waits. A job that has not started at the request's [deadline](share::deadline) is refused, because the
-    /// request would time out before it could use the result.
+    /// no longer waits. A job that has not started at the request's [deadline](limiter::deadline) is refused, because
+    /// the request would time out before it could use the result.
     ///
     /// On a current-thread runtime (simulation) the job runs inline.
     pub(crate) async fn run<T: Send + 'static>(
@@ -135,11 +135,11 @@ impl Pool {
                 drop(answer.send(work(cancelled)));
             }
         });
-        self.push(project, PoolJob { arrival: share::arrival(), cancelled, work })?;
+        self.push(project, PoolJob { arrival: limiter::arrival(), cancelled, work })?;
         await_start(started).await?;
         match timeout(WAIT_MAX, answered).await {
             Ok(Ok(done)) => {
-                share::extend_deadline();
+                limiter::extend_deadline();
                 Ok(done)
             }
             Ok(Err(_)) => Err(CheckFault::Failed),

@@ -1,7 +1,7 @@
 //! Tests of the thread pool, on real threads.
 
 use super::*;
-use share::{RequestTimes, with_deadline};
+use limiter::{RequestTimes, with_deadline};
 use std::sync::mpsc;
 
 fn project(name: &str) -> ProjectName {
@@ -129,7 +129,7 @@ fn the_job_of_the_oldest_request_runs_first_and_extends_its_deadline() {
         let job = async |name| {
             let ran = ran.clone();
             pool.run(&project("a"), move |_| ran.send(name).expect("room")).await.expect("it runs");
-            assert!(share::deadline() > Instant::now() + HOUR);
+            assert!(limiter::deadline() > Instant::now() + HOUR);
         };
         let newer = with_deadline(Some(RequestTimes::new(HOUR, HOUR * 9)), job("newer"));
         tokio::join!(newer, with_deadline(Some(older), job("older")), async { drop(keep) });

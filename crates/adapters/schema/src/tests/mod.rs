@@ -9,7 +9,7 @@ mod suite;
 
 use crate::JsonSchemaEngine;
 use application::ports::{CompiledSchema, Freshness, SchemaEngine, SchemaFault, StateReader as _, Violation};
-use application::testing::{SingleNode, contract};
+use application::testing::{SingleNode, conformance};
 use domain::{Content, Dialect, ProjectName, SchemaId, SchemaName};
 
 fn content(text: &str) -> Content {
@@ -17,7 +17,7 @@ fn content(text: &str) -> Content {
 }
 
 fn id(name: &str) -> SchemaId {
-    let project = ProjectName::parse("contract-schema").expect("a name");
+    let project = ProjectName::parse("conformance-schema").expect("a name");
     SchemaId { project, name: SchemaName::parse(name).expect("a name") }
 }
 
@@ -183,9 +183,10 @@ async fn data_is_not_interpreted_as_a_schema() {
 #[tokio::test]
 async fn committed_versions_are_cached() {
     let node = SingleNode::new();
-    contract::check_all(&node, &node).await;
+    conformance::check_all(&node, &node).await;
     let state = node.state();
-    let id = state.schemas(&id("own").project).next().expect("the contract registers a schema").id.clone();
+    let id =
+        state.schemas(&id("own").project).next().expect("the conformance tests register a schema").id.clone();
     let engine = JsonSchemaEngine::new();
     let second = domain::SchemaVersion(2);
     let validator = engine.committed(&id, second, &**node.archive()).await.expect("it compiles");

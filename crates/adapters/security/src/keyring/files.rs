@@ -64,7 +64,7 @@ impl RootKeyFiles {
                 entry.file_name().to_str().and_then(Self::number).map(|number| (number, entry.path())),
             );
         }
-        paths.sort_by(|one, other| other.cmp(one));
+        paths.sort_by(|left, right| right.cmp(left));
         Ok(paths)
     }
 

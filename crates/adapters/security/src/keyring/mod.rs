@@ -62,7 +62,7 @@ pub struct NodeKeyring {
     members: Option<Arc<dyn ClusterView>>,
     /// By the id of the seed.
     slots: RwLock<HashMap<String, Arc<SeedSlot>>>,
-    trial: OnceLock<Arc<SeedCipher>>,
+    dry_run_cipher: OnceLock<Arc<SeedCipher>>,
 }
 
 impl fmt::Debug for NodeKeyring {
@@ -74,7 +74,12 @@ impl fmt::Debug for NodeKeyring {
 impl NodeKeyring {
     /// Reads the key files; unusable ones become faults in [`RootKeys::names`]. `members` is `None` outside a cluster.
     pub fn new(sources: RootKeySources, members: Option<Arc<dyn ClusterView>>) -> Self {
-        Self { roots: RootKeySet::new(sources), members, slots: RwLock::default(), trial: OnceLock::new() }
+        Self {
+            roots: RootKeySet::new(sources),
+            members,
+            slots: RwLock::default(),
+            dry_run_cipher: OnceLock::new(),
+        }
     }
 
     fn known_slot(&self, id: &str) -> Option<Arc<SeedSlot>> {
@@ -201,9 +206,9 @@ impl Keyring for NodeKeyring {
         Ok(self.open(row).await?)
     }
 
-    fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
+    fn dry_run_cipher(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
         self.configured()?;
-        Ok(self.trial.get_or_init(|| Arc::new(SeedCipher::new(random()))).clone())
+        Ok(self.dry_run_cipher.get_or_init(|| Arc::new(SeedCipher::new(random()))).clone())
     }
 }
 

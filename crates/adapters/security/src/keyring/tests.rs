@@ -104,11 +104,11 @@ async fn new_seeds_get_the_key_in_use_and_deleted_ones_are_forgotten() {
 #[test]
 fn an_unusable_file_is_not_the_same_as_no_key() {
     let folder = TempDir::new().expect("a folder");
-    assert_eq!(started(&folder, None).trial().err(), Some(KeyFault::NotConfigured));
+    assert_eq!(started(&folder, None).dry_run_cipher().err(), Some(KeyFault::NotConfigured));
     add_key(&folder, 1, 0o644);
     fs::write(add_key(&folder, 2, 0o600), "c2hvcnQ=").expect("written");
     let keyring = started(&folder, None);
-    assert!(matches!(keyring.trial(), Err(KeyFault::Unavailable(_))));
+    assert!(matches!(keyring.dry_run_cipher(), Err(KeyFault::Unavailable(_))));
     let faults = keyring.names().faults;
     assert!(faults[0].contains("at least 32 bytes") && faults[1].contains("chmod"), "{faults:?}");
 }

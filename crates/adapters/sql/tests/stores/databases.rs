@@ -1,7 +1,7 @@
 //! Databases for tests.
 
 use adapter_sql::{Database, DatabaseSettings, migrate};
-use application::testing::identity_contract::Stores;
+use application::testing::identity_conformance::Stores;
 use postgres_fixture::Server;
 use std::path::Path;
 use std::sync::{Arc, Mutex};

@@ -1,7 +1,7 @@
-//! Tests of the identity stores on a real PostgreSQL and on SQLite: the contract, and behaviour specific to
+//! Tests of the identity stores on a real PostgreSQL and on SQLite: the conformance tests, and behaviour specific to
 //! databases.
 
-mod contract;
+mod conformance;
 mod databases;
 mod dumps;
 mod keyed_credentials;

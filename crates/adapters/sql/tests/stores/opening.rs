@@ -4,7 +4,7 @@
 use crate::databases::{DatabaseKind, TestDatabases, stores};
 use adapter_sql::{Database, DatabaseSettings, OpenError, migrate, schema_version};
 use application::ports::identity::UserStore;
-use application::testing::identity_contract;
+use application::testing::identity_conformance;
 use domain::{Timestamp, UserId};
 use sqlx::migrate::Migrator;
 use sqlx::{Connection, PgConnection, SqliteConnection};
@@ -66,7 +66,7 @@ async fn migrate_to_next_version(kind: DatabaseKind<'_>, settings: &DatabaseSett
     }
 }
 
-/// The stores still satisfy their contracts after the next schema version has changed their tables.
+/// The stores still pass their conformance tests after the next schema version has changed their tables.
 async fn check_stores_work_with_the_next_version(kind: DatabaseKind<'_>) {
     let databases = TestDatabases::new(kind);
     let open = async || {
@@ -74,8 +74,8 @@ async fn check_stores_work_with_the_next_version(kind: DatabaseKind<'_>) {
         migrate_to_next_version(kind, &settings).await;
         stores(&Database::open(&settings, false).await.expect("the next version is accepted"))
     };
-    Box::pin(identity_contract::users::all(&open)).await;
-    Box::pin(identity_contract::audit::all(&open)).await;
+    Box::pin(identity_conformance::users::all(&open)).await;
+    Box::pin(identity_conformance::audit::all(&open)).await;
 }
 
 async fn check_schema_must_be_known(kind: DatabaseKind<'_>) {
@@ -187,8 +187,8 @@ async fn check_many_migrate_at_once(kind: DatabaseKind<'_>) {
                 tokio::spawn(async move { Database::open(&settings, true).await })
             })
             .collect();
-        for one in all {
-            one.await.expect("no panic").expect("opened").ping().await.expect("the database responds");
+        for opening in all {
+            opening.await.expect("no panic").expect("opened").ping().await.expect("the database responds");
         }
     }
 }

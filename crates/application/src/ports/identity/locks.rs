@@ -6,7 +6,7 @@ use domain::{RightsVersion, Timestamp, UserId};
 
 /// The version of the database and the lock of one user, from one snapshot of the database.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct UserStanding {
+pub struct UserLockStatus {
     pub version: RightsVersion,
     pub is_locked: bool,
 }
@@ -37,7 +37,7 @@ pub struct LockSummary {
 #[async_trait]
 pub trait LockStore: Send + Sync {
     /// The version of the database, and whether the user is locked.
-    async fn standing(&self, user: Option<&UserId>) -> Result<UserStanding, IdentityError>;
+    async fn lock_status(&self, user: Option<&UserId>) -> Result<UserLockStatus, IdentityError>;
 
     /// Raises the version by one and returns it. Changes nothing and returns `None` if the version is below `known`.
     async fn advance(&self, known: RightsVersion) -> Result<Option<RightsVersion>, IdentityError>;

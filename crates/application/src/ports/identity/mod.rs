@@ -43,7 +43,7 @@ pub use groups::{Group, GroupChanges, GroupStore};
 pub use holders::{DirectRights, HolderStore, RoleHolder};
 pub use key_uses::KeyUseStore;
 pub use limits::{IdentityLimit, UniqueField};
-pub use locks::{LockStore, LockSummary, LostRightsChanges, UserStanding};
+pub use locks::{LockStore, LockSummary, LostRightsChanges, UserLockStatus};
 pub use observer::{IdentityObserver, Observation};
 pub use organisations::{DeletedResource, Organisation, OrganisationStore, OwnerChange};
 pub use passwords::{
@@ -62,7 +62,7 @@ pub use security_keys::{Ceremony, KeyRemoval, RelyingParty, SecurityKey, Securit
 pub use sessions::{
     ClientInfo, NETWORKS_MAX, NewSession, PresentedCredentials, Rotate, Rotation, Session, SessionStore,
 };
-pub use throttle::{PENDING_MS_MAX, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt};
+pub use throttle::{PENDING_MS_MAX, ThrottleRule, ThrottleStatus, ThrottleStore, ThrottledAttempt};
 pub use tokens::{AccessClaims, AccessTokens, OpaqueToken, OpaqueTokens, TokenFault, TokenKind};
 pub use users::{NewUser, SessionsOnPassword, User, UserChange, UserStatus, UserStore};
 

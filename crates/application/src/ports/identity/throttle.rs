@@ -38,14 +38,14 @@ pub struct ThrottledAttempt {
 
 /// The state of some failure counters.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct ThrottleStanding {
+pub struct ThrottleStatus {
     /// The most failures that one counter has.
     pub failures: u64,
     /// The longest remaining delay, in milliseconds.
     pub delay_ms: i64,
 }
 
-impl ThrottleStanding {
+impl ThrottleStatus {
     /// The state of the counters of both.
     #[must_use]
     pub fn with(self, other: Self) -> Self {
@@ -74,12 +74,12 @@ pub trait ThrottleStore: Send + Sync {
     async fn withdraw(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError>;
 
     /// The state of the keys that start with `prefix`, at the time `at`. Pending attempts count as failures.
-    async fn standing(
+    async fn status(
         &self,
         prefix: &str,
         rule: ThrottleRule,
         at: Timestamp,
-    ) -> Result<ThrottleStanding, IdentityError>;
+    ) -> Result<ThrottleStatus, IdentityError>;
 
     /// Deletes the failures of the keys that start with `prefix`.
     async fn lift(&self, prefix: &str) -> Result<(), IdentityError>;

@@ -3,7 +3,7 @@
 use super::MemoryIdentityStore;
 use super::tables::Tables;
 use crate::ports::identity::{
-    IdentityError, LockStore, LockSummary, LostRightsChanges, User, UserStanding, UserStatus,
+    IdentityError, LockStore, LockSummary, LostRightsChanges, User, UserLockStatus, UserStatus,
 };
 use async_trait::async_trait;
 use domain::{RightsVersion, Timestamp, UserId};
@@ -26,8 +26,8 @@ impl Tables {
 
 #[async_trait]
 impl LockStore for MemoryIdentityStore {
-    async fn standing(&self, user: Option<&UserId>) -> Result<UserStanding, IdentityError> {
-        self.read(|tables| UserStanding {
+    async fn lock_status(&self, user: Option<&UserId>) -> Result<UserLockStatus, IdentityError> {
+        self.read(|tables| UserLockStatus {
             version: tables.locks.version,
             is_locked: user.is_some_and(|user| tables.locks.users.contains(user)),
         })

@@ -6,7 +6,7 @@ use crate::identity::next_head;
 use crate::ports::identity::{
     AuditCursor, AuditLog, AuditQuery, AuditRecord, AuditSourceStore, ChainPage, ChainPosition, CopiedChange,
     DatabaseUse, DeletedResource, IdentityError, KeyUseStore, NewAuditRecord, PENDING_MS_MAX,
-    ProjectionProgress, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt, UseKind,
+    ProjectionProgress, ThrottleRule, ThrottleStatus, ThrottleStore, ThrottledAttempt, UseKind,
 };
 use async_trait::async_trait;
 use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
@@ -148,18 +148,18 @@ impl ThrottleStore for MemoryIdentityStore {
         })
     }
 
-    async fn standing(
+    async fn status(
         &self,
         prefix: &str,
         rule: ThrottleRule,
         at: Timestamp,
-    ) -> Result<ThrottleStanding, IdentityError> {
+    ) -> Result<ThrottleStatus, IdentityError> {
         self.read(|tables| {
             let counters = tables.failures.iter().filter(|(key, _)| key.starts_with(prefix));
-            counters.fold(ThrottleStanding::default(), |standing, (_, all)| {
+            counters.fold(ThrottleStatus::default(), |status, (_, all)| {
                 let failures =
                     all.iter().filter(|failure| at.0 - failure.at.0 < rule.window_ms).count() as u64;
-                standing.with(ThrottleStanding { failures, delay_ms: wait(all, rule, at, true) })
+                status.with(ThrottleStatus { failures, delay_ms: wait(all, rule, at, true) })
             })
         })
     }

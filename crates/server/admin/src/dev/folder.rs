@@ -307,9 +307,9 @@ mod tests {
                 fs::remove_file(file(node)).expect("removed");
             }
             DevFolder::open(&args(&dir, Some(2), Some(23_484))).expect("a folder");
-            let [one, other] = nodes.map(|node| fs::read(file(node)).expect("a key"));
-            assert_eq!(one, other);
-            one
+            let [first, second] = nodes.map(|node| fs::read(file(node)).expect("a key"));
+            assert_eq!(first, second);
+            first
         };
         let first = key_after_removing(0);
         assert_eq!([key_after_removing(0), key_after_removing(1)], [first.clone(), first.clone()]);

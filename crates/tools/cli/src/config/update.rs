@@ -153,18 +153,18 @@ impl<'a> ConfigUpdate<'a> {
         // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
-        let trial = async |call: Call| -> Result<Document> {
+        let dry_run = async |call: Call| -> Result<Document> {
             let call = call.precondition(precondition);
             Ok(review.attach(call).query("dry_run", true).json::<ConfigBody>().await?.content)
         };
-        let shown = match trial(self.put(&layer, Some(LayerModeBody::Merge))?).await {
+        let shown = match dry_run(self.put(&layer, Some(LayerModeBody::Merge))?).await {
             // These members may be what breaks the schema. An empty layer shows the document of the base.
             Err(invalid) if invalid.status == exit::INVALID => {
                 let empty = ConfigPut {
                     mode: Some(LayerModeBody::Merge),
                     ..put_body(&JsonNode::Object(Vec::new()))?
                 };
-                trial(self.call(Method::PUT).body(&empty)).await.map_err(|_| invalid)?
+                dry_run(self.call(Method::PUT).body(&empty)).await.map_err(|_| invalid)?
             }
             shown => shown?,
         };

@@ -110,8 +110,8 @@ impl Plan {
 
     /// Checks the documents with dry runs. The server must have the environments and schemas of the folder.
     pub(super) async fn check_configs(&self, project: &ProjectClient) -> Result<Option<ImpactBody>> {
-        if let Some(trial) = &self.trial {
-            return Ok(trial.impact.clone());
+        if let Some(dry_runs) = &self.dry_runs {
+            return Ok(dry_runs.impact.clone());
         }
         let mut impact = None;
         for batch in self.batches() {

@@ -9,7 +9,7 @@ use super::prune::{PruneArgs, require_evidence};
 use super::report::{CommentedChange, PlanComment};
 use super::rotated::RotatedSecretArgs;
 use super::schemas::{self, SchemaDifference};
-use super::secrets::PlanTrial;
+use super::secrets::PlanDryRuns;
 use super::server::{self, KeyTrace};
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, coloured, counted, inert, note};
@@ -36,7 +36,7 @@ pub struct Plan {
     /// By key, over all environments that were read.
     pub(super) traces: BTreeMap<String, KeyTrace>,
     /// The dry runs of [`Self::find_secrets`], if they have checked the whole plan.
-    pub(super) trial: Option<PlanTrial>,
+    pub(super) dry_runs: Option<PlanDryRuns>,
     /// The warning about instances that may not read the secrets.
     pub(super) unpermitted: Option<String>,
 }
@@ -51,7 +51,7 @@ impl Plan {
             extra: 0,
             limits: BatchLimits::SMALL,
             traces: BTreeMap::new(),
-            trial: None,
+            dry_runs: None,
             unpermitted: None,
         }
     }

@@ -22,7 +22,7 @@ pub const FOLDER_ADVICE: &str = "to keep a password out of Git and of the histor
 
 /// What the dry runs of a plan have shown. Configs are named `ENVIRONMENT/KEY`.
 #[derive(Debug, Default)]
-pub struct PlanTrial {
+pub struct PlanDryRuns {
     /// The sealed pointers of each resulting document.
     sealed: BTreeMap<String, Vec<String>>,
     /// The configs that were not tried with their schemas.
@@ -31,7 +31,7 @@ pub struct PlanTrial {
     pub impact: Option<ImpactBody>,
 }
 
-impl PlanTrial {
+impl PlanDryRuns {
     async fn add(&mut self, project: &ProjectClient, transaction: &TransactionBody) -> Option<()> {
         if transaction.operations.is_empty() {
             return Some(());
@@ -71,13 +71,14 @@ impl Plan {
         for base in bases {
             self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
         }
-        let trial = Box::pin(self.try_configs(project));
+        let dry_runs = Box::pin(self.try_configs(project));
         // If schemas or environments change first, only the check of the whole plan has the right warnings.
-        let trial = if self.changes_only_configs() { trial.await } else { warnings::silently(trial).await };
+        let dry_runs =
+            if self.changes_only_configs() { dry_runs.await } else { warnings::silently(dry_runs).await };
         self.unpermitted =
-            trial.impact.as_ref().and_then(|impact| unpermitted_line(impact.readers.as_ref()?));
+            dry_runs.impact.as_ref().and_then(|impact| unpermitted_line(impact.readers.as_ref()?));
         for config in &mut self.configs {
-            config.add_secrets(trial.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
+            config.add_secrets(dry_runs.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
             self.traces.entry(config.key.clone()).or_default().add(config.trace());
         }
         let mut marking = BTreeMap::new();
@@ -85,7 +86,7 @@ impl Plan {
         for config in &mut self.configs {
             let name = config.name();
             let trace = self.traces.get(&config.key).unwrap_or(&none);
-            let is_tried = trial.sealed.contains_key(&name) && !trial.untried.contains(&name);
+            let is_tried = dry_runs.sealed.contains_key(&name) && !dry_runs.untried.contains(&name);
             let mut is_known = true;
             for pin in trace
                 .schemas
@@ -101,14 +102,15 @@ impl Plan {
                 config.allow_diff(&trace.secrets);
             }
         }
-        if self.changes_only_configs() && trial.untried.is_empty() {
-            self.configs.retain(|config| !(config.has_secrets() && trial.unchanged.contains(&config.name())));
-            self.trial = Some(trial);
+        if self.changes_only_configs() && dry_runs.untried.is_empty() {
+            self.configs
+                .retain(|config| !(config.has_secrets() && dry_runs.unchanged.contains(&config.name())));
+            self.dry_runs = Some(dry_runs);
         }
     }
 
-    async fn try_configs(&self, project: &ProjectClient) -> PlanTrial {
-        let mut trial = PlanTrial::default();
+    async fn try_configs(&self, project: &ProjectClient) -> PlanDryRuns {
+        let mut dry_runs = PlanDryRuns::default();
         let has_new_bases = self
             .environments
             .iter()
@@ -119,9 +121,9 @@ impl Plan {
                 self.environments.iter().any(|environment| environment.is_new && environment.name == name)
             };
             transaction.operations.retain(|operation| !is_new(&operation.environment));
-            let is_refused = trial.add(project, &transaction).await.is_none();
+            let is_refused = dry_runs.add(project, &transaction).await.is_none();
             if is_refused || has_new_bases {
-                trial.untried.extend(batch.iter().map(PlannedChange::name));
+                dry_runs.untried.extend(batch.iter().map(PlannedChange::name));
             }
             if is_refused {
                 // Without schemas, the dry run still shows the pointers that stayed sealed after their removal.
@@ -129,10 +131,10 @@ impl Plan {
                 for operation in &mut transaction.operations {
                     operation.schema = BindingField::Null;
                 }
-                warnings::silently(Box::pin(trial.add(project, &transaction))).await;
+                warnings::silently(Box::pin(dry_runs.add(project, &transaction))).await;
             }
         }
-        trial
+        dry_runs
     }
 
     /// Names the instances that would lose a config, before a plan is applied.

@@ -1,4 +1,4 @@
-//! Files of environment variables. Their readers disagree on quotes and escapes, so each has its own dialect.
+//! Files of environment variables. Their readers disagree on quotes and escapes, so each has its own syntax.
 
 use crate::process::Variables;
 use guardian_client::api::Document;
@@ -8,7 +8,7 @@ const DOCKER_LINE_BYTES_MAX: usize = 64 * 1024 - 1;
 
 /// The reader of a file of environment variables.
 #[derive(Clone, Copy, Debug)]
-pub enum EnvDialect {
+pub enum EnvSyntax {
     /// A POSIX shell.
     Shell,
     /// The dotenv libraries of Python and Node.js.
@@ -19,23 +19,23 @@ pub enum EnvDialect {
     Systemd,
 }
 
-/// A value as it stands after the `=`, or why the dialect cannot express it.
+/// A value as it stands after the `=`, or why the syntax cannot express it.
 type Spelling = Result<String, &'static str>;
 
-/// Converts a document. The error is the reason why the dialect cannot express it.
-pub fn write(document: &Document, dialect: EnvDialect) -> Result<String, String> {
+/// Converts a document. The error is the reason why the syntax cannot express it.
+pub fn write(document: &Document, syntax: EnvSyntax) -> Result<String, String> {
     if !document.as_str().trim_start().starts_with('{') {
         return Err("only an object can be written as variables".to_owned());
     }
     let mut variables = Variables::default();
     variables.add("", document, false).map_err(|failure| failure.message().to_owned())?;
     let lines = variables.with_origins().map(|(name, value, pointer)| {
-        let spelling = match dialect {
-            EnvDialect::Shell if name == "_" => Err("maps to the variable `_`, which a shell sets itself"),
-            EnvDialect::Shell => Ok(shell(value)),
-            EnvDialect::Dotenv => dotenv(value),
-            EnvDialect::Docker => docker(name, value),
-            EnvDialect::Systemd => systemd(value),
+        let spelling = match syntax {
+            EnvSyntax::Shell if name == "_" => Err("maps to the variable `_`, which a shell sets itself"),
+            EnvSyntax::Shell => Ok(shell(value)),
+            EnvSyntax::Dotenv => dotenv(value),
+            EnvSyntax::Docker => docker(name, value),
+            EnvSyntax::Systemd => systemd(value),
         };
         spelling.map(|value| format!("{name}={value}\n")).map_err(|reason| format!("{pointer} {reason}"))
     });

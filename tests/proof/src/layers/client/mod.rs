@@ -58,7 +58,7 @@ pub struct LayerResults {
     pub reads: Vec<LayerRead>,
     /// The revision and the new base of each acknowledged request that set the base of the environment `moving`.
     pub bases: Vec<(u64, &'static str)>,
-    /// Responses that the API contract does not permit.
+    /// Responses that the API description does not permit.
     pub faults: Vec<String>,
 }
 

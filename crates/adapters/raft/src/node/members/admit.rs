@@ -2,7 +2,7 @@
 
 use super::finish::to_add;
 use super::{MembershipChange, is_voter, not_found, peer_info, refused};
-use crate::network::{ChangeError, MembershipReceipt};
+use crate::network::{ChangeError, CompletedMembershipChange};
 use crate::node::upgrade::check_release;
 use crate::type_config::{NodeId, PeerInfo, RaftMembership};
 use application::ports::MemberFault;
@@ -18,7 +18,7 @@ impl MembershipChange<'_> {
         &self,
         admission: &Admission,
         replaces: Option<MemberId>,
-    ) -> Result<MembershipReceipt, ChangeError> {
+    ) -> Result<CompletedMembershipChange, ChangeError> {
         let id = admission.member.id.get();
         let info = peer_info(&admission.member);
         let stored = self.membership().await?;
@@ -46,7 +46,7 @@ impl MembershipChange<'_> {
         if votes && !state.is_retired_member(admission.member.id) {
             let revision = state.revision().0;
             let index = stored.log_id().as_ref().map_or(0, |log| log.index);
-            return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
+            return Ok(CompletedMembershipChange { revision, index, ..CompletedMembershipChange::default() });
         }
 
         // The replicated state records only one admission at a time, so an unfinished admission blocks the next.
@@ -68,7 +68,7 @@ impl MembershipChange<'_> {
             self.remove(old).await?;
         }
         let index = self.add(id, info, admission.learner, takes_part).await?;
-        Ok(MembershipReceipt { revision, changed: !known, index, leader: 0 })
+        Ok(CompletedMembershipChange { revision, changed: !known, index, leader: 0 })
     }
 
     /// Checks whether the node can become a member. Returns whether it already participates.

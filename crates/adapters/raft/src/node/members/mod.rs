@@ -15,7 +15,7 @@ use super::propose::{LocalError, propose_here};
 use super::timing::READ_TIMEOUT;
 use super::{NodeState, READY_LAG_ENTRIES_MAX};
 use crate::codec::command::{decode_command, decode_outcome};
-use crate::network::{ChangeError, MembershipReceipt, NodeStatus};
+use crate::network::{ChangeError, CompletedMembershipChange, NodeStatus};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, StoredMembership};
 use application::ports::{MemberFault, MemberRefusal};
 use bytes::Bytes;
@@ -62,7 +62,7 @@ fn peer_info(member: &NewMember) -> PeerInfo {
 pub(super) async fn change_here(
     shared: Arc<NodeState>,
     payload: Bytes,
-) -> Result<MembershipReceipt, ChangeError> {
+) -> Result<CompletedMembershipChange, ChangeError> {
     let deadline = Instant::now() + LEADER_TIMEOUT;
     let working =
         tokio::spawn(async move { MembershipChange { shared: &shared, payload, deadline }.run().await });
@@ -73,13 +73,15 @@ pub(super) async fn change_here(
 pub(super) async fn hand_over_here(
     shared: &NodeState,
     to: Option<NodeId>,
-) -> Result<MembershipReceipt, ChangeError> {
+) -> Result<CompletedMembershipChange, ChangeError> {
     let deadline = Instant::now() + LEADER_TIMEOUT;
     let change = MembershipChange { shared, payload: Bytes::new(), deadline };
     let _turn = change.turn().await?;
     change.confirm().await?;
 
-    let done = |leader, changed| Ok(MembershipReceipt { changed, leader, ..MembershipReceipt::default() });
+    let done = |leader, changed| {
+        Ok(CompletedMembershipChange { changed, leader, ..CompletedMembershipChange::default() })
+    };
     if to == Some(shared.node_id) {
         return done(shared.node_id, false);
     }
@@ -116,7 +118,7 @@ struct MembershipChange<'a> {
 }
 
 impl MembershipChange<'_> {
-    async fn run(&self) -> Result<MembershipReceipt, ChangeError> {
+    async fn run(&self) -> Result<CompletedMembershipChange, ChangeError> {
         let proposal =
             decode_command(&self.payload).map_err(|error| ChangeError::NotDone(error.to_string()))?;
 
@@ -179,7 +181,7 @@ impl MembershipChange<'_> {
         })
     }
 
-    async fn retire(&self, id: MemberId) -> Result<MembershipReceipt, ChangeError> {
+    async fn retire(&self, id: MemberId) -> Result<CompletedMembershipChange, ChangeError> {
         let stored = self.membership().await?;
         let changes = self.recorded();
         let membership = stored.membership();
@@ -188,7 +190,7 @@ impl MembershipChange<'_> {
 
         if is_awaited && membership.get_node(&id.get()).is_none() {
             // Cancels the admission of a node that has not joined.
-            return Ok(MembershipReceipt {
+            return Ok(CompletedMembershipChange {
                 revision: self.decide().await?,
                 changed: true,
                 index: 0,
@@ -199,7 +201,7 @@ impl MembershipChange<'_> {
         self.check_removal(id.get()).await?;
         let revision = self.decide().await?;
         let index = self.remove(id.get()).await?;
-        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
+        Ok(CompletedMembershipChange { revision, changed: true, index, leader: 0 })
     }
 
     /// The latest admission and removal that the replicated state has recorded.

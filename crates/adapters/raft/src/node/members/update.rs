@@ -2,7 +2,7 @@
 
 use super::{MembershipChange, not_found, peer_info, refused};
 use crate::codec::command::encode_command;
-use crate::network::{ChangeError, MembershipReceipt};
+use crate::network::{ChangeError, CompletedMembershipChange};
 use application::ports::MemberFault;
 use domain::{Command, KeptField, MemberAddress, NewMember, Proposal};
 use openraft::ChangeMembers;
@@ -13,7 +13,7 @@ impl MembershipChange<'_> {
     pub(super) async fn merge_addresses(
         &self,
         mut proposal: Proposal<Command>,
-    ) -> Result<MembershipReceipt, ChangeError> {
+    ) -> Result<CompletedMembershipChange, ChangeError> {
         let Command::UpdateMember { member, kept } = &mut proposal.command else {
             return Err(refused(MemberFault::NotFound, "the command changes no address"));
         };
@@ -33,7 +33,7 @@ impl MembershipChange<'_> {
     }
 
     /// Changes a member's addresses; the member must respond at the new address. Members read addresses from the log.
-    async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
+    async fn update(&self, new: &NewMember) -> Result<CompletedMembershipChange, ChangeError> {
         let shared = self.shared;
         let id = new.id.get();
         let info = peer_info(new);
@@ -54,7 +54,7 @@ impl MembershipChange<'_> {
         let index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
         if known == info {
             let revision = shared.store.published().state.revision().0;
-            return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
+            return Ok(CompletedMembershipChange { revision, index, ..CompletedMembershipChange::default() });
         }
 
         let moves = id != shared.node_id && known.peer_addr != info.peer_addr;
@@ -67,6 +67,6 @@ impl MembershipChange<'_> {
         let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
         let NewMember { name, peer_addr, api_url, .. } = new;
         tracing::info!(member = %name, %peer_addr, %api_url, "member addresses changed");
-        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
+        Ok(CompletedMembershipChange { revision, changed: true, index, leader: 0 })
     }
 }

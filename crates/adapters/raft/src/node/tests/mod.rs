@@ -1,4 +1,4 @@
-//! Tests of three complete nodes in one process: real disks, real TLS, the application's contract.
+//! Tests of three complete nodes in one process: real disks, real TLS, the application's conformance tests.
 
 mod by_name;
 mod hand_over;
@@ -246,7 +246,7 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
     let times = created_at(trio.node(0)).await;
     assert_eq!(times, [clock; 3]);
 
-    application::testing::contract::check_all(trio.node(1), trio.node(1)).await;
+    application::testing::conformance::check_all(trio.node(1), trio.node(1)).await;
 
     let leader = trio.leader().await;
     trio.set_candidate(None);
