@@ -104,7 +104,7 @@ fn main() -> ExitCode {
 
 async fn play(asked: &CommandLine) -> ExitCode {
     let chosen: Vec<&Attack> = ATTACKS.iter().filter(|attack| asked.wants(attack)).collect();
-    if chosen.is_empty() || asked.only.iter().any(|name| chosen.iter().all(|one| one.name != name)) {
+    if chosen.is_empty() || asked.only.iter().any(|name| chosen.iter().all(|attack| attack.name != name)) {
         testkit::print(USAGE);
         return ExitCode::from(2);
     }

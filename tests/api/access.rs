@@ -33,10 +33,11 @@ async fn the_readers_and_writers_of_an_environment_are_listed_with_their_grants(
         let report = root.get(&path(&format!("prod&permission={permission}"))).send().await.is(200).json();
         assert_eq!(report["withheld"], json!([]));
         let items = report["items"].as_array().expect("items").clone();
-        let (platform, own): (Vec<_>, Vec<_>) = items.into_iter().partition(|one| one["project"].is_null());
-        assert!(platform.iter().any(|one| one["name"] == "root@example.org"));
-        assert!(platform.iter().any(|one| one["kind"] == "api_key"));
-        let shown = |one: &Value| json!([one["kind"], one["group"], one["through_bases"][0]["base"]]);
+        let (platform, own): (Vec<_>, Vec<_>) =
+            items.into_iter().partition(|grant| grant["project"].is_null());
+        assert!(platform.iter().any(|grant| grant["name"] == "root@example.org"));
+        assert!(platform.iter().any(|grant| grant["kind"] == "api_key"));
+        let shown = |grant: &Value| json!([grant["kind"], grant["group"], grant["through_bases"][0]["base"]]);
         own.iter().map(shown).collect::<Value>()
     };
     assert_eq!(

@@ -197,7 +197,7 @@ async fn holders_add_permissions_and_concurrent_additions_lose_nothing() {
     grant(&own, "config:secret:read", "").await.refused(403, "grant_exceeds_own");
     grant(&project.client, "config:secret:read", "?dry_run=true").await.is(200);
     let wanted = ["config:document:read", "config:schema:read", "project:key:read", "project:key:write"];
-    let [a, b, c, d] = wanted.map(|one| grant(&project.client, one, ""));
+    let [a, b, c, d] = wanted.map(|permission| grant(&project.client, permission, ""));
     for answer in <[_; 4]>::from(tokio::join!(a, b, c, d)) {
         answer.is(204);
     }

@@ -57,7 +57,7 @@ pub fn each(items: &Value, member: &str) -> Value {
         .as_array()
         .unwrap_or_else(|| panic!("no list: {items}"))
         .iter()
-        .map(|one| one[member].clone())
+        .map(|item| item[member].clone())
         .collect()
 }
 
@@ -110,7 +110,7 @@ impl TestUser {
             .as_array()
             .expect("items")
             .iter()
-            .map(|one| json!([one["project"], one["id"]]))
+            .map(|request| json!([request["project"], request["id"]]))
             .collect()
     }
 }

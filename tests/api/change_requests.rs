@@ -265,12 +265,13 @@ async fn history_and_audit_name_the_author_the_request_and_the_approvers() {
     let records = until("the audit has the changes", EVENTUALLY, async || {
         let records = desk.0.all(&desk.0.path("/audit")).await;
         let is_refusal =
-            |one: &Value| one["outcome"] == "denied" && one["detail"]["code"] == "approval_required";
-        (records.iter().any(|one| one["action"] == "change.emergency") && records.iter().any(is_refusal))
-            .then_some(records)
+            |record: &Value| record["outcome"] == "denied" && record["detail"]["code"] == "approval_required";
+        (records.iter().any(|record| record["action"] == "change.emergency")
+            && records.iter().any(is_refusal))
+        .then_some(records)
     })
     .await;
-    let first = |action: &str| records.iter().rfind(|one| one["action"] == action).expect(action);
+    let first = |action: &str| records.iter().rfind(|record| record["action"] == action).expect(action);
     assert_eq!(first("policy.set")["detail"]["policy"]["approvals"], 1);
     assert_eq!(first("change.propose")["actor"], ed.actor());
     for action in ["change.comment", "change.approve", "change.apply", "change.emergency", "alert.open"] {

@@ -8,9 +8,9 @@ const HIDDEN: &str = "only-for-readers";
 
 /// The effects on configs, each as its name without the project, and its documents before and after.
 fn diffs(desk: &Desk, request: &Value) -> Value {
-    let of_configs = request["effects"].as_array().expect("effects").iter().filter_map(|one| {
-        let name = one["name"].as_str()?.strip_prefix(&format!("{}/", desk.0.name))?;
-        (one["kind"] == "config").then(|| json!([name, one["before"], one["after"]]))
+    let of_configs = request["effects"].as_array().expect("effects").iter().filter_map(|effect| {
+        let name = effect["name"].as_str()?.strip_prefix(&format!("{}/", desk.0.name))?;
+        (effect["kind"] == "config").then(|| json!([name, effect["before"], effect["after"]]))
     });
     of_configs.collect()
 }
@@ -181,7 +181,7 @@ async fn the_inbox_has_what_waits_for_the_user_in_all_projects() {
     second.propose("prod/own", &json!(2)).await;
 
     let mut both = [json!([desk.0.name, 1]), json!([second.0.name, 1])];
-    both.sort_by_key(|one| one[0].as_str().map(str::to_owned));
+    both.sort_by_key(|row| row[0].as_str().map(str::to_owned));
     assert_eq!(ann.inbox().await, json!(both));
     for user in [&bob, &ed] {
         assert_eq!(user.inbox().await, json!([]));

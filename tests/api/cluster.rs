@@ -23,8 +23,8 @@ async fn every_node_shows_the_same_cluster() {
         let id = views[leader]["node_id"].clone();
         let agrees = |view: &serde_json::Value| {
             let members = view["members"].as_array().expect("members");
-            let leaders: Vec<_> = members.iter().filter(|one| one["role"] == "leader").collect();
-            members.iter().all(|one| one["reachable"] == true)
+            let leaders: Vec<_> = members.iter().filter(|member| member["role"] == "leader").collect();
+            members.iter().all(|member| member["reachable"] == true)
                 && view["leader_id"] == id
                 && leaders.len() == 1
                 && leaders[0]["id"] == id
@@ -40,10 +40,11 @@ async fn every_node_shows_the_same_cluster() {
         assert_eq!(view["cluster_id"], views[0]["cluster_id"]);
         let members = view["members"].as_array().expect("members");
         let shown: BTreeSet<_> =
-            members.iter().map(|one| one["id"].as_str().expect("an id").to_owned()).collect();
+            members.iter().map(|member| member["id"].as_str().expect("an id").to_owned()).collect();
         assert_eq!(shown, ids);
-        assert!(members.iter().all(|one| one["voter"] == true), "{view}");
-        let urls: BTreeSet<_> = members.iter().map(|one| one["api_url"].as_str().expect("a URL")).collect();
+        assert!(members.iter().all(|member| member["voter"] == true), "{view}");
+        let urls: BTreeSet<_> =
+            members.iter().map(|member| member["api_url"].as_str().expect("a URL")).collect();
         assert_eq!(urls, (0..3).map(|at| cluster.node(at).url()).collect());
     }
 }
@@ -59,7 +60,7 @@ async fn the_list_of_members_equals_that_of_the_cluster_state() {
         let items = list["items"].as_array().expect("items").clone();
         let view = client.get("/api/v1/cluster").send().await.is(200).json();
         let of = |items: &[serde_json::Value], field: &str| -> Vec<String> {
-            items.iter().map(|one| one[field].as_str().expect("a text").to_owned()).collect()
+            items.iter().map(|item| item[field].as_str().expect("a text").to_owned()).collect()
         };
         let members = view["members"].as_array().expect("members");
         for field in ["id", "name", "peer_addr", "api_url"] {

@@ -12,7 +12,7 @@ const TARGET: &str = "schema-Violation";
 
 fn browser() -> Option<&'static str> {
     let there = |program: &&str| {
-        Command::new(program).arg("--version").output().is_ok_and(|one| one.status.success())
+        Command::new(program).arg("--version").output().is_ok_and(|output| output.status.success())
     };
     PROGRAMS.into_iter().find(there)
 }

@@ -7,7 +7,7 @@ use serde_json::json;
 async fn a_project_starts_with_one_environment() {
     let project = project().await;
     let names: Vec<_> = project.all(&project.path("/environments")).await;
-    assert_eq!(names.iter().map(|one| &one["name"]).collect::<Vec<_>>(), ["default"]);
+    assert_eq!(names.iter().map(|environment| &environment["name"]).collect::<Vec<_>>(), ["default"]);
 }
 
 #[tokio::test]

@@ -46,7 +46,7 @@ async fn a_project_with_configs_cannot_be_deleted() {
 async fn all_projects_are_listed_in_order() {
     let project = project().await;
     let all = project.all("/api/v1/projects").await;
-    let names: Vec<_> = all.iter().map(|one| one["name"].as_str().expect("a name")).collect();
+    let names: Vec<_> = all.iter().map(|project| project["name"].as_str().expect("a name")).collect();
     assert!(names.is_sorted());
     assert!(names.contains(&project.name.as_str()));
 }

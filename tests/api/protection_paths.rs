@@ -44,7 +44,7 @@ impl Estate {
         desk.environment(&json!({ "name": "staging" })).await;
         let mut early = desk.0.create_schema("limits", &json!({ "type": "object" })).await.revision();
         let transact = async |mut operations: Vec<Value>| {
-            operations.retain(|one| filling == Filling::Full || one["environment"] != "prod");
+            operations.retain(|operation| filling == Filling::Full || operation["environment"] != "prod");
             desk.post("/transactions")
                 .json(&json!({ "operations": operations }))
                 .send()

@@ -108,7 +108,7 @@ async fn an_aborted_request_lists_who_still_runs_it_until_nobody_does() {
     let check = async |ids: &[&str], sentence: &str| {
         let rollout = farm.desk.change(&request).await["rollout"].take();
         let running = rollout["still_running"].as_array().into_iter().flatten();
-        assert_eq!(running.map(|one| one["id"].clone()).collect::<Value>(), json!(ids));
+        assert_eq!(running.map(|instance| instance["id"].clone()).collect::<Value>(), json!(ids));
         assert_mentions(&rollout["detail"], &[sentence]);
     };
     check(&["canary", "slow"], "2 instances still run").await;

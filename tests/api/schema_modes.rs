@@ -14,7 +14,7 @@ async fn change(project: &Project, query: &str, body: &Value) -> Answer {
 
 async fn failing(project: &Project) -> Vec<Value> {
     let found = project.all(&project.path("/schemas/s/failures")).await;
-    found.iter().map(|one| one["key"].clone()).collect()
+    found.iter().map(|item| item["key"].clone()).collect()
 }
 
 /// A project whose schema `s` requires `x` in the mode `ratchet`. The config `old` lacks `x`, and `new` has it.
@@ -85,7 +85,10 @@ async fn a_dry_run_lists_the_documents_that_would_fail() {
     let four = json!({ "type": "object", "required": ["a", "b", "c", "d"] });
     let lengths = |answer: &Value| {
         let failures = answer["failures"].as_array().expect("a list").clone();
-        (failures.len(), failures.iter().map(|one| one["errors"].as_array().map_or(0, Vec::len)).max())
+        (
+            failures.len(),
+            failures.iter().map(|failure| failure["errors"].as_array().map_or(0, Vec::len)).max(),
+        )
     };
     let body = json!({ "schema": four });
     let refused = change(&project, "", &body).await.refused(422, "schema_breaks_documents");

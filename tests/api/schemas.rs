@@ -66,7 +66,7 @@ async fn a_version_that_breaks_documents_is_refused() {
     let problem = update(&project, &strict).await.refused(422, "schema_breaks_documents");
     assert_eq!(problem["total"], 2);
     let failures = problem["failures"].as_array().expect("a list");
-    assert_eq!(failures.iter().map(|one| &one["key"]).collect::<Vec<_>>(), ["bad", "worse"]);
+    assert_eq!(failures.iter().map(|failure| &failure["key"]).collect::<Vec<_>>(), ["bad", "worse"]);
     for failure in failures {
         assert_eq!((&failure["environment"], &failure["version"]), (&json!("default"), &json!(1)));
         let error = &failure["errors"][0];

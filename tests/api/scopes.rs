@@ -109,7 +109,7 @@ async fn a_key_of_another_project_is_refused() {
     check(&nowhere, "GET", &format!("{DEFAULT}/a.one"), 403).await;
     let listed = own.client.get("/api/v1/projects").send().await;
     let names = listed.is(200).json()["items"].as_array().expect("items").clone();
-    assert_eq!(names.iter().map(|one| &one["name"]).collect::<Vec<_>>(), [&json!(own.name)]);
+    assert_eq!(names.iter().map(|project| &project["name"]).collect::<Vec<_>>(), [&json!(own.name)]);
 }
 
 /// Creates a parent API key with the `extra` fields, and uses it to request the key `asked`. Asserts the status.

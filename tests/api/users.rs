@@ -81,15 +81,15 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
     until("the audit to contain the changes", EVENTUALLY, async || {
         let records = root.get(&mine).send().await.is(200).json();
         let actions: Vec<_> =
-            records["items"].as_array()?.iter().filter_map(|one| one["action"].as_str()).collect();
-        let refused = records["items"].as_array()?.iter().any(|one| one["outcome"] == "denied");
+            records["items"].as_array()?.iter().filter_map(|record| record["action"].as_str()).collect();
+        let refused = records["items"].as_array()?.iter().any(|record| record["outcome"] == "denied");
         (refused && wanted.iter().all(|action| actions.contains(action))).then_some(())
     })
     .await;
     assert_eq!(root.get("/api/v1/audit/verification").send().await.is(200).json()["intact"], true);
     let of_project = until("the nodes to store the addresses", EVENTUALLY, async || {
         let page = root.get(&project.path("/audit?action=config.put")).send().await.is(200).json();
-        page["items"].as_array()?.iter().all(|one| one["address"] != "").then_some(page)
+        page["items"].as_array()?.iter().all(|record| record["address"] != "").then_some(page)
     })
     .await;
     assert_eq!(of_project["items"].as_array().map(Vec::len), Some(2), "each change once: {of_project}");

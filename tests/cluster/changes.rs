@@ -119,7 +119,7 @@ async fn a_window_that_passes_without_a_leader_is_never_made_up() {
         let configs = get(&project.through(client), "/environments/default/configs").await.is(200).json();
         let items = configs["items"].as_array().expect("items");
         assert_eq!(
-            items.iter().map(|one| json!([one["key"], one["version"]])).collect::<Value>(),
+            items.iter().map(|item| json!([item["key"], item["version"]])).collect::<Value>(),
             json!([["late", 1]])
         );
     }
@@ -181,7 +181,7 @@ async fn assert_restored(project: &Project, revision: u64) {
         .as_array()
         .expect("items")
         .iter()
-        .map(|one| json!([one["kind"], one["state"], one["webhook"]]));
+        .map(|alert| json!([alert["kind"], alert["state"], alert["webhook"]]));
     assert_eq!(alerts.collect::<Value>(), json!([["webhook_disabled", "open", 1]]));
 }
 

@@ -25,7 +25,7 @@ fn patch_operations() -> BTreeSet<String> {
 /// Whether `found` has every member of `wanted`, at any depth. A response may leave out what is false.
 fn has(found: &Value, wanted: &Value) -> bool {
     let is_same = found == wanted || (found.is_null() && *wanted == false);
-    wanted.as_object().map_or(is_same, |members| members.iter().all(|(name, one)| has(&found[name], one)))
+    wanted.as_object().map_or(is_same, |members| members.iter().all(|(name, value)| has(&found[name], value)))
 }
 
 async fn read(client: &TestClient, path: &str) -> Value {

@@ -116,7 +116,7 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     let asked = outsider.get(&project.config("a?consistency=stale")).send().await;
     assert!(matches!(asked.status, 404 | 503), "the write was replicated to the outsider");
     let members = majority.get("/api/v1/cluster").send().await.is(200).json()["members"].clone();
-    let seen = members.as_array().expect("members").iter().find(|one| one["id"] == own_id);
+    let seen = members.as_array().expect("members").iter().find(|member| member["id"] == own_id);
     assert_eq!(seen.expect("the outsider is a member")["reachable"], false);
     until("the outsider reports that it is not ready", EVENTUALLY, async || {
         (outsider.get("/readyz").send().await.status == 503).then_some(())

@@ -9,8 +9,9 @@ use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
 /// Whether SIGSTOP has reached every thread.
 fn is_frozen(pid: u32) -> bool {
     let mut threads = fs::read_dir(format!("/proc/{pid}/task")).expect("the node runs").flatten();
-    threads
-        .all(|one| fs::read_to_string(one.path().join("status")).is_ok_and(|text| text.contains("State:\tT")))
+    threads.all(|thread| {
+        fs::read_to_string(thread.path().join("status")).is_ok_and(|text| text.contains("State:\tT"))
+    })
 }
 
 #[tokio::test]
@@ -38,6 +39,6 @@ async fn abandoned_reports_are_no_sign_of_life() {
 
     // This connection is accepted after the others.
     project.client.put(&format!("{path}/alive")).json(&body).send().await.is(204);
-    let known: Vec<Value> = project.all(&path).await.iter().map(|one| one["id"].clone()).collect();
+    let known: Vec<Value> = project.all(&path).await.iter().map(|instance| instance["id"].clone()).collect();
     assert_eq!(known, ["alive"]);
 }

@@ -51,8 +51,8 @@ async fn all_name(cluster: &TestCluster, ids: &[&str]) {
         until("every node lists the members", DONE_WITHIN, async || {
             let list = client.get(MEMBERS).send().await.is(200).json();
             let items = list["items"].as_array().expect("items").clone();
-            let named: Vec<&str> = items.iter().filter_map(|one| one["id"].as_str()).collect();
-            (named == wanted && items.iter().all(|one| one["voter"] == true)).then_some(())
+            let named: Vec<&str> = items.iter().filter_map(|member| member["id"].as_str()).collect();
+            (named == wanted && items.iter().all(|member| member["voter"] == true)).then_some(())
         })
         .await;
     }
@@ -267,7 +267,10 @@ async fn a_member_is_moved_to_another_address() {
         until("every node lists the new address", DONE_WITHIN, async || {
             let members = client.get(MEMBERS).send().await.is(200).json();
             let items = members["items"].as_array().expect("items");
-            items.iter().any(|one| one["id"] == json!(id) && one["peer_addr"] == json!(addr)).then_some(())
+            items
+                .iter()
+                .any(|member| member["id"] == json!(id) && member["peer_addr"] == json!(addr))
+                .then_some(())
         })
         .await;
     }

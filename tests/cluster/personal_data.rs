@@ -82,7 +82,7 @@ async fn no_store_has_the_data_of_an_erased_user() {
         export["audit"]
             .as_array()?
             .iter()
-            .any(|one| one["revision"].is_u64() && one["address"] == ADDRESS)
+            .any(|record| record["revision"].is_u64() && record["address"] == ADDRESS)
             .then_some(())
     })
     .await;

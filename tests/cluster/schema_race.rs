@@ -209,8 +209,8 @@ impl History {
         let mut newest = BTreeMap::new();
         let mut live = BTreeMap::new();
         for (revision, happened) in &self.events {
-            for one in happened {
-                match one {
+            for change in happened {
+                match change {
                     CommittedChange::Gone { key } => {
                         live.remove(key);
                     }
@@ -310,7 +310,7 @@ async fn no_operation_commits_a_document_that_violates_its_schema() {
     let failing = History::read(&project).await.judge(&modes);
     let listed = async |name: &str| {
         let found = project.all(&project.path(&format!("/schemas/{name}/failures"))).await;
-        found.iter().map(|one| one["key"].as_str().expect("a key").to_owned()).collect::<Vec<_>>()
+        found.iter().map(|item| item["key"].as_str().expect("a key").to_owned()).collect::<Vec<_>>()
     };
     assert!(listed(FOLLOWED[0]).await.is_empty());
     assert_eq!(listed(FOLLOWED[1]).await, failing);

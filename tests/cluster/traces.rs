@@ -84,7 +84,7 @@ impl Receiver {
             spans.retain(|span| span.trace == id.to_be_bytes());
             let has =
                 |(node, name): (&str, &str)| spans.iter().any(|span| span.node == node && span.name == name);
-            missing = expected.iter().copied().filter(|one| !has(*one)).collect();
+            missing = expected.iter().copied().filter(|span| !has(*span)).collect();
             missing.is_empty().then_some(())
         });
         assert!(complete.await.is_some(), "missing: {missing:?}; exported: {spans:?}");
@@ -213,8 +213,10 @@ async fn metrics_are_exported_without_a_scrape() {
         until(protocol, EXPORTED_WITHIN, async || {
             let export = receiver.0.lock().expect("no panics").pop()?;
             assert_eq!(node_name(export.resource), cluster.node(0).name());
-            let found =
-                export.scope_metrics[0].metrics.iter().find(|one| one.name == "guardian_raft_has_leader")?;
+            let found = export.scope_metrics[0]
+                .metrics
+                .iter()
+                .find(|metric| metric.name == "guardian_raft_has_leader")?;
             let Some(metric::Data::Gauge(gauge)) = &found.data else { panic!("{found:?}") };
             (gauge.data_points[0].value == Some(number_data_point::Value::AsDouble(1.0))).then_some(())
         })

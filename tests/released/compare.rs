@@ -36,7 +36,7 @@ pub async fn check_responses<'a>(
         let answer = call.send().await;
         let differences =
             differences(exchange, format_version, answer.status, answer.text()).into_iter().take(SHOWN_MAX);
-        found.extend(differences.map(|one| format!("{}: {one}", answer.request)));
+        found.extend(differences.map(|difference| format!("{}: {difference}", answer.request)));
         compared += 1;
     }
     assert!(compared >= 100, "only {compared} responses are recorded");
@@ -100,7 +100,7 @@ fn may_differ(pointer: &str, parent: &Value, old: &Value, new: &Value) -> bool {
         // Built-in roles gain the permissions of new format versions.
         (Some("permissions"), Value::Array(old), Value::Array(new)) => {
             matches!(parent["role"].as_str(), Some("viewer" | "editor"))
-                && old.iter().all(|one| new.contains(one))
+                && old.iter().all(|item| new.contains(item))
         }
         _ => false,
     }

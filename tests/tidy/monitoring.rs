@@ -87,7 +87,7 @@ impl Catalogue {
     fn faults(&self, query: &str) -> Vec<String> {
         let names = names(query);
         let mut faults: Vec<String> =
-            names.selectors.iter().flat_map(|one| self.selector_faults(one)).collect();
+            names.selectors.iter().flat_map(|selector| self.selector_faults(selector)).collect();
         let known = names.selectors.iter().filter_map(|selector| self.labels(&selector.metric)).flatten();
         let known: BTreeSet<&str> = known.map(|(name, _)| name).chain(TARGET_LABELS).collect();
         let unknown = names.grouping.iter().filter(|label| !known.contains(label.as_str()));

@@ -16,7 +16,7 @@ pub fn manifests() -> Graph {
     packages
         .map(|package| {
             let all = package["dependencies"].as_array().expect("dependencies").iter();
-            let normal = all.filter(|one| one["kind"].is_null()).map(name).collect();
+            let normal = all.filter(|dependency| dependency["kind"].is_null()).map(name).collect();
             (name(package), normal)
         })
         .collect()

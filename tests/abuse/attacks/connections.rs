@@ -83,9 +83,9 @@ pub async fn peer_port(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<
     tokio::time::sleep(ACCUMULATION).await;
     let faults: Vec<String> = bed.restart(2, READY_WITHIN).await.into_iter().collect();
     done.send_replace(true);
-    for one in holding {
+    for task in holding {
         // A task that panicked holds no connections.
-        let _ = one.await;
+        let _ = task.await;
     }
     faults
 }

@@ -111,7 +111,8 @@ impl Operator {
     pub async fn sees_healthy(&self, count: usize) {
         until(&format!("{count} instances are healthy"), EVENTUALLY, async || {
             let instances = self.instances().await;
-            (instances.iter().filter(|one| one["health"]["state"] == "ok").count() == count).then_some(())
+            (instances.iter().filter(|instance| instance["health"]["state"] == "ok").count() == count)
+                .then_some(())
         })
         .await;
     }

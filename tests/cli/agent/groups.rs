@@ -76,8 +76,9 @@ async fn an_instance_reports_the_key_that_its_group_holds_back() {
     .await;
     operator.set("web", json!(13)).await;
     let revision = operator.set("ca/a", json!(1)).await;
-    let instance =
-        operator.sees("has seen both", |one| one["applied_revision"].as_u64() >= Some(revision)).await;
+    let instance = operator
+        .sees("has seen both", |instance| instance["applied_revision"].as_u64() >= Some(revision))
+        .await;
     assert_eq!(instance["rejected"][0]["key"], "ca/a", "{instance}");
     assert_eq!(instance["rejected"][0]["reason"], "ca: it is held back, because web.json is rejected");
     assert!(instance["measures"]["uptime_ms"].is_u64() && instance["measures"]["cpu_ms"].is_null());

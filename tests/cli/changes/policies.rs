@@ -28,7 +28,7 @@ async fn approvers_and_freezes_change_without_losing_each_other() {
 
     let after = policy(&team);
     let reasons: Vec<_> =
-        after["freezes"].as_array().expect("a list").iter().map(|one| &one["reason"]).collect();
+        after["freezes"].as_array().expect("a list").iter().map(|freeze| &freeze["reason"]).collect();
     assert_eq!(reasons, ["audit"]);
     assert_eq!((&after["approvals"], &after["approvers"]), (&1.into(), &approvers));
     assert_eq!(approvers.as_array().map(Vec::len), Some(1));

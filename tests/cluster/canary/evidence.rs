@@ -59,12 +59,13 @@ impl Evidence {
     pub fn has(&self, name: &str, text: &str) -> bool {
         self.exhibits()
             .iter()
-            .any(|one| one.name == name && String::from_utf8_lossy(&one.bytes).contains(text))
+            .any(|exhibit| exhibit.name == name && String::from_utf8_lossy(&exhibit.bytes).contains(text))
     }
 
     pub fn search(&self, needles: &Needles) -> Findings {
         let mut findings = Findings::default();
-        for Exhibit { place, name, bytes } in self.exhibits().iter().filter(|one| one.place != Place::Reveal)
+        for Exhibit { place, name, bytes } in
+            self.exhibits().iter().filter(|exhibit| exhibit.place != Place::Reveal)
         {
             let mut texts = vec![bytes.clone()];
             while let Some(text) = texts.pop() {

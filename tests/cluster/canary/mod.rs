@@ -31,7 +31,7 @@ async fn no_secret_is_stored_or_sent_in_the_clear() {
     let backups = cluster.node(0).folder().with_file_name("backups");
     first_backup(&backups).await;
 
-    let others = Permission::ALL.iter().filter(|one| **one != Permission::SecretRead);
+    let others = Permission::ALL.iter().filter(|permission| **permission != Permission::SecretRead);
     let mut player = Player::new(&cluster, &evidence);
     player.set("all_but_secret_read", json!(others.collect::<Vec<_>>()).to_string());
     player.set("holder", cluster.admin_key());

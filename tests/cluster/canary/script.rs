@@ -94,7 +94,7 @@ pub fn lines(script: &str) -> Vec<(String, String)> {
 pub fn alternatives(line: &str) -> Vec<String> {
     let Some((before, rest)) = line.split_once('<') else { return vec![line.to_owned()] };
     let (list, after) = rest.split_once('>').unwrap_or_else(|| panic!("no end of the alternatives: {line}"));
-    list.split(',').flat_map(|one| alternatives(&format!("{before}{one}{after}"))).collect()
+    list.split(',').flat_map(|choice| alternatives(&format!("{before}{choice}{after}"))).collect()
 }
 
 /// The first word and the rest.

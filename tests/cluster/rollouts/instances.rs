@@ -81,15 +81,19 @@ impl Applications {
 
     /// The ids of the applications that have ever got this document.
     pub fn saw(&self, document: &str) -> Vec<String> {
-        self.lock().iter().filter(|one| one.seen.contains(document)).map(|one| one.id.clone()).collect()
+        self.lock()
+            .iter()
+            .filter(|application| application.seen.contains(document))
+            .map(|application| application.id.clone())
+            .collect()
     }
 
     /// The number of applications that have this document of [`KEY`] now.
     pub fn running(&self, document: &str) -> usize {
-        self.lock().iter().filter(|one| one.runs(KEY) == document).count()
+        self.lock().iter().filter(|application| application.runs(KEY) == document).count()
     }
 
     pub fn start_traffic(&self) {
-        self.lock().iter_mut().for_each(|one| one.has_traffic = true);
+        self.lock().iter_mut().for_each(|application| application.has_traffic = true);
     }
 }

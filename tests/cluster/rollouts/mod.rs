@@ -161,7 +161,7 @@ async fn an_error_rate_passes_a_good_change_and_a_new_leader_aborts_a_bad_one() 
     assert_eq!(applications.running("good"), COUNT);
 
     let leader = scene.use_follower().await;
-    applications.lock().iter_mut().for_each(|one| one.has_traffic = false);
+    applications.lock().iter_mut().for_each(|application| application.has_traffic = false);
     let bad = scene.roll(KEY, "failing", &plan(LONG, "main", ERROR_RATE)).await;
     scene.until(bad, "the cohort runs it", |request| request["rollout"]["counts"]["applied"] == COHORT).await;
     scene.cluster.kill(leader);
@@ -205,7 +205,7 @@ async fn a_check_without_data_holds_a_rollout_until_its_timeout() {
         assert_eq!(aborted["stage"], 1, "{aborted}");
         assert_has(&aborted["reason"], "2 s");
         assert!(applications.saw(&key).len() <= COHORT, "{key}");
-        assert!(applications.lock().iter().all(|one| one.runs(&key).is_empty()), "{key}");
+        assert!(applications.lock().iter().all(|application| application.runs(&key).is_empty()), "{key}");
     }
     // These have been without data for longer than the others lasted, and have no bake time.
     for (id, (key, ..)) in patient.into_iter().zip(cases) {
@@ -244,7 +244,7 @@ async fn a_rollout_outlives_its_leader_and_the_loss_of_a_majority() {
         scene.cluster.kill(at);
     }
     // The last node keeps serving the cohort, and takes its rejections. Nothing can end the rollout.
-    applications.lock().iter_mut().for_each(|one| one.rejects = true);
+    applications.lock().iter_mut().for_each(|application| application.rejects = true);
     applications.poll(&scene.project).await;
     assert_eq!((applications.running("bad"), applications.running("good")), (COHORT, COUNT - COHORT));
     let read = scene.project.client.get(&scene.project.config(KEY)).send().await;

@@ -106,13 +106,13 @@ impl Drop for Prometheus {
 /// Between two scrapes, an application with traffic serves ten requests. With the document `failing`, five fail.
 async fn scrape(State(applications): State<Applications>) -> String {
     let mut page = String::new();
-    for one in applications.lock().iter_mut() {
-        if one.has_traffic {
-            one.requests += 10;
-            one.errors += if one.runs(KEY) == "failing" { 5 } else { 0 };
+    for application in applications.lock().iter_mut() {
+        if application.has_traffic {
+            application.requests += 10;
+            application.errors += if application.runs(KEY) == "failing" { 5 } else { 0 };
         }
-        let _ = writeln!(page, "requests_total{{id=\"{}\"}} {}", one.id, one.requests);
-        let _ = writeln!(page, "errors_total{{id=\"{}\"}} {}", one.id, one.errors);
+        let _ = writeln!(page, "requests_total{{id=\"{}\"}} {}", application.id, application.requests);
+        let _ = writeln!(page, "errors_total{{id=\"{}\"}} {}", application.id, application.errors);
     }
     page
 }

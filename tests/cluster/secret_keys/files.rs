@@ -10,8 +10,10 @@ fn copy_key(cluster: &TestCluster, from: usize, to: usize, number: u32) {
 
 /// Repeats a request that an election interrupted.
 async fn settled(request: impl AsyncFn() -> Answer) -> Answer {
-    until("there is a leader", EVENTUALLY, async || Some(request().await).filter(|one| !one.is_interrupted()))
-        .await
+    until("there is a leader", EVENTUALLY, async || {
+        Some(request().await).filter(|answer| !answer.is_interrupted())
+    })
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

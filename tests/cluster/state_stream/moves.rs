@@ -181,8 +181,9 @@ async fn a_candidate_with_an_unreadable_secret_aborts_and_names_the_permission()
     is_listed(&project, "current", true).await;
     let put = json!({ "op": "put", "key": "db", "content": { "pin": 7 }, "secrets": ["/pin"] });
     let path = project.path(&format!("/changes/{}", roll_out(&project, json!([put])).await));
-    let aborted =
-        async || Some(project.client.get(&path).send().await.json()).filter(|one| one["state"] == "aborted");
+    let aborted = async || {
+        Some(project.client.get(&path).send().await.json()).filter(|request| request["state"] == "aborted")
+    };
     let request = until("it is aborted", EVENTUALLY, aborted).await;
     assert!(request.to_string().contains(MAY_REVEAL), "{request}");
 }

@@ -53,7 +53,8 @@ async fn a_skip_leaves_out_one_event_of_a_transaction() {
     hook.endpoint.respond(422);
     transact(&project, "a b c").await;
     let tried = async |key| {
-        let last = async || hook.endpoint.received().pop().filter(|one| one.json()["data"]["key"] == key);
+        let last =
+            async || hook.endpoint.received().pop().filter(|delivery| delivery.json()["data"]["key"] == key);
         until("the event is refused", EVENTUALLY, last).await
     };
     let body = json!({ "event_id": tried("a").await.id() });

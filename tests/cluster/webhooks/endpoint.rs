@@ -95,18 +95,24 @@ impl Endpoint {
     /// Waits until an event of this config key is accepted. Returns the accepted events in order, without repetitions:
     /// delivery is at least once. Asserts that requests with one id have one body.
     pub async fn events_through(&self, key: &str) -> Vec<Received> {
-        let is_accepted = |one: &Received| one.status == Some(204);
+        let is_accepted = |delivery: &Received| delivery.status == Some(204);
         let mut all = until(&format!("the event of {key} is delivered"), RETRIED_WITHIN, async || {
-            Some(self.received())
-                .filter(|all| all.iter().any(|one| is_accepted(one) && one.json()["data"]["key"] == key))
+            Some(self.received()).filter(|all| {
+                all.iter().any(|delivery| is_accepted(delivery) && delivery.json()["data"]["key"] == key)
+            })
         })
         .await;
         let mut bodies = BTreeMap::new();
-        for one in &all {
-            assert_eq!(bodies.entry(one.id()).or_insert(&one.body).as_str(), one.body, "{}", one.id());
+        for delivery in &all {
+            assert_eq!(
+                bodies.entry(delivery.id()).or_insert(&delivery.body).as_str(),
+                delivery.body,
+                "{}",
+                delivery.id()
+            );
         }
         let mut seen = BTreeSet::new();
-        all.retain(|one| is_accepted(one) && seen.insert(one.id().to_owned()));
+        all.retain(|delivery| is_accepted(delivery) && seen.insert(delivery.id().to_owned()));
         all
     }
 }

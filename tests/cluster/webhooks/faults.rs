@@ -67,7 +67,7 @@ async fn a_hanging_endpoint_and_a_killed_leader_delay_only_their_own_events() {
     .await;
     waiting().await;
     assert!(
-        hanging.endpoint.received().iter().all(|one| one.id() == interrupted.id()),
+        hanging.endpoint.received().iter().all(|delivery| delivery.id() == interrupted.id()),
         "the first event comes first"
     );
     hanging.endpoint.respond(204);

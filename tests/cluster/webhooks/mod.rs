@@ -230,7 +230,9 @@ async fn tests_and_redeliveries_are_sent_and_logged() {
     assert_eq!(hook.post("/test").await["delivered"], false);
 
     let attempts = hook.attempts("all attempts are recorded", |all| all.len() == 4).await;
-    let row = |one: &Value| format!("{} {} {}", text(&one["cause"]), text(&one["event_type"]), one["status"]);
+    let row = |attempt: &Value| {
+        format!("{} {} {}", text(&attempt["cause"]), text(&attempt["event_type"]), attempt["status"])
+    };
     let expected = [
         "test webhook.test 410",
         "test webhook.test 204",

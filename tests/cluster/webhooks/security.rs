@@ -48,7 +48,8 @@ async fn read_among_writers(cluster: &TestCluster) {
         let batch = client.get(&format!("/api/v1/audit/events?after={cursor}")).send().await.is(200).json();
         records.extend_from_slice(batch["items"].as_array().expect("items"));
         cursor = super::text(&batch["cursor"]);
-        (records.iter().filter(|one| one["detail"]["filter"] == "after=now").count() == 60).then_some(())
+        (records.iter().filter(|record| record["detail"]["filter"] == "after=now").count() == 60)
+            .then_some(())
     })
     .await;
     writers.join_all().await;
@@ -92,7 +93,10 @@ async fn security_events_outlast_the_leader() {
     let id = last.header("x-request-id").expect("an id").to_owned();
     for wanted in [r#""outcome":"failure""#, r#""type":"request.refused""#, &id] {
         let event = until(wanted, RETRIED_WITHIN, async || {
-            endpoint.received().into_iter().find(|one| one.status == Some(204) && one.body.contains(wanted))
+            endpoint
+                .received()
+                .into_iter()
+                .find(|delivery| delivery.status == Some(204) && delivery.body.contains(wanted))
         });
         assert_eq!(event.await.json()["data"]["address"], "127.0.0.1");
     }

@@ -79,14 +79,17 @@ enum Slice {
 
 fn main() -> anyhow::Result<ExitCode> {
     let cli = Cli::parse();
-    let chosen: Vec<&Scenario> = SCENARIOS.iter().filter(|one| cli.wants(one)).collect();
+    let chosen: Vec<&Scenario> = SCENARIOS.iter().filter(|scenario| cli.wants(scenario)).collect();
     for name in &cli.only {
-        anyhow::ensure!(chosen.iter().any(|one| has_name(one, name)), "no scenario has such a name: {name}");
+        anyhow::ensure!(
+            chosen.iter().any(|scenario| has_name(scenario, name)),
+            "no scenario has such a name: {name}"
+        );
     }
     if cli.list {
-        for one in chosen {
-            let needs: Vec<String> = one.needs.iter().map(|tool| format!("{tool:?}")).collect();
-            print(format_args!("{:<13} {} [{}]", one.id, one.what, needs.join(" ").to_lowercase()));
+        for scenario in chosen {
+            let needs: Vec<String> = scenario.needs.iter().map(|tool| format!("{tool:?}")).collect();
+            print(format_args!("{:<13} {} [{}]", scenario.id, scenario.what, needs.join(" ").to_lowercase()));
         }
         return Ok(ExitCode::SUCCESS);
     }
@@ -149,7 +152,7 @@ async fn play(cli: &Cli, chosen: &[&Scenario]) -> anyhow::Result<ExitCode> {
     print(format_args!("faults: {} scenarios, --seed {} --seconds {seconds}", chosen.len(), conditions.seed));
     let mut rows = Vec::new();
     for scenario in chosen {
-        let row = one(scenario, &conditions, &unusable).await;
+        let row = run_scenario(scenario, &conditions, &unusable).await;
         print(row.line());
         explain(&row, &conditions);
         rows.push(row);
@@ -158,8 +161,10 @@ async fn play(cli: &Cli, chosen: &[&Scenario]) -> anyhow::Result<ExitCode> {
         }
     }
     if cli.only.is_empty() {
-        for one in SCENARIOS.iter().filter(|one| !chosen.iter().any(|other| other.id == one.id)) {
-            print(format_args!("{:<13} not run: not in this slice  ({})", one.id, one.what));
+        for scenario in
+            SCENARIOS.iter().filter(|scenario| !chosen.iter().any(|other| other.id == scenario.id))
+        {
+            print(format_args!("{:<13} not run: not in this slice  ({})", scenario.id, scenario.what));
         }
     }
     let bad = rows.iter().filter(|row| !row.verdict.is_good()).count();
@@ -182,7 +187,11 @@ fn sums(rows: &[Row]) -> String {
     format!("sums: {faults} {} {operations} {violations}", run.len())
 }
 
-async fn one(scenario: &Scenario, conditions: &Conditions, unusable: &BTreeMap<Tool, String>) -> Row {
+async fn run_scenario(
+    scenario: &Scenario,
+    conditions: &Conditions,
+    unusable: &BTreeMap<Tool, String>,
+) -> Row {
     let missing = scenario.needs.iter().find_map(|tool| unusable.get(tool));
     if let Some(why) = missing {
         // Where a skip fails, the run fails at its end, after the other scenarios.

@@ -69,7 +69,8 @@ async fn history(stage: &mut Stage) -> CheckResult {
     match proof::truth(stage.load.caller(0), stage.load.scene()).await {
         Ok(truth) => {
             let report = proof::check(&events, &truth);
-            let lost = report.violations.iter().filter(|one| one.rule == Rule::Acknowledged).count();
+            let lost =
+                report.violations.iter().filter(|violation| violation.rule == Rule::Acknowledged).count();
             stage.violations.extend(report.violations.iter().map(ToString::to_string));
             CheckResult { truth: Some(truth), lost }
         }

@@ -94,8 +94,8 @@ mod tests {
     fn records_are_found_between_other_bytes() {
         let file = [&[5, 0, 0, 0][..], &vote(1), &vote(2), &[0, 0]].concat();
         let found = records(&file);
-        assert_eq!(found.iter().map(|one| one.bytes.clone()).collect::<Vec<_>>(), [4..34, 34..64]);
-        assert!(found.iter().all(|one| one.kind == Kind::Vote));
+        assert_eq!(found.iter().map(|record| record.bytes.clone()).collect::<Vec<_>>(), [4..34, 34..64]);
+        assert!(found.iter().all(|record| record.kind == Kind::Vote));
     }
 
     #[test]

@@ -35,8 +35,8 @@ impl World<'_> {
                 continue;
             }
             let service = (size > 1 && grouping != Grouping::KeyPerHost).then_some(service);
-            let is_same = |one: &&mut Group| {
-                one.environment == environment && one.service == service && one.keys == keys
+            let is_same = |group: &&mut Group| {
+                group.environment == environment && group.service == service && group.keys == keys
             };
             if let Some(group) = groups.iter_mut().find(is_same) {
                 group.deployments.push(at);
@@ -76,7 +76,7 @@ impl World<'_> {
         for service in self.groups(None) {
             let away = self.count(&service, |process| process.is_taken_away);
             if away > self.scenario.pace(service.size) {
-                let is_returning = self.oracle.rollouts.iter().any(|one| one.stopped_at.is_some());
+                let is_returning = self.oracle.rollouts.iter().any(|rollout| rollout.stopped_at.is_some());
                 let kind = if is_returning { Violation::PaceOfReturn } else { Violation::Pace };
                 self.violate(kind, format_args!("{away} are unavailable in {service:?}"));
             }
@@ -132,11 +132,18 @@ impl World<'_> {
             let share = |stages| scenario.share(stages, group.environment, group.size);
             let waves = (share(stage + 1) - share(stage)).div_ceil(scenario.pace(group.size));
             let deployments = group.deployments.iter().map(|at| &scenario.deployments[*at]);
-            waves * deployments.filter(|one| one.restarts).map(|one| one.startup).max().unwrap_or(0)
+            waves
+                * deployments
+                    .filter(|deployment| deployment.restarts)
+                    .map(|deployment| deployment.startup)
+                    .max()
+                    .unwrap_or(0)
         };
         let groups = self.groups(Some(0));
         let least: u32 = (0..scenario.plan.stages.len())
-            .map(|stage| scenario.bake() + groups.iter().map(|one| restarts(stage, one)).max().unwrap_or(0))
+            .map(|stage| {
+                scenario.bake() + groups.iter().map(|group| restarts(stage, group)).max().unwrap_or(0)
+            })
             .sum();
         f64::from(self.now - START) / f64::from(least)
     }

@@ -18,9 +18,9 @@ pub(crate) fn inputs(corpus: Vec<Arc<[u8]>>, bytes_max: usize) -> BoxedStrategy<
         return random.boxed();
     }
     let file = select(corpus);
-    let one = (any::<Index>(), mutation(file.clone()));
+    let single = (any::<Index>(), mutation(file.clone()));
     // Few mutations are preferred, because they leave more of the input valid.
-    let mutations = prop_oneof![2 => vec(one.clone(), 1..=2), 1 => vec(one, 1..=6)];
+    let mutations = prop_oneof![2 => vec(single.clone(), 1..=2), 1 => vec(single, 1..=6)];
     let mutated = (file, mutations).prop_map(move |(file, mutations)| {
         let mut bytes = file.to_vec();
         for (position, mutation) in mutations {

@@ -42,13 +42,13 @@ pub fn complete(truth: &mut Truth, records: &[String], events: &[Event]) {
     let read = std::mem::take(&mut truth.keys);
     for (key, versions) in read {
         let own = keys.entry(key.clone()).or_default();
-        for one in versions {
-            match own.iter_mut().find(|sealed| sealed.version == one.version) {
-                Some(sealed) if is_same(sealed, &one) => *sealed = one,
+        for version in versions {
+            match own.iter_mut().find(|sealed| sealed.version == version.version) {
+                Some(sealed) if is_same(sealed, &version) => *sealed = version,
                 Some(sealed) => {
-                    truth.faults.push(format!("{key}: {one:?} differs from its audit entry {sealed:?}"));
+                    truth.faults.push(format!("{key}: {version:?} differs from its audit entry {sealed:?}"));
                 }
-                None => truth.faults.push(format!("{key}: {one:?} has no audit entry")),
+                None => truth.faults.push(format!("{key}: {version:?} has no audit entry")),
             }
         }
     }

@@ -260,12 +260,12 @@ impl Operation {
 
     /// The written documents.
     pub(crate) fn documents(&self) -> impl Iterator<Item = &Document> {
-        let (one, parts) = match self {
+        let (own, parts) = match self {
             Self::Put { document, .. } => (Some(document), &[][..]),
             Self::Transact { parts, .. } => (None, parts.as_slice()),
             _ => (None, &[][..]),
         };
-        one.into_iter().chain(parts.iter().filter_map(Part::document))
+        own.into_iter().chain(parts.iter().filter_map(Part::document))
     }
 
     /// The required freshness of a read; a change is always fresh.

@@ -38,7 +38,7 @@ fn a_partially_applied_transaction_is_detected() {
         let Operation::Transact { parts, serial } = &event.operation else { return };
         let key = parts.iter().find(|part| matches!(part, Part::Put { .. })).map(Part::key).expect("a put");
         let versions = run.truth.keys.get_mut(key).expect("its versions");
-        versions.retain(|one| one.message != serial.to_string());
+        versions.retain(|version| version.message != serial.to_string());
     });
     assert!(rules.contains(&Rule::Transaction), "{rules:?}");
 }

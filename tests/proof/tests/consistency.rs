@@ -14,7 +14,7 @@ fn says(spoil: impl FnOnce(&mut Truth), words: &str) {
 
 /// A version that satisfies the predicate.
 fn version(truth: &mut Truth, is_so: impl Fn(&Version) -> bool) -> &mut Version {
-    truth.keys.values_mut().flatten().find(|one| is_so(one)).expect("a matching version")
+    truth.keys.values_mut().flatten().find(|stored| is_so(stored)).expect("a matching version")
 }
 
 #[test]
@@ -30,16 +30,25 @@ fn revisions_increase_with_versions() {
 
 #[test]
 fn a_config_is_created_once() {
-    says(|truth| version(truth, |one| one.kind == "update").kind = "create".to_owned(), "existed before");
-    says(|truth| version(truth, |one| one.kind == "create").kind = "update".to_owned(), "existed before");
-    says(|truth| version(truth, |one| one.kind == "update").kind = "other".to_owned(), "existed before");
+    says(
+        |truth| version(truth, |stored| stored.kind == "update").kind = "create".to_owned(),
+        "existed before",
+    );
+    says(
+        |truth| version(truth, |stored| stored.kind == "create").kind = "update".to_owned(),
+        "existed before",
+    );
+    says(
+        |truth| version(truth, |stored| stored.kind == "update").kind = "other".to_owned(),
+        "existed before",
+    );
 }
 
 #[test]
 fn each_revision_is_one_change_of_this_history() {
     let reuse = |truth: &mut Truth| {
         let other = truth.schemas["limits-0"][1].revision;
-        version(truth, |one| one.kind == "update").revision = other;
+        version(truth, |stored| stored.kind == "update").revision = other;
     };
     says(reuse, "made both");
     says(|truth| truth.scene.born = 1_000_000, "outside of");
@@ -53,9 +62,9 @@ fn the_first_lower_bound_is_the_revision_of_the_scene() {
 
 #[test]
 fn a_document_names_the_schema_version_that_checked_it() {
-    says(|truth| version(truth, |one| one.schema.is_some()).schema = None, "but was checked against");
+    says(|truth| version(truth, |stored| stored.schema.is_some()).schema = None, "but was checked against");
     let later = |truth: &mut Truth| {
-        if let Some(schema) = &mut version(truth, |one| one.schema.is_some()).schema {
+        if let Some(schema) = &mut version(truth, |stored| stored.schema.is_some()).schema {
             schema.version += 1000;
         }
     };
@@ -64,14 +73,14 @@ fn a_document_names_the_schema_version_that_checked_it() {
 
 #[test]
 fn a_rollback_names_its_source_version() {
-    says(|truth| version(truth, |one| one.kind == "rollback").from = Some(1000), "from Some(1000)");
-    says(|truth| version(truth, |one| one.kind == "update").from = Some(1), "with another document");
+    says(|truth| version(truth, |stored| stored.kind == "rollback").from = Some(1000), "from Some(1000)");
+    says(|truth| version(truth, |stored| stored.kind == "update").from = Some(1), "with another document");
 }
 
 #[test]
 fn changes_with_an_unknown_message_or_key_are_reported() {
     let stranger = |truth: &mut Truth| {
-        version(truth, |one| one.kind == "update").message = "a stranger".to_owned();
+        version(truth, |stored| stored.kind == "update").message = "a stranger".to_owned();
     };
     says(stranger, "by no client");
     let moved = |truth: &mut Truth| {

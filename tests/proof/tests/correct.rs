@@ -40,7 +40,7 @@ fn every_kind_of_outcome_occurs() {
     let mut kinds = BTreeSet::new();
     for seed in 0..36 {
         let run = run_keeping(seed, 150, None, (seed % 3 == 0).then_some(4));
-        kinds.extend(run.truth.keys.values().flatten().map(|one| one.kind.clone()));
+        kinds.extend(run.truth.keys.values().flatten().map(|version| version.kind.clone()));
         for event in &run.events {
             let what = match &event.operation {
                 Operation::Put { .. } => "put",

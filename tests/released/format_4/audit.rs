@@ -37,7 +37,7 @@ pub async fn erase_user(node: &UpgradedNode) {
     let values = async |name: &str| {
         let export = admin.get(&path(name)).send().await.is(200).json();
         let records = export["audit"].as_array().expect("records");
-        let change = records.iter().find(|one| one["action"] == "config.put").expect("a change");
+        let change = records.iter().find(|record| record["action"] == "config.put").expect("a change");
         (change["address"] == "127.0.0.1", export.to_string().contains(&format!("{name}@example.org")))
     };
     assert_eq!(values("paul").await, (true, true));

@@ -40,7 +40,7 @@ pub struct Report {
 
 /// The number of pruned versions.
 fn gone(truth: &Truth) -> u64 {
-    truth.pruned.values().filter_map(|pruned| pruned.last()).map(|one| one.oldest - 1).sum()
+    truth.pruned.values().filter_map(|pruned| pruned.last()).map(|pruning| pruning.oldest - 1).sum()
 }
 
 pub struct Driver<'a> {
@@ -178,8 +178,10 @@ impl Driver<'_> {
             self.nemesis.step(&mut self.sim, &mut self.trace, inject);
             if self.trace.now_ms.is_multiple_of(COMPARE_INTERVAL_MS) {
                 self.invariants.check(&self.nemesis.machines, &mut self.trace);
-                self.rollouts
-                    .observe(self.nemesis.machines.iter().filter_map(|one| one.node()), self.trace.now_ms);
+                self.rollouts.observe(
+                    self.nemesis.machines.iter().filter_map(|machine| machine.node()),
+                    self.trace.now_ms,
+                );
             }
             self.audit.step(&self.nemesis.machines, &mut self.trace, inject);
             self.reviews.judge(&self.audit, &mut self.trace);

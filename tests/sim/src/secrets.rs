@@ -118,7 +118,7 @@ pub async fn play_secrets(stage: Rc<Stage>, callers: Vec<SimCaller>, random: Std
             exists = client
                 .send(create)
                 .await
-                .is_some_and(|one| one.status == 201 || one.code() == Some("project_exists"));
+                .is_some_and(|response| response.status == 201 || response.code() == Some("project_exists"));
         }
         sleep(Duration::from_millis(client.within(PACE_MS))).await;
     }

@@ -19,7 +19,7 @@ client. Where the table lists the values of a label, the list is complete. See a
 
 /// The reference page as Markdown, sorted by name.
 pub fn metrics_reference(mut metrics: Vec<MetricInfo>) -> String {
-    metrics.sort_by(|one, other| one.name.cmp(&other.name));
+    metrics.sort_by(|metric, other| metric.name.cmp(&other.name));
     let mut page = HEAD.to_owned();
     for MetricInfo { name, kind, help, labels } in metrics {
         let labels: Vec<String> = labels.iter().map(describe_label).collect();

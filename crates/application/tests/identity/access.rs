@@ -89,7 +89,7 @@ async fn populate(world: &World, grants: Vec<DrawnGrant>) -> Vec<RequestContext>
     let mut callers = vec![admin.clone()];
     for grant in grants {
         let environments =
-            grant.environments.map(|all| all.iter().map(|one| environment(one).name).collect());
+            grant.environments.map(|all| all.iter().map(|name| environment(name).name).collect());
         let key_prefixes = grant.prefixes.map(|all| all.into_iter().map(str::to_owned).collect());
         if let Some(subject) = subjects.get(grant.subject).cloned() {
             let role = role(if grant.scope == 0 { "custom" } else { grant.role.as_str() });
@@ -131,8 +131,8 @@ async fn enforced(
     for target in names.iter().flat_map(|name| keys.iter().map(|key| config(name, key))) {
         for ctx in callers {
             let checks = world.test.application.overview.actions(ctx, &target, Freshness::STALE).await;
-            let passed = checks.expect("checked").item.into_iter().filter(|one| one.refusal.is_none());
-            allowed.extend(passed.map(|one| (ctx.actor.clone(), one.permission)));
+            let passed = checks.expect("checked").item.into_iter().filter(|check| check.refusal.is_none());
+            allowed.extend(passed.map(|check| (ctx.actor.clone(), check.permission)));
         }
     }
     allowed
@@ -152,8 +152,13 @@ async fn compare(grants: Vec<DrawnGrant>) {
         let mut inherited = BTreeSet::new();
         for grant in &report.grants {
             assert_ne!(grant.source.scope().project, Some(&project("b")));
-            reported.extend(grant.permissions.iter().map(|one| (grant.source.actor(), *one)));
-            inherited.extend(grant.through_bases.iter().map(|one| (grant.source.actor(), one.permission)));
+            reported.extend(grant.permissions.iter().map(|permission| (grant.source.actor(), *permission)));
+            inherited.extend(
+                grant
+                    .through_bases
+                    .iter()
+                    .map(|through_base| (grant.source.actor(), through_base.permission)),
+            );
         }
         assert_eq!(reported, enforced(&world, &callers, &names, &keys).await, "{target:?}");
         // Writes reach upward only. Readers of either environment see the layer of the base.
@@ -163,8 +168,8 @@ async fn compare(grants: Vec<DrawnGrant>) {
         {
             let mut expected = enforced(&world, &callers, sources, &keys).await;
             let mut found = &reported | &inherited;
-            expected.retain(|(_, one)| *one == permission);
-            found.retain(|(_, one)| *one == permission);
+            expected.retain(|(_, grant)| *grant == permission);
+            found.retain(|(_, grant)| *grant == permission);
             assert_eq!(found, expected, "{target:?}");
         }
     }
@@ -197,10 +202,11 @@ async fn a_project_administrator_gets_counts_of_the_rest_and_nothing_of_other_pr
     let own = about(ActionTarget::Project(project("a")));
     let report = ask(&world, &ann, own.clone()).await.expect("a report");
     assert_eq!(
-        report.grants.iter().map(|one| one.source.actor()).collect::<Vec<_>>(),
+        report.grants.iter().map(|grant| grant.source.actor()).collect::<Vec<_>>(),
         std::slice::from_ref(&ann.actor)
     );
-    let withheld: Vec<_> = report.withheld.iter().map(|(one, count)| (one.source.as_str(), *count)).collect();
+    let withheld: Vec<_> =
+        report.withheld.iter().map(|(grant, count)| (grant.source.as_str(), *count)).collect();
     assert_eq!(
         withheld,
         [("groups", 2), ("organisation roles", 1), ("platform API keys", 1), ("platform roles", 1)]
@@ -233,5 +239,5 @@ async fn users_are_neither_missing_in_silence_nor_taken_from_a_deleted_project()
     without_database.projects.create(admin, project("a"), DisplayName::default()).await.expect("created");
     world.id.store.set_unavailable(false);
     let report = ask(&world, admin, question).await.expect("a report");
-    assert!(report.includes_users && report.grants.iter().all(|one| one.source.actor() != ann.actor));
+    assert!(report.includes_users && report.grants.iter().all(|grant| grant.source.actor() != ann.actor));
 }

@@ -34,7 +34,7 @@ async fn refusals_are_queued_and_written_by_the_next_flush() {
     let records = world.audited("request.refused").await;
     assert_eq!(&*records[1].record.actor, format!("user:{}", ann.id));
     assert_eq!(&*records[0].record.actor, "anonymous");
-    assert!(records.iter().all(|one| one.record.outcome == AuditOutcome::Denied));
+    assert!(records.iter().all(|stored| stored.record.outcome == AuditOutcome::Denied));
     assert_eq!(records[0].record.project.as_deref(), Some("a"));
     assert_eq!(records[0].record.detail, "{\"code\":\"forbidden\",\"operation\":\"putConfig\"}");
 }
@@ -112,7 +112,7 @@ async fn reading_the_audit_needs_the_permission_in_its_scope() {
     let of = |name: Option<&str>| AuditQuery { project: name.map(str::to_owned), ..AuditQuery::default() };
     let found = audit.search(&of_a, of(Some("a")), None, 100).await.expect("the user's project").items;
     assert!(!found.is_empty());
-    assert!(found.iter().all(|one| one.record.project.as_deref() == Some("a")));
+    assert!(found.iter().all(|stored| stored.record.project.as_deref() == Some("a")));
     assert_eq!(refused(audit.search(&of_a, of(None), None, 100).await), "Forbidden");
     assert_eq!(refused(audit.search(&of_a, of(Some("b")), None, 100).await), "Forbidden");
     assert_eq!(refused(audit.search(&of_a, of(Some("No Name")), None, 100).await), "Invalid");
@@ -126,12 +126,12 @@ async fn reading_the_audit_needs_the_permission_in_its_scope() {
     world.identity().roles.put(&world.test.admin, request).await.expect("permitted");
     let (_, auditor) = world.member("aud", "auditor", RoleScope::Platform).await;
     let all = audit.search(&auditor, of(None), None, 1000).await.expect("an auditor").items;
-    assert!(all.iter().any(|one| one.record.project.as_deref() == Some("b")));
+    assert!(all.iter().any(|stored| stored.record.project.as_deref() == Some("b")));
     let first = audit.search(&auditor, of(None), None, 2).await.expect("a page");
     let second = audit.search(&auditor, of(None), first.next, 2).await.expect("a page");
     assert_eq!(
-        all[..4].iter().map(|one| one.number).collect::<Vec<_>>(),
-        first.items.iter().chain(&second.items).map(|one| one.number).collect::<Vec<_>>()
+        all[..4].iter().map(|stored| stored.number).collect::<Vec<_>>(),
+        first.items.iter().chain(&second.items).map(|stored| stored.number).collect::<Vec<_>>()
     );
     assert_eq!(refused(world.identity().users.list(&auditor, None, 10).await), "Forbidden");
 }
@@ -150,8 +150,8 @@ async fn records_of_an_earlier_project_of_the_same_name_are_hidden() {
     let created = world.now();
     let (_, bob) = world.member("bob", "admin", in_project("a")).await;
     let his = audit.search(&bob, of_a.clone(), None, 100).await.expect("the user's project").items;
-    assert!(his.iter().any(|one| &*one.record.action == "project.create"), "{his:?}");
-    assert!(his.iter().all(|one| one.record.at >= created), "{his:?}");
+    assert!(his.iter().any(|stored| &*stored.record.action == "project.create"), "{his:?}");
+    assert!(his.iter().all(|stored| stored.record.at >= created), "{his:?}");
     let all = audit
         .search(&world.test.admin, of_a, None, 100)
         .await
@@ -240,9 +240,9 @@ async fn failed_proofs_of_the_password_are_audited() {
     assert_eq!(refused(factors.regenerate(&ctx, &wrong()).await), "Invalid");
     for action in ["user.password", "factor.begin", "factor.confirm", "factor.remove", "factor.recovery"] {
         let records = world.audited(action).await;
-        let failed = records.iter().filter(|one| one.record.outcome == AuditOutcome::Failure);
+        let failed = records.iter().filter(|stored| stored.record.outcome == AuditOutcome::Failure);
         let failed: Vec<_> =
-            failed.map(|one| (one.record.actor.to_string(), one.record.resource.clone())).collect();
+            failed.map(|stored| (stored.record.actor.to_string(), stored.record.resource.clone())).collect();
         assert_eq!(failed, [(format!("user:{}", ann.id), ann.id.to_string())], "{action}");
     }
 }
@@ -270,7 +270,7 @@ async fn records_of_user_changes_name_the_changed_fields() {
         .await
         .expect("permitted");
     let detail = async |action: &str| -> Vec<String> {
-        world.audited(action).await.into_iter().map(|one| one.record.detail).collect()
+        world.audited(action).await.into_iter().map(|stored| stored.record.detail).collect()
     };
     assert_eq!(detail("session.end").await, [format!("{{\"session\":\"{}\"}}", signed.session.id)]);
     assert_eq!(detail("session.end_all").await, ["{\"ended\":\"0\"}"]);

@@ -95,7 +95,7 @@ async fn entries_wait_for_the_audit_log() {
     assert_eq!(world.pruned_up_to(), last);
     world.project_all().await;
     let prunings = world.audited("audit.prune").await;
-    let anchors: Vec<&str> = prunings.iter().map(|one| one.record.resource.as_str()).collect();
+    let anchors: Vec<&str> = prunings.iter().map(|pruning| pruning.record.resource.as_str()).collect();
     assert_eq!(anchors, [last.to_string(), copied.to_string()]);
     assert!(world.audited("audit.gap").await.is_empty());
 }

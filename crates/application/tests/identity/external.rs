@@ -230,7 +230,7 @@ async fn groups_of_the_provider_are_mirrored() {
     come(&world, "out").await.expect("known");
     assert_eq!((members("engineers").await, members("own").await), (0, 1), "only mapped groups");
     let details: Vec<_> =
-        world.audited("group.mirror").await.into_iter().map(|one| one.record.detail).collect();
+        world.audited("group.mirror").await.into_iter().map(|stored| stored.record.detail).collect();
     assert_eq!(
         details,
         [

@@ -60,7 +60,7 @@ async fn a_code_is_required_and_valid_once() {
     assert_eq!(refused(answer(&world, &challenge, next.clone()).await), "SecondFactorFailed", "used up");
     answer(&world, &other, next).await.expect("another code");
     let failures = world.audited("auth.second_factor").await;
-    assert!(failures.iter().all(|one| one.record.outcome == AuditOutcome::Failure));
+    assert!(failures.iter().all(|failure| failure.record.outcome == AuditOutcome::Failure));
     assert_eq!(failures.len(), 4);
 }
 

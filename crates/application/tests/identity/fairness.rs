@@ -85,8 +85,8 @@ async fn twelve_concurrent_sign_ins_with_the_right_password_succeed() {
         let gate = world.id.passwords.hold().await;
         let sign_ins = (0..12).map(|_| world.identity().sign_in.login(&caller, login("ann", PASSWORD)));
         let (all, ()) = futures::join!(futures::future::join_all(sign_ins), async { drop(gate) });
-        for one in all {
-            one.expect("the password is right");
+        for outcome in all {
+            outcome.expect("the password is right");
         }
     }
     assert_eq!(world.sessions(&ann.id).await.len(), 36);
@@ -101,8 +101,8 @@ async fn sixty_concurrent_first_sign_ins_of_one_network_succeed() {
     }
     let caller = caller();
     let sign_ins = names.iter().map(|name| world.identity().sign_in.login(&caller, login(name, PASSWORD)));
-    for one in futures::future::join_all(sign_ins).await {
-        one.expect("60 concurrent first sign-ins of one network");
+    for outcome in futures::future::join_all(sign_ins).await {
+        outcome.expect("60 concurrent first sign-ins of one network");
     }
 }
 
@@ -115,7 +115,7 @@ async fn concurrent_guesses_are_throttled_like_sequential_ones() {
     let before = world.id.passwords.checks();
     let guesses = (0..50).map(|_| world.identity().sign_in.login(&caller, login("ann", "wrong")));
     let all = futures::future::join_all(guesses).await;
-    let looked_at = all.into_iter().filter(|one| matches!(one, Err(Error::SignInFailed))).count();
+    let looked_at = all.into_iter().filter(|outcome| matches!(outcome, Err(Error::SignInFailed))).count();
     assert_eq!((looked_at, world.id.passwords.checks() - before), (5, 5));
 }
 

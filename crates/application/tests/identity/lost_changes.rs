@@ -123,7 +123,7 @@ async fn no_secret_of_a_revoked_or_rotated_key_survives_the_first_or_the_second_
     assert_eq!(valid(&restore(&world, &backup).await), ["kept-2", "fresh"]);
     fill_log(&world).await;
     let records = world.audited("api_key.revoke").await;
-    assert_eq!(records.iter().filter(|one| one.record.detail.contains("repeated")).count(), 3);
+    assert_eq!(records.iter().filter(|stored| stored.record.detail.contains("repeated")).count(), 3);
 
     run(&world, Command::RevokeApiKey { key: kept });
     assert_eq!(valid(&restore(&world, &backup).await), ["fresh"]);
@@ -191,7 +191,10 @@ async fn hosts_join_tokens_and_trust_rules_stay_removed() {
     }
     assert_eq!(lost(&world, &backup).await.steps.len(), 3);
     let restored = restore(&world, &backup).await;
-    assert_eq!(restored.enrolled_in(&a).map(|one| one.id.name.as_str()).collect::<Vec<_>>(), ["kept"]);
+    assert_eq!(
+        restored.enrolled_in(&a).map(|enrolled| enrolled.id.name.as_str()).collect::<Vec<_>>(),
+        ["kept"]
+    );
     assert!(restored.trust_rule(&a, "rule").is_none());
 }
 
@@ -243,8 +246,8 @@ async fn deleted_and_rotated_webhooks_are_deleted_and_a_changed_one_is_named() {
 
     assert_eq!(lost(&world, &backup).await.warnings, [LostChangeWarning::Webhook(id(3))]);
     let restored = restore(&world, &backup).await;
-    assert_eq!(restored.all_webhooks().map(|one| one.id.number).collect::<Vec<_>>(), [3, 4]);
-    assert!(restored.all_webhooks().all(|one| one.disabled.is_some()));
+    assert_eq!(restored.all_webhooks().map(|webhook| webhook.id.number).collect::<Vec<_>>(), [3, 4]);
+    assert!(restored.all_webhooks().all(|webhook| webhook.disabled.is_some()));
 }
 
 #[tokio::test]

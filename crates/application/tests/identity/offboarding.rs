@@ -372,7 +372,10 @@ async fn what_a_key_makes_after_the_secret_of_the_user_has_ended_stays() {
     assert!(firm.using(&during.secret).await.is_none());
     assert!(firm.using(&after.secret).await.is_some() && firm.using(&grandchild.secret).await.is_some());
     let open = firm.world.identity().invitations.list(&firm.root).await.expect("permitted");
-    assert_eq!(open.iter().map(|one| one.email.clone()).collect::<Vec<_>>(), [email("colleague")]);
+    assert_eq!(
+        open.iter().map(|invitation| invitation.email.clone()).collect::<Vec<_>>(),
+        [email("colleague")]
+    );
 }
 
 #[tokio::test]
@@ -424,9 +427,12 @@ async fn an_audit_that_lacks_records_clears_nothing_that_they_could_explain() {
     firm.replace(&firm.root, &shared.key.key).await;
     assert_eq!(firm.listed_keys().await, ids([&after]));
     let rotations = firm.world.audited("api_key.rotate").await;
-    assert!(rotations.iter().all(|one| !one.record.detail.contains("overlap_ms")), "{rotations:?}");
+    assert!(rotations.iter().all(|rotation| !rotation.record.detail.contains("overlap_ms")), "{rotations:?}");
 
-    firm.world.id.store.tamper(|records| records.retain(|one| !one.record.action.starts_with("api_key.")));
+    firm.world
+        .id
+        .store
+        .tamper(|records| records.retain(|stored| !stored.record.action.starts_with("api_key.")));
     assert_eq!(firm.listed_keys().await, ids([&shared, &after]));
 }
 

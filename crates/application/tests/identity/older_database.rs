@@ -231,5 +231,5 @@ async fn erased_users_are_erased_again_whether_the_copy_has_them_active_or_not()
         assert_eq!(users.get(admin, &user.id).await.expect("the id stays").name.as_str(), "Erased user");
     }
     let records = world.audited("user.erase").await;
-    assert_eq!(records.iter().map(|one| &*one.record.actor).collect::<Vec<_>>(), ["system", "system"]);
+    assert_eq!(records.iter().map(|stored| &*stored.record.actor).collect::<Vec<_>>(), ["system", "system"]);
 }

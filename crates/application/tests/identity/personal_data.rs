@@ -18,10 +18,12 @@ async fn before_format_4_records_keep_their_form_and_nobody_is_erased() {
         .expect("created");
     world.identity().projector.run().await.expect("copied");
     let mut stored = world.id.store.audited();
-    stored.retain(|one| one.record.actor.user().as_ref() == Some(&ann.id));
-    assert!(stored.iter().any(|one| one.record.revision.is_some()));
+    stored.retain(|entry| entry.record.actor.user().as_ref() == Some(&ann.id));
+    assert!(stored.iter().any(|entry| entry.record.revision.is_some()));
     assert!(
-        stored.iter().all(|one| one.record.address == "192.0.2.7" && !one.record.detail.contains("personal"))
+        stored
+            .iter()
+            .all(|entry| entry.record.address == "192.0.2.7" && !entry.record.detail.contains("personal"))
     );
     assert_eq!(
         refused(world.identity().users.erase(&world.test.admin, &ann.id, false).await),
@@ -59,8 +61,11 @@ async fn an_export_has_each_record_once_and_no_address_of_others() {
     users.reset_password(&world.ctx("root").await, &ann.id).await.expect("issued");
     let first = users.export(&ctx, None, None, 2).await.expect("a page").audit;
     let rest = users.export(&ctx, None, first.next, 100).await.expect("a page").audit;
-    let all =
-        first.items.iter().chain(&rest.items).map(|one| (&*one.record.action, one.record.address.as_str()));
+    let all = first
+        .items
+        .iter()
+        .chain(&rest.items)
+        .map(|entry| (&*entry.record.action, entry.record.address.as_str()));
     assert_eq!(
         all.collect::<Vec<_>>(),
         [("user.reset_password", ""), ("auth.login", "192.0.2.7"), ("user.create", "")]
@@ -80,6 +85,6 @@ async fn an_erasure_is_by_another_user_and_can_be_repeated_but_not_undone() {
     let change = UserChange { status: Some(UserStatus::Active), ..UserChange::default() };
     assert_eq!(refused(users.change(&root, &ann.id, change, false).await), "Invalid");
     let addresses: Vec<_> =
-        world.audited("auth.login").await.into_iter().map(|one| one.record.address).collect();
+        world.audited("auth.login").await.into_iter().map(|entry| entry.record.address).collect();
     assert_eq!(addresses, ["192.0.2.7", ""], "another user keeps the same address");
 }

@@ -7,7 +7,7 @@ use domain::{Command, DisplayName, ProjectUpdate, Proposal, Revision};
 /// The records projected from the replicated state, by revision and index.
 fn projected(world: &World) -> Vec<AuditRecord> {
     let all = world.id.store.audited().into_iter();
-    all.filter(|one| one.record.revision.is_some()).collect()
+    all.filter(|stored| stored.record.revision.is_some()).collect()
 }
 
 /// Makes `count` changes without the use cases.
@@ -53,7 +53,7 @@ async fn every_change_is_copied_once() {
     assert_eq!(projector.reached(), revision);
     assert!(!projector.run().await.expect("nothing to do"));
     let records = projected(&world);
-    let mut places: Vec<_> = records.iter().filter_map(|one| one.record.revision).collect();
+    let mut places: Vec<_> = records.iter().filter_map(|stored| stored.record.revision).collect();
     places.dedup();
     assert_eq!(places.len(), records.len());
     assert!(places.is_sorted());
@@ -82,14 +82,14 @@ async fn records_contain_the_origin_of_the_request() {
     while world.identity().projector.run().await.expect("runs") {}
     let records = projected(&world);
     let whence = |name: &str| {
-        let of_project = records.iter().map(|one| &one.record).find(|one| one.resource == name);
-        of_project.map(|one| (one.address.as_str(), one.trace_id.as_str())).expect("exists")
+        let of_project = records.iter().map(|stored| &stored.record).find(|stored| stored.resource == name);
+        of_project.map(|record| (record.address.as_str(), record.trace_id.as_str())).expect("exists")
     };
     assert_eq!(whence("c"), ("2001:db8::7", ctx.origin.trace_id.as_str()));
     assert_eq!(whence("d"), ("", ""));
     let detail = |name: &str| {
-        let of_project = records.iter().map(|one| &one.record).find(|one| one.resource == name);
-        of_project.map(|one| one.detail.clone()).expect("exists")
+        let of_project = records.iter().map(|stored| &stored.record).find(|stored| stored.resource == name);
+        of_project.map(|record| record.detail.clone()).expect("exists")
     };
     assert!(detail("c").contains(r#""message":"for the shop""#), "{}", detail("c"));
     assert!(!detail("d").contains("message"), "{}", detail("d"));
@@ -116,8 +116,8 @@ async fn records_of_each_kind_of_change_name_their_project() {
     world.identity().projector.run().await.expect("runs");
     let records = projected(&world);
     let projects = |action: &str| {
-        let found = records.iter().filter(|one| &*one.record.action == action);
-        found.map(|one| one.record.project.as_deref().unwrap_or("none")).collect::<Vec<_>>()
+        let found = records.iter().filter(|stored| &*stored.record.action == action);
+        found.map(|stored| stored.record.project.as_deref().unwrap_or("none")).collect::<Vec<_>>()
     };
     assert_eq!(projects("cluster.name"), ["none"]);
     assert_eq!(projects("api_key.create"), ["none", "a"], "the first change concerns the platform");
@@ -137,7 +137,7 @@ async fn concurrent_projectors_copy_each_change_once() {
     }
     tasks.join_all().await;
     while world.identity().projector.run().await.expect("runs") {}
-    let mut places: Vec<_> = projected(&world).iter().filter_map(|one| one.record.revision).collect();
+    let mut places: Vec<_> = projected(&world).iter().filter_map(|stored| stored.record.revision).collect();
     let count = places.len();
     places.dedup();
     assert_eq!(places.len(), count);
@@ -154,12 +154,15 @@ async fn after_an_outage_or_data_loss_all_changes_are_copied_again() {
     world.id.store.set_unavailable(false);
     world.identity().projector.run().await.expect("runs");
     let first = projected(&world);
-    assert_eq!(first.last().and_then(|one| one.record.revision).map(|place| place.0), Some(revision(&world)));
+    assert_eq!(
+        first.last().and_then(|stored| stored.record.revision).map(|place| place.0),
+        Some(revision(&world))
+    );
 
     let anew = application::testing::identity::identity(&world.test, rules());
     anew.services.projector.run().await.expect("runs");
-    let again: Vec<_> = anew.store.audited().into_iter().map(|one| one.record).collect();
-    assert_eq!(again, first.into_iter().map(|one| one.record).collect::<Vec<_>>());
+    let again: Vec<_> = anew.store.audited().into_iter().map(|stored| stored.record).collect();
+    assert_eq!(again, first.into_iter().map(|stored| stored.record).collect::<Vec<_>>());
 }
 
 fn revision(world: &World) -> Revision {

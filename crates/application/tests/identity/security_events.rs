@@ -43,7 +43,7 @@ impl Feed {
     async fn passed_over(&self) -> Vec<Value> {
         let records = self.world.audited("security.undelivered").await;
         let details =
-            records.iter().map(|one| serde_json::from_str::<Value>(&one.record.detail).expect("JSON"));
+            records.iter().map(|stored| serde_json::from_str::<Value>(&stored.record.detail).expect("JSON"));
         details.map(|mut detail| detail["delivered"].take()).collect()
     }
 }

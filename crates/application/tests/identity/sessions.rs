@@ -63,7 +63,8 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     let forged = world.identity().sign_in.refresh(&caller(), refresh(&"nonsense".into())).await;
     assert_eq!(refused(forged), "SessionOver");
     let audited = world.audited("auth.refresh").await;
-    let recorded: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
+    let recorded: Vec<_> =
+        audited.iter().map(|stored| (&*stored.record.address, &*stored.record.resource)).collect();
     assert_eq!(
         recorded,
         [("192.0.2.7", "unknown"), ("192.0.2.7", "unknown"), ("198.51.100.66", ann.id.as_str())],
@@ -99,7 +100,7 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
         .join_all()
         .await
         .into_iter()
-        .map(|one| one.expect("grace").refresh.expose_secret().to_owned())
+        .map(|outcome| outcome.expect("grace").refresh.expose_secret().to_owned())
         .collect();
     given.sort();
     given.dedup();

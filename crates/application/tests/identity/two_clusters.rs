@@ -74,7 +74,7 @@ async fn create(test: &TestApplication, name: &str) {
 
 /// The projects whose creation is in the audit log, the oldest record first.
 async fn audited_projects(world: &World) -> Vec<String> {
-    world.audited("project.create").await.into_iter().rev().map(|one| one.record.resource).collect()
+    world.audited("project.create").await.into_iter().rev().map(|stored| stored.record.resource).collect()
 }
 
 /// A world whose audit log follows a copy that has run while the world did not. The copy has stopped.
@@ -187,8 +187,9 @@ async fn every_project_has_an_alert_while_the_audit_has_stopped() {
             job.run(time, &JobBoard::default().add("warnings")).await.expect("the job succeeds");
         }
         let state = world.test.node.state();
-        let of_project =
-            |name| state.alerts(&project(name)).map(|one| (one.cause.kind, one.state)).collect::<Vec<_>>();
+        let of_project = |name| {
+            state.alerts(&project(name)).map(|alert| (alert.cause.kind, alert.state)).collect::<Vec<_>>()
+        };
         ["a", "b"].map(of_project).concat()
     };
 

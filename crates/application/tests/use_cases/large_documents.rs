@@ -223,7 +223,7 @@ async fn effects_beyond_the_budget_of_diffs_say_so_and_small_ones_keep_theirs() 
     let tried = world.test.application.transactions.transact(&dry_run, all).await;
     let mode = tried.and_then(WriteOutcome::changed).expect("accepted").mode;
     let application::CommitMode::DryRun(effects) = mode else { panic!("not a dry run") };
-    let too_large: Vec<bool> = effects.iter().map(|one| one.is_too_large).collect();
+    let too_large: Vec<bool> = effects.iter().map(|effect| effect.is_too_large).collect();
     assert_eq!(too_large, [false, false, false, false, false, true, false]);
-    assert!(effects.iter().all(|one| one.difference.is_none() == one.is_too_large));
+    assert!(effects.iter().all(|effect| effect.difference.is_none() == effect.is_too_large));
 }

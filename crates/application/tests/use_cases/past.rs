@@ -48,10 +48,10 @@ impl World {
         Ok(found
             .item
             .iter()
-            .map(|one| {
-                let now = one.current.as_ref().map_or(0, |config| config.version.0);
-                let then = one.wanted.as_ref().and_then(|wanted| wanted.content.as_ref());
-                format!("{}@{now} -> {}", one.id.key, then.map_or("gone", |content| content.as_str()))
+            .map(|diverged| {
+                let now = diverged.current.as_ref().map_or(0, |config| config.version.0);
+                let then = diverged.wanted.as_ref().and_then(|wanted| wanted.content.as_ref());
+                format!("{}@{now} -> {}", diverged.id.key, then.map_or("gone", |content| content.as_str()))
             })
             .collect())
     }
@@ -313,12 +313,12 @@ async fn a_rollback_restores_all_differing_configs() {
     let found =
         world.test.application.transactions.diverged(admin, &back_to(then), 9).await.expect("few").item;
     assert_eq!(found.len(), 4);
-    for one in found {
-        let id = one.id.clone();
-        let expected = one.expected();
+    for diverged in found {
+        let id = diverged.id.clone();
+        let expected = diverged.expected();
         let message = Message::default();
-        let binding = one.binding();
-        match one.wanted {
+        let binding = diverged.binding();
+        match diverged.wanted {
             Some(wanted) => {
                 let content = wanted.content.expect("a document");
                 configs

@@ -88,7 +88,7 @@ async fn reads_at_lost_revisions_are_refused_and_history_continues() {
     assert_eq!(world.document_at(newest).await.expect("the newest"), "3");
     let configs = &world.test.application.configs;
     let found = configs.history(&world.test.admin, &config("a"), page(9, None, None), FRESH).await;
-    let versions: Vec<u64> = found.expect("a history").items.iter().map(|one| one.version.0).collect();
+    let versions: Vec<u64> = found.expect("a history").items.iter().map(|entry| entry.version.0).collect();
     let [third, 2, 1] = versions[..] else { panic!("{versions:?}") };
     assert!(third > lost.0, "version {third} was not used before");
     let next =

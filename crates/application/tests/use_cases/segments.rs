@@ -65,7 +65,7 @@ async fn a_segment_changes_with_its_flags_in_one_revision() {
         let written = segment(&world, "default", "bob").await.expect("accepted").document;
         assert_eq!(written.item.version, Version(2));
         assert_eq!(
-            world.test.node.state().config(&config("cart")).map(|one| one.revision),
+            world.test.node.state().config(&config("cart")).map(|config| config.revision),
             Some(written.revision)
         );
         check_copy(&world, "default", "cart", "bob").await;

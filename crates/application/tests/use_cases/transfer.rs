@@ -268,7 +268,7 @@ async fn a_reference_never_changes_its_meaning() {
         for dry_run in [true, false] {
             let report = import_schemas(&world, dry_run, &file[..3]).await;
             let errors: Vec<_> =
-                report.failures.iter().map(|one| (one.line, one.error.to_string())).collect();
+                report.failures.iter().map(|failure| (failure.line, failure.error.to_string())).collect();
             assert!(matches!(&errors[..], [(2, one)] if one.contains("version 1 of port")), "{errors:?}");
         }
         // An older version with such a reference is skipped.

@@ -211,7 +211,9 @@ async fn configs_are_bound_by_prefix() {
             .bind(&world.test.admin, request)
             .await
             .and_then(WriteOutcome::changed);
-        done.map(|done| done.item.results.into_iter().map(|one| one.id.key.to_string()).collect::<Vec<_>>())
+        done.map(|done| {
+            done.item.results.into_iter().map(|result| result.id.key.to_string()).collect::<Vec<_>>()
+        })
     };
     assert_eq!(
         bind(KeyFilter::prefix("app/"), Some("s")).await.expect("the documents are valid"),

@@ -70,7 +70,7 @@ async fn set_max_age(world: &World, days: Option<i64>) -> Result<(), Error> {
 
 async fn overdue(world: &World, ctx: &RequestContext) -> Vec<i64> {
     let policy = world.test.application.warnings.secret_policy(ctx, &project("p"), Freshness::STALE).await;
-    policy.expect("permitted").item.overdue.iter().map(|one| one.written_at.0).collect()
+    policy.expect("permitted").item.overdue.iter().map(|overdue| overdue.written_at.0).collect()
 }
 
 async fn expiring_key(world: &World, days: i64) -> KeyRef {

@@ -193,7 +193,7 @@ async fn key(world: &World, prefixes: Option<&[&str]>, expires_at: Option<Timest
         name: KeyLabel::parse("key").expect("a label"),
         permissions: [Permission::DocumentRead].into(),
         environments: Some([EnvironmentName::parse("default").expect("a name")].into()),
-        key_prefixes: prefixes.map(|all| all.iter().map(|one| (*one).to_owned()).collect()),
+        key_prefixes: prefixes.map(|all| all.iter().map(|prefix| (*prefix).to_owned()).collect()),
         expires_at,
         networks: None,
     };

@@ -143,7 +143,7 @@ async fn three_days_of_failures_disable_a_webhook_until_it_is_enabled() {
     office.pass(3, 3600).await;
     assert_eq!(office.first().disabled, Some(WebhookPause::Failing));
     let alerts = |office: &Office| {
-        office.world.test.node.state().alerts(&project("p")).map(|one| one.state).collect::<Vec<_>>()
+        office.world.test.node.state().alerts(&project("p")).map(|alert| alert.state).collect::<Vec<_>>()
     };
     assert_eq!(alerts(&office), [AlertState::Open]);
 

@@ -25,7 +25,7 @@ fn yaml(text: &str) -> Value {
 fn manifest(kind: &str) -> Value {
     let text = read(&path("kubernetes/guardian.yaml"));
     let line = format!("\nkind: {kind}\n");
-    yaml(text.split("\n---\n").find(|one| one.contains(&line)).expect("a manifest of this kind"))
+    yaml(text.split("\n---\n").find(|manifest| manifest.contains(&line)).expect("a manifest of this kind"))
 }
 
 /// The environment of a pod, with the values that Kubernetes fills in.

@@ -150,7 +150,8 @@ impl Results {
     /// The limits that were exceeded during a flood.
     fn faults(&self, Flood { busy, other, .. }: &Flood, settings: &Settings) -> Vec<String> {
         let Settings { good_min, .. } = *settings;
-        let mut faults: Vec<String> = [busy, other].iter().filter_map(|one| one.failure.clone()).collect();
+        let mut faults: Vec<String> =
+            [busy, other].iter().filter_map(|outcome| outcome.failure.clone()).collect();
         if other.refused > 0 || other.good == 0 {
             faults.push(format!(
                 "the other tenant had {} refusals and {} successes",

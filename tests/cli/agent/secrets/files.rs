@@ -186,7 +186,8 @@ async fn an_unreadable_secret_fails_only_its_config() {
     seal(&operator, "app/new", "hunter2").await;
     operator.set("app/other", database("one")).await;
     machine.has("all/other.json", &file("one")).await;
-    let instance = operator.sees("rejects both", |one| one["rejected"][1]["key"] == "app/new").await;
+    let instance =
+        operator.sees("rejects both", |instance| instance["rejected"][1]["key"] == "app/new").await;
     assert!(instance["rejected"][0]["reason"].to_string().contains(PERMISSION), "{instance}");
     assert_eq!(machine.text("all/db.json"), file("plain"));
 

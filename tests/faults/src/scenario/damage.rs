@@ -216,7 +216,7 @@ pub async fn flipped(stage: &mut Stage, kind: Kind) -> anyhow::Result<()> {
         }
         let at = stage.anyone();
         let tail = die(stage, at).await?;
-        let of_kind: Vec<&WalRecord> = tail.records.iter().filter(|one| one.kind == kind).collect();
+        let of_kind: Vec<&WalRecord> = tail.records.iter().filter(|record| record.kind == kind).collect();
         if of_kind.is_empty() {
             // Votes are written only at elections, so a new log file may contain none.
             stage.cluster.restart(at).await?;

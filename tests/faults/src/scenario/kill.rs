@@ -85,8 +85,8 @@ pub async fn rolling(stage: &mut Stage) -> anyhow::Result<()> {
     stop.store(true, Ordering::SeqCst);
     let mut done = 0;
     let mut longest = Duration::ZERO;
-    for one in stubborn {
-        let (count, slowest, failed) = one.await.context("a retrying client failed")?;
+    for client in stubborn {
+        let (count, slowest, failed) = client.await.context("a retrying client failed")?;
         done += count;
         longest = longest.max(slowest);
         stage.violations.extend(failed);

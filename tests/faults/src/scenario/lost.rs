@@ -28,8 +28,11 @@ pub async fn empty(stage: &mut Stage) -> anyhow::Result<()> {
     let view = stage.cluster.view((at + 1) % NODES).await.context("the cluster reports no status")?;
     let url = stage.cluster.node(at).url();
     let members = view["members"].as_array().into_iter().flatten();
-    let lost =
-        members.clone().find(|one| one["api_url"] == url).context("the status lacks the member")?.clone();
+    let lost = members
+        .clone()
+        .find(|member| member["api_url"] == url)
+        .context("the status lacks the member")?
+        .clone();
     stage.cluster.node(at).kill()?;
     let data = stage.cluster.node(at).data_dir();
     fs::remove_dir_all(&data)?;

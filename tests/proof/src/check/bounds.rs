@@ -135,10 +135,10 @@ fn shown(event: &Event, world: &World<'_>) -> Option<u64> {
     let own = event.outcome.revision();
     let named = match (&event.operation, &event.outcome) {
         (Operation::Schema { name, .. }, Outcome::Refused { current: Some(version), .. }) => {
-            world.schema_version(name, *version).map(|one| one.revision)
+            world.schema_version(name, *version).map(|stored| stored.revision)
         }
         (_, Outcome::Refused { current: Some(version), .. }) => {
-            event.subject().and_then(|key| world.version(key, *version)).map(|one| one.revision)
+            event.subject().and_then(|key| world.version(key, *version)).map(|stored| stored.revision)
         }
         _ => None,
     };

@@ -10,12 +10,13 @@ use crate::truth::Version;
 
 pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Findings) {
     for (key, version, event) in commits.configs() {
-        let Some(one) = world.version(key, version) else { continue };
-        let before = world.before(key, one);
+        let Some(stored) = world.version(key, version) else { continue };
+        let before = world.before(key, stored);
         let Some((guard, effect)) = event.operation.effect_on(key) else { continue };
-        check_content(world, key, one, (event, effect), findings);
+        check_content(world, key, stored, (event, effect), findings);
         if !holds(guard, before) {
-            let was = before.map_or("nothing".to_owned(), |one| format!("{} {}", one.kind, one.version));
+            let was =
+                before.map_or("nothing".to_owned(), |stored| format!("{} {}", stored.kind, stored.version));
             findings.about(
                 Rule::Precondition,
                 event,
@@ -26,7 +27,7 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
             && let Some(prev) = document.prev
             && before.and_then(Version::serial) != Some(prev)
         {
-            let was = before.map_or("nothing", |one| one.message.as_str());
+            let was = before.map_or("nothing", |stored| stored.message.as_str());
             let text = format!("its writer had read serial {prev}, but the replaced version has {was:?}");
             findings.about(Rule::Predecessor, event, text);
         }
@@ -35,32 +36,32 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
 
 /// Whether a precondition holds, given the newest version of the config. That version may be a deletion.
 pub(super) fn holds(guard: Precondition, newest: Option<&Version>) -> bool {
-    let live = newest.filter(|one| one.is_live());
+    let live = newest.filter(|stored| stored.is_live());
     match guard {
         Precondition::Absent => live.is_none(),
         Precondition::Present => live.is_some(),
-        Precondition::Version(version) => live.is_some_and(|one| one.version == version),
+        Precondition::Version(version) => live.is_some_and(|stored| stored.version == version),
     }
 }
 
 fn check_content(
     world: &World<'_>,
     key: &str,
-    one: &Version,
+    stored: &Version,
     (event, effect): (&Event, Effect<'_>),
     findings: &mut Findings,
 ) {
-    let wrong = match (effect, &one.content) {
+    let wrong = match (effect, &stored.content) {
         (Effect::Put(_, document), Some(content)) => {
             let same = content.digest == document.digest && content.serial == Some(document.serial);
-            let fits = one.kind != "rollback" && one.from.is_none();
-            (!same || !fits).then(|| format!("the truth has a {} with another document", one.kind))
+            let fits = stored.kind != "rollback" && stored.from.is_none();
+            (!same || !fits).then(|| format!("the truth has a {} with another document", stored.kind))
         }
         (Effect::Rollback(to), Some(content)) => {
-            let source = world.version(key, to).filter(|source| source.revision < one.revision);
+            let source = world.version(key, to).filter(|source| source.revision < stored.revision);
             let digest = source.and_then(|source| source.content.as_ref()).map(|content| &content.digest);
-            if one.kind != "rollback" || one.from != Some(to) {
-                Some(format!("the truth has a {} from {:?}", one.kind, one.from))
+            if stored.kind != "rollback" || stored.from != Some(to) {
+                Some(format!("the truth has a {} from {:?}", stored.kind, stored.from))
             } else if digest != Some(&content.digest) {
                 Some(format!("its document differs from that of version {to}"))
             } else {
@@ -68,10 +69,10 @@ fn check_content(
             }
         }
         (Effect::Delete, None) => None,
-        (_, content) => Some(format!("the truth has a {} with {content:?}", one.kind)),
+        (_, content) => Some(format!("the truth has a {} with {content:?}", stored.kind)),
     };
     if let Some(wrong) = wrong {
-        let text = format!("as version {} (revision {}): {wrong}", one.version, one.revision);
+        let text = format!("as version {} (revision {}): {wrong}", stored.version, stored.revision);
         findings.about(Rule::Content, event, text);
     }
 }

@@ -53,37 +53,37 @@ impl<'a> Commits<'a> {
             }
         }
         for (key, versions) in &world.truth.keys {
-            for one in versions.iter().filter(|one| one.is_live() || one.serial().is_some()) {
-                let what = format!("{key} version {} (revision {})", one.version, one.revision);
-                let event = one.serial().and_then(|serial| serials.get(&serial).copied());
+            for stored in versions.iter().filter(|stored| stored.is_live() || stored.serial().is_some()) {
+                let what = format!("{key} version {} (revision {})", stored.version, stored.revision);
+                let event = stored.serial().and_then(|serial| serials.get(&serial).copied());
                 let event = event.filter(|event| event.operation.effect_on(key).is_some());
                 let Some(event) = event else {
-                    let text = format!("{what} with message {:?} was requested by no client", one.message);
+                    let text = format!("{what} with message {:?} was requested by no client", stored.message);
                     findings.add(Rule::Requested, text);
                     continue;
                 };
-                commits.configs.insert((key, one.version), event);
-                commits.note(event, &what, one.revision, findings);
+                commits.configs.insert((key, stored.version), event);
+                commits.note(event, &what, stored.revision, findings);
             }
         }
         for (name, versions) in &world.truth.schemas {
-            for one in versions {
-                let what = format!("schema {name} version {} (revision {})", one.version, one.revision);
+            for stored in versions {
+                let what = format!("schema {name} version {} (revision {})", stored.version, stored.revision);
                 let first = world.truth.scene.schemas.iter().find(|start| start.name == *name);
-                if one.version == 1 && first.is_some_and(|start| start.digest == one.digest) {
+                if stored.version == 1 && first.is_some_and(|start| start.digest == stored.digest) {
                     continue;
                 }
-                let event = one.serial.and_then(|serial| serials.get(&serial).copied());
+                let event = stored.serial.and_then(|serial| serials.get(&serial).copied());
                 match event.map(|event| (event, &event.operation)) {
                     Some((event, Operation::Schema { name: own, digest, .. })) if own == name => {
-                        if *digest != one.digest {
+                        if *digest != stored.digest {
                             findings.about(
                                 Rule::Content,
                                 event,
                                 format!("{what} differs from the requested schema"),
                             );
                         }
-                        commits.note(event, &what, one.revision, findings);
+                        commits.note(event, &what, stored.revision, findings);
                     }
                     _ => findings.add(Rule::Requested, format!("{what} was requested by no client")),
                 }
@@ -132,13 +132,13 @@ impl<'a> Commits<'a> {
                 findings.between(Rule::Once, event, other, text);
             }
         }
-        for one in versions.iter().filter(|one| !one.is_live() && one.serial().is_none()) {
-            if let Some(event) = promised.get(&one.revision) {
+        for stored in versions.iter().filter(|stored| !stored.is_live() && stored.serial().is_none()) {
+            if let Some(event) = promised.get(&stored.revision) {
                 let is_attempt = |other: &&Event| other.token == event.token && other.may_have_happened();
                 let first = event.token.and_then(|_| events.iter().find(is_attempt));
                 let event = first.unwrap_or(event);
-                self.configs.insert((key, one.version), event);
-                self.revisions.insert(event.number, one.revision);
+                self.configs.insert((key, stored.version), event);
+                self.revisions.insert(event.number, stored.revision);
             }
         }
     }
@@ -180,12 +180,13 @@ impl<'a> Commits<'a> {
             }
             free.sort_unstable();
             let mut free = free.into_iter().peekable();
-            let orphans = versions.iter().filter(|one| !one.is_live() && self.of(key, one.version).is_none());
-            for one in orphans {
-                let is_named = named.get(&one.version).is_some_and(|floor| *floor < one.revision);
-                if !is_named && free.next_if(|floor| *floor < one.revision).is_none() {
-                    let version = one.version;
-                    let revision = one.revision;
+            let orphans =
+                versions.iter().filter(|stored| !stored.is_live() && self.of(key, stored.version).is_none());
+            for stored in orphans {
+                let is_named = named.get(&stored.version).is_some_and(|floor| *floor < stored.revision);
+                if !is_named && free.next_if(|floor| *floor < stored.revision).is_none() {
+                    let version = stored.version;
+                    let revision = stored.revision;
                     let text =
                         format!("{key}: version {version} (revision {revision}) was deleted by no client");
                     findings.add(Rule::Requested, text);
@@ -217,36 +218,37 @@ pub(super) fn check_acknowledged(events: &[Event], world: &World<'_>, findings: 
                 let Some(shown) = shown else { continue };
                 match world.version(key, shown.version) {
                     None => Some(format!("the truth has no version {} of {key}", shown.version)),
-                    Some(one) if one.revision != *revision => {
-                        Some(format!("the truth has version {} at revision {}", one.version, one.revision))
-                    }
-                    Some(one) if one.serial() != event.operation.serial() => Some(format!(
-                        "version {} of the truth has the message {:?}",
-                        one.version, one.message
+                    Some(stored) if stored.revision != *revision => Some(format!(
+                        "the truth has version {} at revision {}",
+                        stored.version, stored.revision
                     )),
-                    Some(one) => one.differs(shown).map(|wrong| format!("its response has {wrong}")),
+                    Some(stored) if stored.serial() != event.operation.serial() => Some(format!(
+                        "version {} of the truth has the message {:?}",
+                        stored.version, stored.message
+                    )),
+                    Some(stored) => stored.differs(shown).map(|wrong| format!("its response has {wrong}")),
                 }
             }
             (Operation::Transact { .. }, Outcome::Transacted { revision, versions }) => {
                 transacted(world, event, *revision, versions)
             }
             (Operation::Delete { key, .. }, Outcome::Written { revision, .. }) => {
-                let there = world.newest(key, *revision).filter(|one| one.revision == *revision);
+                let there = world.newest(key, *revision).filter(|stored| stored.revision == *revision);
                 match there {
-                    Some(one) if !one.is_live() => None,
-                    Some(one) => Some(format!("revision {revision} is a {} of {key}", one.kind)),
+                    Some(stored) if !stored.is_live() => None,
+                    Some(stored) => Some(format!("revision {revision} is a {} of {key}", stored.kind)),
                     None => Some(format!("the truth has no deletion of {key} at revision {revision}")),
                 }
             }
             (Operation::Schema { name, serial, .. }, Outcome::Registered { revision, version, digest }) => {
                 match world.schema_version(name, *version) {
                     None => Some(format!("the truth has no version {version} of {name}")),
-                    Some(one) if one.revision != *revision || one.serial != Some(*serial) => {
-                        let serial = one.serial;
-                        let revision = one.revision;
+                    Some(stored) if stored.revision != *revision || stored.serial != Some(*serial) => {
+                        let serial = stored.serial;
+                        let revision = stored.revision;
                         Some(format!("version {version} has serial {serial:?} and revision {revision}"))
                     }
-                    Some(one) if one.digest != *digest => {
+                    Some(stored) if stored.digest != *digest => {
                         Some("its response contains another schema".to_owned())
                     }
                     Some(_) => None,
@@ -271,9 +273,9 @@ fn transacted(world: &World<'_>, event: &Event, revision: u64, versions: &[(Stri
         }
         Some(_) => match world.version(key, *version) {
             None => Some(format!("the truth has no version {version} of {key}")),
-            Some(one) if one.revision != revision || one.serial() != Some(*serial) => {
-                let message = &one.message;
-                let revision = one.revision;
+            Some(stored) if stored.revision != revision || stored.serial() != Some(*serial) => {
+                let message = &stored.message;
+                let revision = stored.revision;
                 Some(format!(
                     "{key} version {version} of the truth has the message {message:?} and revision {revision}"
                 ))

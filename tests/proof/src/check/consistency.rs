@@ -14,18 +14,18 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
     }
     for (key, versions) in &truth.keys {
         let named = |at: usize| format!("{key} version {}", versions[at].version);
-        for (at, one) in versions.iter().enumerate() {
+        for (at, stored) in versions.iter().enumerate() {
             let before = at.checked_sub(1).map(|at| &versions[at]);
-            check_step(&named(at), at as u64 + 1, before, one, findings);
+            check_step(&named(at), at as u64 + 1, before, stored, findings);
         }
     }
     for (name, versions) in &truth.schemas {
-        for (at, one) in versions.iter().enumerate() {
-            let is_next = one.version == at as u64 + 1;
-            let grows = at.checked_sub(1).is_none_or(|at| versions[at].revision < one.revision);
+        for (at, stored) in versions.iter().enumerate() {
+            let is_next = stored.version == at as u64 + 1;
+            let grows = at.checked_sub(1).is_none_or(|at| versions[at].revision < stored.revision);
             if !is_next || !grows {
-                let version = one.version;
-                let revision = one.revision;
+                let version = stored.version;
+                let revision = stored.revision;
                 let text = format!(
                     "schema {name}: version {version} at revision {revision} is out of order at position {}",
                     at + 1
@@ -38,29 +38,29 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
     check_list(world, findings);
 }
 
-fn check_step(named: &str, number: u64, before: Option<&Version>, one: &Version, findings: &mut Findings) {
-    if one.version != number {
+fn check_step(named: &str, number: u64, before: Option<&Version>, stored: &Version, findings: &mut Findings) {
+    if stored.version != number {
         findings.add(Rule::Versions, format!("{named} is at position {number} in the history of its key"));
     }
-    if let Some(before) = before.filter(|before| before.revision >= one.revision) {
-        let later = one.revision;
+    if let Some(before) = before.filter(|before| before.revision >= stored.revision) {
+        let later = stored.revision;
         let earlier = before.revision;
         findings
             .add(Rule::Versions, format!("{named} has revision {later}, but its predecessor has {earlier}"));
     }
     let existed = before.is_some_and(Version::is_live);
-    let fits = match one.kind.as_str() {
+    let fits = match stored.kind.as_str() {
         "create" => !existed,
         "update" | "rollback" | "delete" => existed,
         _ => false,
     };
     if !fits {
-        let text = format!("{named} has the kind {}; the key existed before: {existed}", one.kind);
+        let text = format!("{named} has the kind {}; the key existed before: {existed}", stored.kind);
         findings.add(Rule::Versions, text);
     }
-    let digest = one.content.as_ref().map(|content| &content.digest);
-    if one.claimed.as_ref() != digest {
-        let text = format!("{named}: the document's digest is {digest:?}, not {:?}", one.claimed);
+    let digest = stored.content.as_ref().map(|content| &content.digest);
+    if stored.claimed.as_ref() != digest {
+        let text = format!("{named}: the document's digest is {digest:?}, not {:?}", stored.claimed);
         findings.add(Rule::Content, text);
     }
 }
@@ -70,13 +70,15 @@ fn check_unique(world: &World<'_>, commits: &Commits<'_>, findings: &mut Finding
     let truth = world.truth;
     let mut seen: BTreeMap<u64, (String, Option<usize>)> = BTreeMap::new();
     let keys = truth.keys.iter().flat_map(|(key, versions)| {
-        versions.iter().map(move |one| {
-            let event = commits.of(key, one.version).map(|event| event.number);
-            (one.revision, format!("{key} version {}", one.version), event)
+        versions.iter().map(move |stored| {
+            let event = commits.of(key, stored.version).map(|event| event.number);
+            (stored.revision, format!("{key} version {}", stored.version), event)
         })
     });
     let schemas = truth.schemas.iter().flat_map(|(name, versions)| {
-        versions.iter().map(move |one| (one.revision, format!("schema {name} version {}", one.version), None))
+        versions
+            .iter()
+            .map(move |stored| (stored.revision, format!("schema {name} version {}", stored.version), None))
     });
     for (revision, what, event) in keys.chain(schemas) {
         if revision <= truth.scene.born || revision > truth.revision {

@@ -50,9 +50,9 @@ pub(super) fn explains(met: &StateRange<'_>, event: &Event) -> bool {
             "version_conflict" => met.conflict(key, *guard, *current),
             "config_not_found" => met.absent(key),
             "version_not_found" => met.missing(key, *to),
-            "invalid_body" => met.world.version(key, *to).is_some_and(|one| !one.is_live()),
+            "invalid_body" => met.world.version(key, *to).is_some_and(|stored| !stored.is_live()),
             "validation_failed" => {
-                let content = met.world.version(key, *to).and_then(|one| one.content.as_ref());
+                let content = met.world.version(key, *to).and_then(|stored| stored.content.as_ref());
                 content.is_some_and(|content| met.fails(key, &Bind::Keep, content.limit))
             }
             "contended" => met.changed(Some(key)),
@@ -81,12 +81,12 @@ impl StateRange<'_> {
     }
 
     fn absent(&self, key: &str) -> bool {
-        self.any(key, |_, newest| newest.is_none_or(|one| !one.is_live()))
+        self.any(key, |_, newest| newest.is_none_or(|stored| !stored.is_live()))
     }
 
     /// Whether the version was missing in the oldest state, or pruned in the newest.
     fn missing(&self, key: &str, version: u64) -> bool {
-        let not_yet = self.world.version(key, version).is_none_or(|one| one.revision > self.low);
+        let not_yet = self.world.version(key, version).is_none_or(|stored| stored.revision > self.low);
         self.low <= self.high && (not_yet || self.gone(key, version))
     }
 
@@ -119,7 +119,8 @@ impl StateRange<'_> {
         let mut with_all_before = moments.into_iter().filter(|revision| {
             before.iter().all(|part| holds(part.guard(), self.world.newest(part.key(), *revision)))
         });
-        let live = |revision: u64| self.world.live(refused.key(), revision).map_or(0, |one| one.version);
+        let live =
+            |revision: u64| self.world.live(refused.key(), revision).map_or(0, |stored| stored.version);
         match (code, refused) {
             ("version_conflict", _) => with_all_before.any(|revision| {
                 let newest = self.world.newest(refused.key(), revision);
@@ -137,7 +138,7 @@ impl StateRange<'_> {
     fn conflict(&self, key: &str, guard: Precondition, current: Option<u64>) -> bool {
         let Some(current) = current else { return false };
         self.any(key, |_, newest| {
-            let live = newest.filter(|one| one.is_live()).map_or(0, |one| one.version);
+            let live = newest.filter(|stored| stored.is_live()).map_or(0, |stored| stored.version);
             live == current && !holds(guard, newest)
         })
     }
@@ -145,11 +146,9 @@ impl StateRange<'_> {
     fn schema_conflict(&self, name: &str, guard: Option<u64>, current: Option<u64>) -> bool {
         guard.is_some()
             && guard != current
-            && self
-                .world
-                .moments([], self.low, self.high)
-                .into_iter()
-                .any(|revision| self.world.newest_schema(name, revision).map(|one| one.version) == current)
+            && self.world.moments([], self.low, self.high).into_iter().any(|revision| {
+                self.world.newest_schema(name, revision).map(|stored| stored.version) == current
+            })
     }
 
     /// Whether the document violates its schema version in some state.
@@ -173,7 +172,7 @@ impl StateRange<'_> {
 
     fn there(&self, schema: &SchemaRef, revision: u64) -> bool {
         let version = self.world.schema_version(&schema.name, schema.version);
-        version.is_some_and(|one| one.revision <= revision)
+        version.is_some_and(|stored| stored.revision <= revision)
     }
 
     /// Whether the key or any schema changed within this range of revisions. `None` stands for any key. One change is
@@ -182,8 +181,8 @@ impl StateRange<'_> {
         let inside = |revision: u64| self.low < revision && revision <= self.high;
         let mut schemas = self.world.truth.schemas.values().flatten();
         let mut keys = self.world.truth.keys.iter().filter(|(own, _)| key.is_none_or(|key| key == *own));
-        schemas.any(|one| inside(one.revision))
-            || keys.any(|(_, versions)| versions.iter().any(|one| inside(one.revision)))
+        schemas.any(|stored| inside(stored.revision))
+            || keys.any(|(_, versions)| versions.iter().any(|stored| inside(stored.revision)))
     }
 
     /// Whether some state explains `failures`: each listed document had the listed version, followed the schema, and
@@ -193,14 +192,14 @@ impl StateRange<'_> {
         let mut low = self.low;
         let mut high = self.high;
         for (key, version) in failures {
-            let Some(one) = self.world.version(key, *version) else { return false };
-            let follows = self.bindings.of(key, Some(one));
+            let Some(stored) = self.world.version(key, *version) else { return false };
+            let follows = self.bindings.of(key, Some(stored));
             let right = follows == BoundVersion::Follow(name.to_owned()) || follows == BoundVersion::Unknown;
-            let limit = one.content.as_ref().and_then(|content| content.limit);
+            let limit = stored.content.as_ref().and_then(|content| content.limit);
             if !right || satisfies(limit, maximum) {
                 return false;
             }
-            low = low.max(one.revision);
+            low = low.max(stored.revision);
             let next = self.world.version(key, version + 1);
             high = next.map_or(high, |next| high.min(next.revision - 1));
         }

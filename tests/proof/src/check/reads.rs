@@ -17,7 +17,7 @@ pub(super) fn check(events: &[Event], world: &World<'_>, findings: &mut Findings
                 (Rule::Read, wrong.or_else(|| get(world, key, *revision, shown)))
             }
             (Operation::Get { key, known, .. }, Outcome::Unchanged { revision, version }) => {
-                let live = world.live(key, *revision).map(|one| one.version);
+                let live = world.live(key, *revision).map(|stored| stored.version);
                 let right = live == Some(*version) && *known == live;
                 (
                     Rule::Read,
@@ -45,17 +45,20 @@ pub(super) fn check(events: &[Event], world: &World<'_>, findings: &mut Findings
 fn get(world: &World<'_>, key: &str, revision: u64, shown: &ReturnedVersion) -> Option<String> {
     match world.live(key, revision) {
         None => Some(format!("at revision {revision} the truth has no {key}")),
-        Some(one) => one.differs(shown).map(|wrong| format!("at revision {revision} it returns {wrong}")),
+        Some(stored) => {
+            stored.differs(shown).map(|wrong| format!("at revision {revision} it returns {wrong}"))
+        }
     }
 }
 
 fn old(world: &World<'_>, key: &str, version: u64, revision: u64, shown: &ReturnedVersion) -> Option<String> {
     match world.version(key, version) {
         None => Some(format!("the truth has no version {version} of {key}")),
-        Some(one) if one.revision > revision => {
-            Some(format!("version {version} has revision {}, but the response has {revision}", one.revision))
-        }
-        Some(one) => one.differs(shown).map(|wrong| format!("it returns {wrong}")),
+        Some(stored) if stored.revision > revision => Some(format!(
+            "version {version} has revision {}, but the response has {revision}",
+            stored.revision
+        )),
+        Some(stored) => stored.differs(shown).map(|wrong| format!("it returns {wrong}")),
     }
 }
 
@@ -76,7 +79,7 @@ fn list(world: &World<'_>, operation: &Operation, pages: &[Page], complete: bool
     let expected: Vec<_> = keys.filter_map(|key| Some((key, world.live(key, revision)?))).collect();
     for (at, shown) in shown.iter().enumerate() {
         let wrong = match expected.get(at) {
-            Some((key, one)) if **key == shown.key => one.differs(shown),
+            Some((key, stored)) if **key == shown.key => stored.differs(shown),
             Some((key, _)) => Some(format!("{} instead of {key}", shown.key)),
             None => Some(format!("{}, which does not exist", shown.key)),
         };

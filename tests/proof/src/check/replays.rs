@@ -98,7 +98,7 @@ impl<'a> Replays<'a> {
             Outcome::Refused { code, .. } if code == "history_pruned" => {
                 let made = own.filter(|made| *made <= ceiling);
                 let gone = made.zip(event.operation.key()).is_some_and(|(made, key)| {
-                    let version = world.newest(key, made).map(|one| one.version);
+                    let version = world.newest(key, made).map(|stored| stored.version);
                     version.is_some_and(|version| version < world.oldest(key, ceiling))
                 });
                 (!gone).then(|| "it reports history_pruned, but made no pruned version".to_owned())

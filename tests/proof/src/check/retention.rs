@@ -28,25 +28,25 @@ fn pruned(world: &World<'_>, findings: &mut Findings) {
     let retention = world.truth.scene.retention;
     for (key, pruned) in &world.truth.pruned {
         let mut before = 1;
-        for one in pruned {
-            let newest = world.newest(key, one.revision).map_or(0, |newest| newest.version);
-            let left = (newest + 1).saturating_sub(one.oldest);
+        for pruning in pruned {
+            let newest = world.newest(key, pruning.revision).map_or(0, |newest| newest.version);
+            let left = (newest + 1).saturating_sub(pruning.oldest);
             if retention.is_none_or(|least| left < least) {
-                let revision = one.revision;
-                let oldest = one.oldest;
+                let revision = pruning.revision;
+                let oldest = pruning.oldest;
                 let text = format!(
                     "{key}: revision {revision} retained versions {oldest} to {newest}, but the retention is {retention:?}"
                 );
                 findings.add(Rule::Retention, text);
             }
-            if one.oldest <= before {
+            if pruning.oldest <= before {
                 let text = format!(
                     "{key}: revision {} left {} as the oldest version, after {before}",
-                    one.revision, one.oldest
+                    pruning.revision, pruning.oldest
                 );
                 findings.add(Rule::Retention, text);
             }
-            before = one.oldest;
+            before = pruning.oldest;
         }
     }
 }
@@ -58,7 +58,7 @@ fn retained(world: &World<'_>, findings: &mut Findings) {
     for (key, versions) in &truth.keys {
         let retained = truth.retained.get(key).map_or(&[][..], Vec::as_slice);
         let oldest = retained.first().copied();
-        let newest = versions.last().map(|one| one.version);
+        let newest = versions.last().map(|stored| stored.version);
         let gapless =
             retained.windows(2).all(|two| two[0] + 1 == two[1]) && retained.last().copied() == newest;
         if !gapless {
@@ -68,8 +68,9 @@ fn retained(world: &World<'_>, findings: &mut Findings) {
             );
         }
         // More versions may have been pruned while the history was read.
-        let later = truth.pruned.get(key).into_iter().flatten().filter(|one| one.revision > truth.revision);
-        let mut possible = later.map(|one| one.oldest).chain([world.oldest(key, truth.revision)]);
+        let later =
+            truth.pruned.get(key).into_iter().flatten().filter(|pruning| pruning.revision > truth.revision);
+        let mut possible = later.map(|pruning| pruning.oldest).chain([world.oldest(key, truth.revision)]);
         let right = oldest.is_none_or(|oldest| possible.any(|possible| possible == oldest));
         let least = truth.scene.retention.unwrap_or(u64::MAX).min(newest.unwrap_or(0));
         if !right || (retained.len() as u64) < least {

@@ -32,9 +32,9 @@ impl<'a> Bindings<'a> {
         let mut bindings = BTreeMap::new();
         for (key, versions) in &world.truth.keys {
             let mut held = BoundVersion::Free;
-            for one in versions {
-                held = if one.is_live() {
-                    let event = commits.of(key, one.version);
+            for stored in versions {
+                held = if stored.is_live() {
+                    let event = commits.of(key, stored.version);
                     match event.and_then(|event| event.operation.effect_on(key)) {
                         Some((_, Effect::Put(bind, _))) => after(bind, held),
                         Some((_, Effect::Rollback(_))) => held,
@@ -43,7 +43,7 @@ impl<'a> Bindings<'a> {
                 } else {
                     BoundVersion::Free
                 };
-                bindings.insert((key.as_str(), one.version), held.clone());
+                bindings.insert((key.as_str(), stored.version), held.clone());
             }
         }
         Self(bindings)
@@ -52,8 +52,8 @@ impl<'a> Bindings<'a> {
     /// The binding of a version; an absent config has none.
     pub(super) fn of(&self, key: &str, version: Option<&Version>) -> BoundVersion {
         let live = version.filter(|version| version.is_live());
-        live.map_or(BoundVersion::Free, |one| {
-            self.0.get(&(key, one.version)).cloned().unwrap_or(BoundVersion::Unknown)
+        live.map_or(BoundVersion::Free, |stored| {
+            self.0.get(&(key, stored.version)).cloned().unwrap_or(BoundVersion::Unknown)
         })
     }
 }
@@ -86,13 +86,13 @@ impl BoundVersion {
 /// Whether a document satisfies a schema version; true for schema versions that this crate did not make.
 pub(super) fn is_satisfied(world: &World<'_>, schema: &SchemaRef, limit: Option<u64>) -> bool {
     let version = world.schema_version(&schema.name, schema.version);
-    version.and_then(|one| one.maximum).is_none_or(|maximum| satisfies(limit, maximum))
+    version.and_then(|stored| stored.maximum).is_none_or(|maximum| satisfies(limit, maximum))
 }
 
 pub(super) fn check(world: &World<'_>, bindings: &Bindings<'_>, findings: &mut Findings) {
     for (key, versions) in &world.truth.keys {
-        for one in versions.iter().filter(|one| one.is_live()) {
-            check_written(world, bindings, key, one, findings);
+        for stored in versions.iter().filter(|stored| stored.is_live()) {
+            check_written(world, bindings, key, stored, findings);
         }
     }
     for (name, versions) in &world.truth.schemas {
@@ -104,16 +104,16 @@ pub(super) fn check(world: &World<'_>, bindings: &Bindings<'_>, findings: &mut F
                 findings.add(Rule::Content, text);
             }
             for key in world.truth.keys.keys() {
-                let Some(one) = world.live(key, schema.revision) else { continue };
-                let follows = bindings.of(key, Some(one)) == BoundVersion::Follow(name.clone());
-                let limit = one.content.as_ref().and_then(|content| content.limit);
+                let Some(stored) = world.live(key, schema.revision) else { continue };
+                let follows = bindings.of(key, Some(stored)) == BoundVersion::Follow(name.clone());
+                let limit = stored.content.as_ref().and_then(|content| content.limit);
                 if follows && !is_satisfied(world, &pin, limit) {
                     let version = schema.version;
                     let revision = schema.revision;
                     let text = format!(
                         "revision {revision}, which made schema {name} version {version} (maximum {:?}), left \
                          {key} version {} with limit {limit:?}",
-                        schema.maximum, one.version
+                        schema.maximum, stored.version
                     );
                     findings.add(Rule::Schema, text);
                 }
@@ -128,20 +128,20 @@ fn check_written(
     world: &World<'_>,
     bindings: &Bindings<'_>,
     key: &str,
-    one: &Version,
+    stored: &Version,
     findings: &mut Findings,
 ) {
-    let limit = one.content.as_ref().and_then(|content| content.limit);
-    let named = format!("{key} version {} (revision {})", one.version, one.revision);
-    if let Ok(meant) = bindings.of(key, Some(one)).means(world, one.revision)
-        && meant != one.schema
+    let limit = stored.content.as_ref().and_then(|content| content.limit);
+    let named = format!("{key} version {} (revision {})", stored.version, stored.revision);
+    if let Ok(meant) = bindings.of(key, Some(stored)).means(world, stored.revision)
+        && meant != stored.schema
     {
-        let text = format!("{named} is bound to {meant:?}, but was checked against {:?}", one.schema);
+        let text = format!("{named} is bound to {meant:?}, but was checked against {:?}", stored.schema);
         findings.add(Rule::Schema, text);
     }
-    let Some(schema) = &one.schema else { return };
+    let Some(schema) = &stored.schema else { return };
     let there = world.schema_version(&schema.name, schema.version);
-    if there.is_none_or(|there| there.revision > one.revision) {
+    if there.is_none_or(|there| there.revision > stored.revision) {
         findings.add(Rule::Schema, format!("{named} names {schema:?}, which did not exist"));
     } else if !is_satisfied(world, schema, limit) {
         findings.add(Rule::Schema, format!("{named} has limit {limit:?} and violates {schema:?}"));

@@ -38,7 +38,7 @@ fn committed(world: &World<'_>, part: &Part, serial: u64, revision: u64) -> Opti
         return Some(format!("the precondition of this part did not hold: {part}"));
     }
     let effect = part.effect()?;
-    let made = world.newest(part.key(), revision).filter(|one| one.revision == revision);
+    let made = world.newest(part.key(), revision).filter(|stored| stored.revision == revision);
     let Some(made) = made else { return Some(format!("{part} had no effect")) };
     let fits = made.serial() == Some(serial) && made.is_live() != matches!(effect, Effect::Delete);
     (!fits).then(|| format!("{part} resulted in a {} with the message {:?}", made.kind, made.message))

@@ -101,7 +101,13 @@ impl<'a> Checker<'a> {
     /// Whether any change after the revision `after` was already pruned at the revision `up_to`.
     fn is_gone(&self, after: u64, up_to: u64) -> bool {
         // The changes of a revision are pruned with its audit entry.
-        if self.world.truth.chain_pruned.iter().any(|one| one.revision <= up_to && one.oldest > after + 1) {
+        if self
+            .world
+            .truth
+            .chain_pruned
+            .iter()
+            .any(|pruning| pruning.revision <= up_to && pruning.oldest > after + 1)
+        {
             return true;
         }
         let from = self.changes.partition_point(|(revision, _)| *revision <= after);

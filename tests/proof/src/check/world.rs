@@ -25,13 +25,13 @@ impl<'a> World<'a> {
     /// A version of a key.
     pub(super) fn version(&self, key: &str, version: u64) -> Option<&'a Version> {
         let versions = self.versions(key);
-        place(versions, version, |one| one.version).map(|at| &versions[at])
+        place(versions, version, |stored| stored.version).map(|at| &versions[at])
     }
 
     /// The newest version of a key at a revision, including deletions.
     pub(super) fn newest(&self, key: &str, revision: u64) -> Option<&'a Version> {
         let versions = self.versions(key);
-        versions.partition_point(|one| one.revision <= revision).checked_sub(1).map(|at| &versions[at])
+        versions.partition_point(|stored| stored.revision <= revision).checked_sub(1).map(|at| &versions[at])
     }
 
     /// The live version of a key at a revision.
@@ -42,14 +42,14 @@ impl<'a> World<'a> {
     /// The previous version; `None` for the first.
     pub(super) fn before(&self, key: &str, version: &Version) -> Option<&'a Version> {
         let versions = self.versions(key);
-        let at = place(versions, version.version, |one| one.version)?;
+        let at = place(versions, version.version, |stored| stored.version)?;
         at.checked_sub(1).map(|at| &versions[at])
     }
 
     /// The oldest retained version of a key at a revision.
     pub(super) fn oldest(&self, key: &str, revision: u64) -> u64 {
         let pruned = self.truth.pruned.get(key).map_or(NOTHING_PRUNED, Vec::as_slice);
-        let before = pruned.partition_point(|one| one.revision <= revision).checked_sub(1);
+        let before = pruned.partition_point(|pruning| pruning.revision <= revision).checked_sub(1);
         before.map_or(1, |at| pruned[at].oldest)
     }
 
@@ -61,12 +61,12 @@ impl<'a> World<'a> {
     /// The newest version of a schema at a revision.
     pub(super) fn newest_schema(&self, name: &str, revision: u64) -> Option<&'a SchemaVersion> {
         let versions = self.schema(name);
-        versions.partition_point(|one| one.revision <= revision).checked_sub(1).map(|at| &versions[at])
+        versions.partition_point(|stored| stored.revision <= revision).checked_sub(1).map(|at| &versions[at])
     }
 
     pub(super) fn schema_version(&self, name: &str, version: u64) -> Option<&'a SchemaVersion> {
         let versions = self.schema(name);
-        place(versions, version, |one| one.version).map(|at| &versions[at])
+        place(versions, version, |stored| stored.version).map(|at| &versions[at])
     }
 
     /// Returns `low`, and the revisions up to `high` at which one of the keys or any schema changed. Between these
@@ -82,13 +82,17 @@ impl<'a> World<'a> {
         }
         let mut moments = vec![low];
         for versions in self.truth.schemas.values() {
-            let from = versions.partition_point(|one| one.revision <= low);
-            moments.extend(versions[from..].iter().map(|one| one.revision).take_while(|made| *made <= high));
+            let from = versions.partition_point(|stored| stored.revision <= low);
+            moments.extend(
+                versions[from..].iter().map(|stored| stored.revision).take_while(|made| *made <= high),
+            );
         }
         for key in keys {
             let versions = self.versions(key);
-            let from = versions.partition_point(|one| one.revision <= low);
-            moments.extend(versions[from..].iter().map(|one| one.revision).take_while(|made| *made <= high));
+            let from = versions.partition_point(|stored| stored.revision <= low);
+            moments.extend(
+                versions[from..].iter().map(|stored| stored.revision).take_while(|made| *made <= high),
+            );
         }
         moments.sort_unstable();
         moments.dedup();
@@ -99,10 +103,10 @@ impl<'a> World<'a> {
 /// The index of a version in `versions`. It is the version number minus one, unless the truth has a gap.
 fn place<T>(versions: &[T], version: u64, number: impl Fn(&T) -> u64) -> Option<usize> {
     let usual = usize::try_from(version).ok()?.checked_sub(1)?;
-    if versions.get(usual).is_some_and(|one| number(one) == version) {
+    if versions.get(usual).is_some_and(|stored| number(stored) == version) {
         return Some(usual);
     }
-    versions.iter().position(|one| number(one) == version)
+    versions.iter().position(|stored| number(stored) == version)
 }
 
 impl Version {

@@ -285,8 +285,9 @@ impl ReviewModel {
     fn earlier_steps(&self, intent: &ReviewIntent) -> Result<BTreeSet<u64>, String> {
         let mut steps = BTreeSet::new();
         let ReviewRoute::Propose { not_before: Some(start), .. } = intent.route else { return Ok(steps) };
-        let is_lost =
-            |one: &ModelRequest| one.applied.is_none() && (one.is_closed || self.stale_since(one).is_some());
+        let is_lost = |request: &ModelRequest| {
+            request.applied.is_none() && (request.is_closed || self.stale_since(request).is_some())
+        };
         for (number, other) in self.requests.iter().filter(|(_, other)| other.applied.is_none()) {
             if let ReviewRoute::Propose { not_before: Some(time), .. } = other.intent.route
                 && intent.edits.iter().any(|own| other.intent.edits.iter().any(|edit| overlap(own, edit)))
@@ -347,8 +348,8 @@ impl ReviewModel {
     }
 }
 
-fn is_near(one: &str, other: &str) -> bool {
-    inherits(one, other) || inherits(other, one)
+fn is_near(environment: &str, other: &str) -> bool {
+    inherits(environment, other) || inherits(other, environment)
 }
 
 fn overlap(one: &ReviewEdit, other: &ReviewEdit) -> bool {

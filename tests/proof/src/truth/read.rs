@@ -35,7 +35,7 @@ pub async fn truth<C: Caller>(caller: &C, scene: &Scene) -> Result<Truth, String
     let listed = list.iter().map(|shown| shown.key.clone());
     for key in named.chain(listed).collect::<BTreeSet<_>>() {
         let versions = history(caller, scene, &key, revision, &mut faults).await?;
-        retained.insert(key.clone(), versions.iter().map(|one| one.version).collect());
+        retained.insert(key.clone(), versions.iter().map(|stored| stored.version).collect());
         keys.insert(key, versions);
     }
     let mut schemas = BTreeMap::new();

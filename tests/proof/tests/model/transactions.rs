@@ -14,7 +14,7 @@ impl Model {
         if let Some(refusal) = self.refused(&operations) {
             return refusal;
         }
-        let writes = operations.iter().filter(|one| one["op"] != "check").count();
+        let writes = operations.iter().filter(|operation| operation["op"] != "check").count();
         let half =
             (writes > 1 && self.has(Bug::TransactionHalf)).then(|| self.random.random_range(0..writes));
         let split = self.has(Bug::TransactionSplit);
@@ -42,7 +42,9 @@ impl Model {
 
     /// The first refusal. Documents are checked before preconditions.
     fn refused(&mut self, operations: &[Value]) -> Option<Response> {
-        for (number, operation) in operations.iter().enumerate().filter(|(_, one)| one["op"] == "put") {
+        for (number, operation) in
+            operations.iter().enumerate().filter(|(_, operation)| operation["op"] == "put")
+        {
             let before = self.live(&key(operation), self.revision).cloned();
             let (_, schema) = self.held(&bind(operation), before.as_ref());
             if let Some(refusal) = self.invalid(schema.as_ref(), &operation["content"]) {

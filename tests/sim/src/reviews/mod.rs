@@ -79,7 +79,8 @@ impl ReviewStage {
 
     /// The approved requests that are due by the leader's clock at the virtual time `at_ms`; `None` without a leader.
     pub fn overdue(&self, machines: &[Arc<Machine>], at_ms: u64) -> Option<Vec<u64>> {
-        let leader = machines.iter().find(|one| one.node().is_some_and(|node| node.stats().leads()))?;
+        let leader =
+            machines.iter().find(|machine| machine.node().is_some_and(|node| node.stats().leads()))?;
         let now = BEGIN_MS + at_ms.cast_signed() + leader.clock.wrong_by_ms.load(Ordering::Relaxed);
         Some(self.model.borrow().overdue(now))
     }

@@ -215,7 +215,7 @@ impl ReviewClient<'_> {
         let author =
             if request.author == Sender::Key { Sender::User(REVIEW_KEY_CREATOR) } else { request.author };
         let mut others: Vec<_> =
-            REVIEW_ADMINS.map(Sender::User).into_iter().filter(|one| *one != author).collect();
+            REVIEW_ADMINS.map(Sender::User).into_iter().filter(|admin| *admin != author).collect();
         let first = self.pick(&others);
         others.retain(|other| *other != first);
         let doubtful =

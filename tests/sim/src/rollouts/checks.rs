@@ -20,7 +20,7 @@ pub fn check_rollouts(board: &RolloutBoard, entries: &[AuditEntry]) -> Vec<Strin
     let entries = &entries[..entries.len().min(log.commits.len())];
     let mut violations: Vec<String> = entries.iter().flat_map(|entry| model.replay(&entry.record)).collect();
     let credential = board.secrets.get().map_or("", |secrets| &secrets.credential);
-    let tags = log.instances.iter().map(|one| (one.name.clone(), tag_of(one, credential))).collect();
+    let tags = log.instances.iter().map(|reader| (reader.name.clone(), tag_of(reader, credential))).collect();
     let judge = RolloutJudge { tags, log: &log, cases: &board.cases, model: &model };
     let sights = log.sights.iter().filter(|sight| sight.revision <= entries.len() as u64);
     violations.extend(sights.filter_map(|sight| judge.check_sight(sight).err()));
@@ -151,23 +151,24 @@ impl RolloutJudge<'_> {
         let request = &self.model.requests[&number];
         let stage = request.intent.stages[index];
         let ordinal = index + 1;
-        let is_member = |one: &SimReader| self.is_in_cohort(number, placed, one);
-        let is_new = |one: &SimReader| is_member(one) && !self.is_in_cohort(number, placed - 1, one);
+        let is_member = |reader: &SimReader| self.is_in_cohort(number, placed, reader);
+        let is_new = |reader: &SimReader| is_member(reader) && !self.is_in_cohort(number, placed - 1, reader);
         let mut shares = 0;
         for environment in [BASE, PROD] {
             let group = self
                 .log
                 .instances
                 .iter()
-                .filter(|one| one.environment == environment && self.is_affected(number, one));
-            let selected = group.clone().filter(|one| stage.selects(one));
+                .filter(|reader| reader.environment == environment && self.is_affected(number, reader));
+            let selected = group.clone().filter(|reader| stage.selects(reader));
             let share = (selected.clone().count() * stage.percent).div_ceil(100);
-            let size = selected.filter(|one| is_member(one)).count();
-            if let Some(one) = group.clone().find(|one| is_new(one) && (size > share || !stage.selects(one)))
+            let size = selected.filter(|reader| is_member(reader)).count();
+            if let Some(reader) =
+                group.clone().find(|reader| is_new(reader) && (size > share || !stage.selects(reader)))
             {
                 return Err(format!(
                     "stage {ordinal} admits {} to {size} members of a share of {share}",
-                    one.name
+                    reader.name
                 ));
             }
             shares += share;
@@ -191,22 +192,26 @@ impl RolloutJudge<'_> {
         let Some(passed) = request.stages.get(ordinal).map(|next| next[0]).or(applied) else { return Ok(()) };
         let stage = intent.stages[index];
         let passed_ms = self.time_of(passed);
-        let cohort: Vec<_> =
-            self.log.instances.iter().filter(|one| self.is_in_cohort(number, passed - 1, one)).collect();
-        let has_run = |one: &SimReader, seconds: u64| {
-            let applied_ms = self.log.applied.get(&(number, one.name.clone()));
+        let cohort: Vec<_> = self
+            .log
+            .instances
+            .iter()
+            .filter(|reader| self.is_in_cohort(number, passed - 1, reader))
+            .collect();
+        let has_run = |reader: &SimReader, seconds: u64| {
+            let applied_ms = self.log.applied.get(&(number, reader.name.clone()));
             applied_ms.is_some_and(|at_ms| at_ms + seconds * 1000 <= passed_ms)
         };
         let has_left =
-            |one: &SimReader| self.log.goodbyes.get(&one.name).is_some_and(|at_ms| *at_ms <= passed_ms);
+            |reader: &SimReader| self.log.goodbyes.get(&reader.name).is_some_and(|at_ms| *at_ms <= passed_ms);
         let named = &self.model.at(passed - 1).rolling[&number];
         let mut awaited = cohort
             .iter()
-            .filter(|one| named.members.get(&self.tags[&one.name]) == Some(&true) && !has_left(one));
-        let baked = cohort.iter().filter(|one| has_run(one, stage.bake_seconds)).count();
+            .filter(|reader| named.members.get(&self.tags[&reader.name]) == Some(&true) && !has_left(reader));
+        let baked = cohort.iter().filter(|reader| has_run(reader, stage.bake_seconds)).count();
         let expected = named.expected;
         let needed = if intent.is_calm { expected } else { awaited.clone().count().div_ceil(2) };
-        if baked < needed.max(1) || !awaited.all(|one| has_run(one, 0)) {
+        if baked < needed.max(1) || !awaited.all(|reader| has_run(reader, 0)) {
             return Err(format!(
                 "stage {ordinal} passes on silence at revision {passed}: {baked} of {expected} instances had run the \
                  candidate for {} s",
@@ -229,9 +234,9 @@ impl RolloutJudge<'_> {
             return Ok(());
         }
         let mut exposed = 0;
-        for one in &self.log.instances {
+        for reader in &self.log.instances {
             let mut sights =
-                self.watched(one).skip_while(|sight| !sight.served.requests.contains(&number)).peekable();
+                self.watched(reader).skip_while(|sight| !sight.served.requests.contains(&number)).peekable();
             exposed += usize::from(sights.peek().is_some());
             if sights.any(|sight| sight.revision >= end.revision) {
                 self.cases.count(RolloutCase::BackOnStable);
@@ -256,16 +261,17 @@ impl RolloutJudge<'_> {
 
     /// On a healthy cluster, a step promptly reaches every watch whose candidates it changes.
     fn check_delivery(&self, number: u64, request: &RequestHistory<'_>, step: u64) -> Result<(), String> {
-        for one in self.log.instances.iter().filter(|_| request.intent.is_calm) {
+        for reader in self.log.instances.iter().filter(|_| request.intent.is_calm) {
             let has_candidate =
-                |revision| self.due(one, SightSource::Watch, revision).requests.contains(&number);
-            let arrival_ms = self.watched(one).find(|sight| sight.revision >= step).map(|sight| sight.at_ms);
+                |revision| self.due(reader, SightSource::Watch, revision).requests.contains(&number);
+            let arrival_ms =
+                self.watched(reader).find(|sight| sight.revision >= step).map(|sight| sight.at_ms);
             if has_candidate(step - 1) != has_candidate(step)
                 && arrival_ms.is_none_or(|at_ms| at_ms > self.time_of(step) + PROMPT_MS)
             {
                 return Err(format!(
                     "the step of revision {step} does not reach {} in {PROMPT_MS} ms",
-                    one.name
+                    reader.name
                 ));
             }
         }

@@ -107,7 +107,7 @@ impl FleetClient {
             let is_there =
                 |name: &str| board.heard.borrow().contains(name) && board.connected.borrow().contains(name);
             let log = board.log.borrow();
-            log.instances.iter().all(|one| one.prefix != WEB || is_there(&one.name))
+            log.instances.iter().all(|reader| reader.prefix != WEB || is_there(&reader.name))
         })
         .await;
         self.await_members().await;
@@ -132,7 +132,7 @@ impl FleetClient {
             if let Some(actor) = ended_by() {
                 let log = self.board.log.borrow();
                 return actor == Actor::System
-                    && log.sights.iter().any(|one| one.served.requests.contains(&number));
+                    && log.sights.iter().any(|sight| sight.served.requests.contains(&number));
             }
             match flaw {
                 _ if is_calm => drop(self.attempt(action(number, "advance")).await),
@@ -327,8 +327,9 @@ impl FleetClient {
         };
         let (written, registered) = join(writing, other.race(put_contract(slot))).await;
 
-        let is_refused =
-            |answer: Option<Response>| answer.is_some_and(|one| one.code() == Some("contract_violated"));
+        let is_refused = |answer: Option<Response>| {
+            answer.is_some_and(|response| response.code() == Some("contract_violated"))
+        };
         if is_refused(registered) {
             self.board.cases.count(RolloutCase::RaceWonByWrite);
         } else if is_refused(written) {

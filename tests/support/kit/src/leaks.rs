@@ -74,7 +74,7 @@ pub(crate) fn secrets_below(folder: &Path) {
         let path = entry.path();
         if path.is_dir() {
             secrets_below(&path);
-        } else if path.extension().is_some_and(|one| one == "key") || is_private(&path) {
+        } else if path.extension().is_some_and(|extension| extension == "key") || is_private(&path) {
             let text = fs::read_to_string(&path).unwrap_or_default();
             text.lines().filter(|line| !line.starts_with("-----")).for_each(secret);
         }

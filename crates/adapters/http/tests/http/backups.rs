@@ -26,7 +26,7 @@ async fn a_backup_needs_the_permissions_to_read_all_that_it_contains() {
     let text = String::from_utf8(answer.body.clone()).expect("the fake writes text");
     assert_eq!(text, format!("a backup of revision {}", answer.header("guardian-revision")));
     for (missing, number) in READS.into_iter().zip(1..) {
-        let others: Vec<Permission> = READS.into_iter().filter(|one| *one != missing).collect();
+        let others: Vec<Permission> = READS.into_iter().filter(|permission| *permission != missing).collect();
         asked(&server, number, &others).await.is_problem(403, "forbidden");
     }
 }

@@ -54,8 +54,8 @@ fn operations(document: &Value) -> impl Iterator<Item = &Value> {
 
 fn has_type(schema: &Value, kind: &str) -> bool {
     schema["type"] == kind
-        || items(&schema["type"]).iter().any(|one| one == kind)
-        || items(&schema["oneOf"]).iter().any(|one| has_type(one, kind))
+        || items(&schema["type"]).iter().any(|name| name == kind)
+        || items(&schema["oneOf"]).iter().any(|alternative| has_type(alternative, kind))
 }
 
 /// The optional members of all schemas that requests use, each with its name: `Schema.member`.
@@ -119,10 +119,11 @@ fn the_references_of_a_union_have_no_description() {
     for (name, schema) in members(&document["components"]["schemas"]) {
         for part in parts(schema) {
             let alternatives = items(&part["oneOf"]).iter().chain(items(&part["anyOf"]));
-            let references: Vec<_> = alternatives.filter(|one| one["$ref"].is_string()).collect();
+            let references: Vec<_> =
+                alternatives.filter(|alternative| alternative["$ref"].is_string()).collect();
             if references.len() > 1 {
                 unions += 1;
-                assert!(references.iter().all(|one| one["description"].is_null()), "{name}");
+                assert!(references.iter().all(|reference| reference["description"].is_null()), "{name}");
             }
         }
     }

@@ -19,7 +19,8 @@ async fn a_member_is_added_and_permanently_removed() {
     server.post(MEMBERS, FOUR).await.is(200);
     server.post(MEMBERS, &FOUR.replace("h4:9080", "h5:9080")).await.is_problem(409, "member_exists");
     let list = server.get(MEMBERS).await.is(200).json();
-    let ids: Vec<_> = list["items"].as_array().expect("items").iter().map(|one| one["id"].clone()).collect();
+    let ids: Vec<_> =
+        list["items"].as_array().expect("items").iter().map(|member| member["id"].clone()).collect();
     assert_eq!((ids, &list["next_page_token"]), (vec![json!("1"), json!("4")], &json!("")));
     server.send("DELETE", &format!("{MEMBERS}/4"), &[], "").await.is(204);
     server.send("DELETE", &format!("{MEMBERS}/4"), &[], "").await.is_problem(404, "member_not_found");
@@ -156,7 +157,8 @@ async fn leadership_transfers_are_audited() {
     server.post(TRANSFER, r#"{"to":"1"}"#).await.is(200);
     let found = server.get("/api/v1/audit?action=member.lead").await.is(200).json();
     let items = found["items"].as_array().expect("items");
-    let seen: Vec<_> = items.iter().map(|one| [&one["actor"], &one["resource"], &one["outcome"]]).collect();
+    let seen: Vec<_> =
+        items.iter().map(|record| [&record["actor"], &record["resource"], &record["outcome"]]).collect();
     assert_eq!(seen, [[&json!("api-key:ak-admin"), &json!("1"), &json!("success")]]);
 }
 

@@ -152,7 +152,7 @@ fn platform_operations() -> Vec<String> {
     let matrix = std::fs::read_to_string(path).expect("the file exists");
     let table = matrix.lines().skip_while(|line| line.starts_with('#')).take_while(|line| !line.is_empty());
     let rows: Vec<Vec<&str>> = table.map(|line| line.split_whitespace().collect()).collect();
-    let column = |name| rows[0].iter().position(|one| *one == name).expect("a column");
+    let column = |name| rows[0].iter().position(|heading| *heading == name).expect("a column");
     rows.iter()
         .filter(|row| row[column("admin")] == "403" && row[column("platform-admin")] != "403")
         // These are work within a project. They are closed only because the matrix's key has every permission.

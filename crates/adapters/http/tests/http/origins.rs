@@ -39,7 +39,7 @@ async fn listed_origins_can_read_refusals_of_the_edge() {
     limited.is_problem(429, "rate_limited");
     let exposed = limited.header("access-control-expose-headers");
     for name in ["retry-after", "ratelimit", "ratelimit-policy"] {
-        assert!(exposed.split(',').any(|one| one == name), "{name}: {exposed}");
+        assert!(exposed.split(',').any(|header| header == name), "{name}: {exposed}");
         assert!(!limited.header(name).is_empty(), "{name}");
     }
     server.world.panics.store(true, Ordering::SeqCst);

@@ -104,7 +104,8 @@ async fn ending_the_own_session_deletes_the_cookies() {
     let second = browser(&server, "ada@example.com").await;
     let sessions = first.send(&server, "GET", SESSIONS, &[], "").await.is(200).json();
     let id = |current: bool| {
-        let found = sessions["items"].as_array().expect("items").iter().find(|one| one["current"] == current);
+        let found =
+            sessions["items"].as_array().expect("items").iter().find(|session| session["current"] == current);
         found.expect("a session")["id"].as_str().expect("an id").to_owned()
     };
     let csrf = ("x-csrf-token", first.csrf.as_str());

@@ -132,7 +132,7 @@ async fn refusals_are_audited() {
     server.identity().services.audit.flush().await.expect("written");
     let denied = server.get("/api/v1/audit?outcome=denied").await.is(200).json();
     let found = denied["items"].as_array().expect("items").iter();
-    let seen: Vec<_> = found.map(|one| (one["resource"].as_str(), one["actor"].as_str())).collect();
+    let seen: Vec<_> = found.map(|record| (record["resource"].as_str(), record["actor"].as_str())).collect();
     let me = format!("user:{}", signed["user"]["id"].as_str().expect("an id"));
     assert!(seen.contains(&(Some(path.as_str()), Some(me.as_str()))), "{denied}");
     assert!(seen.contains(&(Some(PROJECT), Some("anonymous"))), "{denied}");

@@ -74,8 +74,8 @@ async fn concurrent_sign_ins_share_one_metadata_request() {
             tokio::spawn(async move { providers.begin(&named("idp"), "s", NOW).await.is_ok() })
         })
         .collect();
-    for one in many {
-        assert!(one.await.expect("no panic"));
+    for sign_in in many {
+        assert!(sign_in.await.expect("no panic"));
     }
     assert_eq!(hostile.asked(), (1, 1));
 }
@@ -92,8 +92,8 @@ async fn concurrent_sign_ins_share_a_failed_metadata_request() {
             tokio::spawn(async move { providers.begin(&named("idp"), "s", NOW).await.is_ok() })
         })
         .collect();
-    for one in many {
-        assert!(!one.await.expect("no panic"));
+    for sign_in in many {
+        assert!(!sign_in.await.expect("no panic"));
     }
     let asked = hostile.set().documents_asked;
     assert!(asked <= 2, "{asked} requests");

@@ -64,10 +64,10 @@ impl SeedCipher {
     pub(super) fn of_project(row: &ProjectSeed, seed: &KeyBytes) -> Option<Self> {
         // A vector that grows would leave copies behind.
         let mut earlier: Vec<KeyBytes> = Vec::with_capacity(row.earlier.len());
-        for one in row.earlier.iter().rev() {
+        for wrapped in row.earlier.iter().rev() {
             let next = earlier.last().unwrap_or(seed);
-            let owner = owner(row.project.as_str(), &one.id);
-            let bytes = open(&**next, EARLIER_INFO, &owner, &one.wrapped, key_bytes)?;
+            let owner = owner(row.project.as_str(), &wrapped.id);
+            let bytes = open(&**next, EARLIER_INFO, &owner, &wrapped.wrapped, key_bytes)?;
             earlier.push(bytes);
         }
         earlier.reverse();

@@ -144,7 +144,7 @@ fn is_word_again(text: &str) -> bool {
 /// The shortest prefix whose repetition gives the text; the last repetition may be truncated.
 fn unit(text: &str) -> &str {
     let bytes = text.as_bytes();
-    let repeats = |period: usize| bytes.iter().zip(&bytes[period..]).all(|(one, next)| one == next);
+    let repeats = |period: usize| bytes.iter().zip(&bytes[period..]).all(|(byte, next)| byte == next);
     let boundaries = text.char_indices().map(|(index, _)| index).skip(1);
     let period = boundaries.take_while(|index| *index <= text.len() / 2).find(|index| repeats(*index));
     &text[..period.unwrap_or(text.len())]

@@ -115,7 +115,7 @@ impl SecretSources {
         let of = |beginning: &str, extension: &str| {
             let fits = |path: &Path| {
                 let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
-                path.extension().is_some_and(|one| one == extension)
+                path.extension().is_some_and(|actual| actual == extension)
                     && name.is_some_and(|name| name.starts_with(beginning))
             };
             let fitting = names.iter().filter(|(_, path)| fits(path));

@@ -47,8 +47,10 @@ async fn original(kind: DatabaseKind<'_>, databases: &TestDatabases<'_>) -> Data
 async fn check_rows(database: &Database) {
     let ann = UserId::parse("ann").expect("an id");
     let grants = RoleStore::grants(database, &ann, GrantHorizon::Now).await.expect("a result");
-    let grants: Vec<_> =
-        grants.iter().map(|one| (one.role.as_str(), one.project.as_ref().map(ToString::to_string))).collect();
+    let grants: Vec<_> = grants
+        .iter()
+        .map(|grant| (grant.role.as_str(), grant.project.as_ref().map(ToString::to_string)))
+        .collect();
     assert_eq!(grants, [("editor", Some("shop".to_owned()))]);
 }
 

@@ -39,8 +39,8 @@ async fn check_three_share(kind: DatabaseKind<'_>) {
         let database = three[n % 3].clone();
         tokio::spawn(async move { database.append(&[record(&format!("a{n}"))]).await })
     });
-    for one in join_all(writes).await {
-        one.expect("no panic").expect("written");
+    for write in join_all(writes).await {
+        write.expect("no panic").expect("written");
     }
     let verified = verify_audit(&three[0], None).await.expect("the chain");
     assert_eq!((verified.records, verified.first_bad), (90, None));

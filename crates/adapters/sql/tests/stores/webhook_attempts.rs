@@ -32,8 +32,8 @@ async fn check(kind: DatabaseKind<'_>) {
     let failed =
         DeliveryAttempt { cause: AttemptCause::Test, result: Err("no 'réponse'".to_owned()), ..attempt(3) };
     let again = DeliveryAttempt { cause: AttemptCause::Redelivery, result: Ok(410), ..attempt(2) };
-    for one in [&attempt(1), &failed, &again] {
-        log.record(QUIET, one).await.expect("written");
+    for recorded in [&attempt(1), &failed, &again] {
+        log.record(QUIET, recorded).await.expect("written");
     }
     assert_eq!(
         listed(log, QUIET).await,

@@ -45,7 +45,7 @@ async fn a_restarted_member_gets_the_whole_table_in_bounded_messages() {
     assert!(sizes.len() > 1 && sizes.iter().all(|size| *size < 1024 * 1024), "{sizes:?}");
     members.pull(A, C);
     assert!(members.table(A).is_warm());
-    let silent: Vec<_> = members.instances(A).iter().map(|one| one.silent.as_secs()).collect();
+    let silent: Vec<_> = members.instances(A).iter().map(|instance| instance.silent.as_secs()).collect();
     assert_eq!(silent, [50; 2_000]);
     members.report(A, report("new", "1")).await;
     members.pull(B, A);
@@ -95,7 +95,9 @@ async fn two_hosts_with_one_id_are_duplicates_until_one_stops() {
         members.sync();
     }
     assert_eq!(
-        [A, B, C].map(|node| members.instance(node)).map(|one| (one.is_duplicate, one.restarts)),
+        [A, B, C]
+            .map(|node| members.instance(node))
+            .map(|instance| (instance.is_duplicate, instance.restarts)),
         [(true, 0); 3]
     );
     members.advance(38_000);

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 async fn states(members: &FleetMembers, within: &str) -> Vec<&'static str> {
     let list = members.list(&members.test.admin, within, &InstanceFilter::default()).await;
-    list.page.items.iter().map(|one| one.state.name()).collect()
+    list.page.items.iter().map(|instance| instance.state.name()).collect()
 }
 
 #[tokio::test]
@@ -78,7 +78,8 @@ async fn a_list_says_which_version_each_reader_runs() {
     members.report(A, InstanceReport { reads: KeyFilter::prefix("o").into(), ..report("e", "1") }).await;
     let filter = InstanceFilter { key: Some(key("k")), ..InstanceFilter::default() };
     let list = members.list(&members.test.admin, "default", &filter).await;
-    let runs: Vec<_> = list.page.items.iter().map(|one| one.runs.expect("asked for").stable).collect();
+    let runs: Vec<_> =
+        list.page.items.iter().map(|instance| instance.runs.expect("asked for").stable).collect();
     assert_eq!(runs, [None, Some((Version(1), first)), Some((Version(2), second)), None]);
     assert_eq!(InstanceState::ALL.map(|state| list.counts.of(state)), [1, 2, 1, 0]);
 }
@@ -120,7 +121,13 @@ async fn ids_belong_to_their_credential_and_leave_with_it() {
     for (caller, boot) in [(&one, "1"), (&other, "2"), (&one, "1")] {
         members.report_as(caller, A, report("web", boot)).await.expect("stored");
     }
-    let left = || members.instances(A).iter().map(|one| (one.has_left, one.is_duplicate)).collect::<Vec<_>>();
+    let left = || {
+        members
+            .instances(A)
+            .iter()
+            .map(|instance| (instance.has_left, instance.is_duplicate))
+            .collect::<Vec<_>>()
+    };
     members.goodbye(&one, A, "web").await;
     assert_eq!(left(), [(true, false), (false, false)]);
     members.goodbye(&members.test.admin, A, "web").await;
@@ -199,8 +206,10 @@ async fn an_instance_counts_once_for_each_config_that_the_caller_may_read() {
         let counted = counted.await.expect("permitted");
         let keys = counted.keys.iter().map(|(key, count)| format!("{key} {count}"));
         let prefixes = counted.prefixes.iter().map(|(prefix, count)| format!("{prefix}* {count}"));
-        let rejections =
-            counted.rejections.iter().map(|one| format!("{} {} {}", one.key, one.instances, one.reason));
+        let rejections = counted
+            .rejections
+            .iter()
+            .map(|rejection| format!("{} {} {}", rejection.key, rejection.instances, rejection.reason));
         assert_eq!(keys.chain(prefixes).chain(rejections).collect::<Vec<_>>().join(", "), expected);
     }
 }
@@ -249,11 +258,11 @@ fn a_report_that_may_precede_a_crash_is_not_routine() {
         change(&mut one);
         one.is_routine()
     };
-    assert!(is_routine(|one| one.changes = [(1, CandidateVerdict::Applied)].into()));
-    assert!(!is_routine(|one| one.changes = [(1, CandidateVerdict::Rejected(String::new()))].into()));
-    assert!(!is_routine(|one| one.vitals.pending = [1].into()));
-    assert!(!is_routine(|one| one.vitals.health = Some(InstanceHealth::Failing(String::new()))));
-    assert!(!is_routine(|one| one.vitals.is_stopping = true));
+    assert!(is_routine(|report| report.changes = [(1, CandidateVerdict::Applied)].into()));
+    assert!(!is_routine(|report| report.changes = [(1, CandidateVerdict::Rejected(String::new()))].into()));
+    assert!(!is_routine(|report| report.vitals.pending = [1].into()));
+    assert!(!is_routine(|report| report.vitals.health = Some(InstanceHealth::Failing(String::new()))));
+    assert!(!is_routine(|report| report.vitals.is_stopping = true));
 }
 
 #[tokio::test]

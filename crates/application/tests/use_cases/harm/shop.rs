@@ -87,7 +87,12 @@ impl Shop {
     }
 
     pub async fn commands(&self) -> Vec<String> {
-        self.harm().await.changes.iter().filter_map(|one| Some(one.undo?.command(&one.change.id))).collect()
+        self.harm()
+            .await
+            .changes
+            .iter()
+            .filter_map(|suspect| Some(suspect.undo?.command(&suspect.change.id)))
+            .collect()
     }
 
     fn start(&mut self) -> InstanceReport {

@@ -31,7 +31,10 @@ pub fn page() -> Vec<String> {
     let mut blocks = vec![INTRODUCTION.to_owned()];
     for (name, title, place) in TABLES {
         let head = format!("pub struct {name}");
-        let parent = all.iter().find(|one| one.line == format!("{head} {{")).expect("the struct exists");
+        let parent = all
+            .iter()
+            .find(|declaration| declaration.line == format!("{head} {{"))
+            .expect("the struct exists");
         let rows = body(&source, &head).into_iter().map(|field| setting(parent, &field));
         blocks.push(format!("## {title}"));
         blocks.push(table([&format!("Setting {place}"), "Type", "Default", "Meaning"], rows));

@@ -59,12 +59,17 @@ fn exit_statuses() -> String {
 }
 
 fn subcommands(command: &Command) -> impl Iterator<Item = &Command> {
-    command.get_subcommands().filter(|one| !one.is_hide_set() && one.get_name() != "help")
+    command
+        .get_subcommands()
+        .filter(|subcommand| !subcommand.is_hide_set() && subcommand.get_name() != "help")
 }
 
 fn arguments(command: &Command) -> impl Iterator<Item = &Arg> {
-    let options = command.get_arguments().filter(|one| !one.is_positional());
-    command.get_positionals().chain(options).filter(|one| !one.is_hide_set() && one.get_id() != "help")
+    let options = command.get_arguments().filter(|argument| !argument.is_positional());
+    command
+        .get_positionals()
+        .chain(options)
+        .filter(|argument| !argument.is_hide_set() && argument.get_id() != "help")
 }
 
 /// The blocks of a command and its subcommands.
@@ -92,7 +97,7 @@ fn section(command: &Command, level: &str, shared: &[SharedOptions]) -> Vec<Stri
     if let Some(text) = command.get_after_long_help().or_else(|| command.get_after_help()) {
         blocks.extend(text.to_string().split("\n\n").map(after_help));
     }
-    blocks.extend(subcommands(command).flat_map(|one| section(one, "####", shared)));
+    blocks.extend(subcommands(command).flat_map(|subcommand| section(subcommand, "####", shared)));
     blocks
 }
 
@@ -127,7 +132,7 @@ fn row(argument: &Arg) -> [String; 2] {
     let mut meaning = vec![sentences(&help.unwrap_or_else(|| panic!("{argument} has no help")).to_string())];
     if argument.get_action().takes_values() {
         let values = argument.get_possible_values();
-        let values: Vec<_> = values.iter().filter(|one| !one.is_hide_set()).map(possible_value).collect();
+        let values: Vec<_> = values.iter().filter(|value| !value.is_hide_set()).map(possible_value).collect();
         if !values.is_empty() && !argument.is_hide_possible_values_set() {
             meaning.push(format!("Values: {}.", values.join(", ")));
         }

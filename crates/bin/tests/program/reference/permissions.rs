@@ -16,7 +16,8 @@ pub fn page() -> Vec<String> {
     permissions.sort_by_key(|permission| (permission.least_role(), permission.as_str()));
     let rows = permissions.into_iter().map(|permission| {
         let name = permission.as_str();
-        let declaration = declared.iter().find(|one| one.line.contains(&format!("\"{name}\"")));
+        let declaration =
+            declared.iter().find(|declaration| declaration.line.contains(&format!("\"{name}\"")));
         let meaning = declaration.unwrap_or_else(|| panic!("{name} is not in {SOURCE}")).meaning();
         [code(name), meaning, code(permission.least_role().as_str())]
     });

@@ -47,7 +47,7 @@ fn changed_part(line: &str, other: &str) -> String {
 }
 
 fn equal_bytes(pairs: impl Iterator<Item = (char, char)>) -> usize {
-    pairs.take_while(|(one, other)| one == other).map(|(one, _)| one.len_utf8()).sum()
+    pairs.take_while(|(letter, other)| letter == other).map(|(letter, _)| letter.len_utf8()).sum()
 }
 
 fn ends(unchanged: &str) -> String {

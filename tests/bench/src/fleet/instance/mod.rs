@@ -102,7 +102,7 @@ impl Host {
         while !instances.iter().all(&is_done) {
             self.check()?;
             if Instant::now() > deadline {
-                let left = instances.iter().filter(|one| !is_done(one)).count();
+                let left = instances.iter().filter(|instance| !is_done(instance)).count();
                 bail!("{left} instances are not done after {DEADLINE:?}: {:?}", self.counts.borrow());
             }
             sleep(POLL).await;

@@ -51,7 +51,7 @@ async fn an_abort_skips_the_pace_when_asked_even_afterwards() {
             .node
             .state()
             .change(&id(number))
-            .and_then(|one| one.rollout.as_ref())
+            .and_then(|request| request.rollout.as_ref())
             .expect("a rollout")
             .returns_at_once
     };

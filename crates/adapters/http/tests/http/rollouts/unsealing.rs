@@ -34,8 +34,11 @@ impl RolloutSite {
     /// Gives the candidate of a started rollout to every instance.
     fn admit_all(&self, number: u64) {
         let state = self.server.test.node.state();
-        let after =
-            state.change(&id(number)).and_then(|one| one.rollout.as_ref()).expect("a rollout").stepped;
+        let after = state
+            .change(&id(number))
+            .and_then(|request| request.rollout.as_ref())
+            .expect("a rollout")
+            .stepped;
         let action =
             RolloutAction::Place(CohortPlacement { after, stage: 0, threshold: u64::MAX, expected: 1 });
         self.commit(Command::Rollout(RolloutCommand { id: id(number), action }));
@@ -43,8 +46,11 @@ impl RolloutSite {
 
     /// An API key that may do all but read secrets.
     fn outsider(&self) -> String {
-        let permissions: Vec<_> =
-            Permission::ALL.iter().copied().filter(|one| *one != Permission::SecretRead).collect();
+        let permissions: Vec<_> = Permission::ALL
+            .iter()
+            .copied()
+            .filter(|permission| *permission != Permission::SecretRead)
+            .collect();
         self.server.platform_key(1, &permissions)
     }
 

@@ -50,7 +50,7 @@ fn replacing(operation: Value) -> Value {
 
 fn codes(details: &Value) -> Vec<String> {
     let details = details.as_array().into_iter().flatten();
-    details.map(|one| one["code"].as_str().expect("a code").to_owned()).collect()
+    details.map(|detail| detail["code"].as_str().expect("a code").to_owned()).collect()
 }
 
 fn cases() -> Vec<WarningCase> {

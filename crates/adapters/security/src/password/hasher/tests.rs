@@ -130,15 +130,15 @@ async fn excess_requests_are_refused_at_once() {
         })
         .collect();
     let deadline = Instant::now() + Duration::from_mins(1);
-    while storm.iter().filter(|one| one.is_finished()).count() < storm.len() - 1 - WAITING_MAX {
+    while storm.iter().filter(|task| task.is_finished()).count() < storm.len() - 1 - WAITING_MAX {
         assert!(Instant::now() < deadline, "{:?}", hasher.load());
         tokio::task::yield_now().await;
     }
     assert_eq!(hasher.load(), HashingLoad { running: 1, waiting: WAITING_MAX });
     drop(held);
     let mut answered = 0;
-    for one in storm {
-        answered += usize::from(one.await.expect("no panic").is_ok());
+    for task in storm {
+        answered += usize::from(task.await.expect("no panic").is_ok());
     }
     assert_eq!(answered, 1 + WAITING_MAX);
     assert!(hasher.check(&"x".into(), None).await.is_ok(), "there is room again");

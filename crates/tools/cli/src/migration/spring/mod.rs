@@ -106,12 +106,12 @@ fn by_application(
         }
         files.sort_by_key(|file| (file.profile.clone(), file.place.clone(), file.rank));
         let can_merge = files.iter().all(|file| file.sections.is_some());
-        for (one, other) in files.iter().zip(files.iter().skip(1)) {
-            if one.profile == other.profile
-                && ((one.place == other.place && one.rank == other.rank) || !can_merge)
+        for (file, other) in files.iter().zip(files.iter().skip(1)) {
+            if file.profile == other.profile
+                && ((file.place == other.place && file.rank == other.rank) || !can_merge)
             {
                 let both =
-                    format!("{} and {} are the same document", one.path.display(), other.path.display());
+                    format!("{} and {} are the same document", file.path.display(), other.path.display());
                 return Err(Failure::usage(both).advise("remove one of them"));
             }
         }
