@@ -98,7 +98,7 @@ pub use entities::rollout::cohort::{
 pub use entities::rollout::commands::{CohortPlacement, RolloutAction, RolloutCommand};
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
 pub use entities::rollout::findings::{
-    CohortCounts, CohortMember, CohortStanding, GroupFindings, MetricResult, MetricVerdict, SignalResult,
+    CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict, SignalResult,
     SignalVerdict, StageFindings, TimedValue,
 };
 

@@ -1,11 +1,10 @@
 //! One decision about one rollout, from the observations to the actions.
 
-use crate::choosing::{NextStep, uses_thresholds};
+use crate::choosing::NextStep;
 use crate::invariant_checks::{check_observations, check_step};
 use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys};
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations};
-use crate::planted::RolloutFault;
 use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
@@ -28,8 +27,7 @@ pub struct RolloutDecision {
 /// Decides what a rollout or its guard does now. A step or an abort that could not be committed is simply decided again.
 pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> RolloutDecision {
     let validity = check_observations(&observations);
-    let Observations { moment, environments, leader, check_answers, blocker, refused_step, format_version } =
-        observations;
+    let Observations { moment, environments, leader, check_answers, blocker, refused_step } = observations;
     memory.catch_up(&moment, check_answers, refused_step);
     if let Err(invariant) = validity {
         return RolloutDecision::without_evidence(HoldReason::BrokenInvariant(invariant), memory);
@@ -40,8 +38,7 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
     let long_lived = survey.instances().filter(|instance| has_ended_long_life(instance, moment));
     memory.instances.long_lived.extend(long_lived.map(ClassifiedInstance::tag));
-    let uses_thresholds = uses_thresholds(moment, format_version);
-    if uses_thresholds {
+    if !moment.rules.admits_by_name() {
         memory.record_health_outside_cohort(&survey);
     }
 
@@ -53,13 +50,13 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     for instance in stage.tolerated {
         memory.instances.set_unhealthy(instance, Some(Sickness::Stuck));
     }
-    if moment.is_guard() && RolloutFault::BlindGuard.is_planted() {
+    if moment.is_guard() && !moment.rules.judges_guard() {
         stage.verdict = StageVerdict::Pass;
     }
 
     // Choose the actions.
     let queries = due_queries(&evidence, stage.times.bake_end, &mut memory.stage.checks);
-    let (verdict, step) = choose_step(stage.verdict, &evidence, blocker, uses_thresholds, &mut memory);
+    let (verdict, step) = choose_step(stage.verdict, &evidence, blocker, &mut memory);
     if let Some(NextStep::Admit(wave)) = &step {
         memory.record_wave(wave, &survey, moment.now);
     }
@@ -87,7 +84,7 @@ fn choose_step(
     verdict: StageVerdict,
     evidence: &StageEvidence<'_>,
     blocker: Option<Blocker>,
-    uses_thresholds: bool,
+
     memory: &mut RolloutMemory,
 ) -> (StageVerdict, Option<NextStep>) {
     let StageEvidence { moment, leader, survey, .. } = *evidence;
@@ -103,8 +100,7 @@ fn choose_step(
         return (verdict, None);
     }
 
-    let step =
-        if has_reports { memory.stage.steps.choose(evidence, has_passed, uses_thresholds) } else { None };
+    let step = if has_reports { memory.stage.steps.choose(evidence, has_passed) } else { None };
     let Some(step) = step else {
         let needs_node = has_passed && survey.instances().any(ClassifiedInstance::is_cut_off);
         return if needs_node { hold(HoldReason::NextStepNeedsNode) } else { (verdict, None) };

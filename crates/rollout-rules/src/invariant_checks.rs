@@ -4,7 +4,6 @@ use crate::choosing::NextStep;
 use crate::invariant::Invariant;
 use crate::judging::{GroupVerdict, StageEvidence};
 use crate::observations::Observations;
-use crate::planted::RolloutFault;
 use domain::CohortWave;
 
 pub(crate) fn check_observations(observations: &Observations<'_>) -> Result<(), Invariant> {
@@ -16,12 +15,11 @@ pub(crate) fn check_observations(observations: &Observations<'_>) -> Result<(), 
 }
 
 pub(crate) fn check_step(step: &NextStep, evidence: &StageEvidence<'_>) -> Result<(), Invariant> {
-    // The simulation must show that its own checker finds a planted fault.
-    if RolloutFault::planted().is_some() {
+    let moment = evidence.moment;
+    if !moment.rules.checks_steps() {
         return Ok(());
     }
 
-    let moment = evidence.moment;
     require(!moment.rollout.is_paused, Invariant::NoStepWhilePaused)?;
 
     let ends_stage = match step {

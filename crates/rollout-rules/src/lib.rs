@@ -16,6 +16,14 @@
 //! → RolloutDecision: a verdict with its reason, the actions, and the new RolloutMemory
 //! ```
 //!
+//! # Predicting a verdict
+//!
+//! 1. [`RuleSet`] says which rules apply to the request, and `thresholds` has their numbers.
+//! 2. In `judging/group.rs`, each row of `GROUP_RULES` returns a finding about one service group. The gravest is its verdict.
+//! 3. In `judging/stage.rs`, the first row of `STAGE_RULES` that finds something gives the verdict on the stage.
+//! 4. `choose_step` in `decision.rs` replaces that verdict only if the plan refuses untested keys, or the next step cannot
+//!    be taken.
+//!
 //! # Terms
 //!
 //! | Term | Meaning | In stored names |
@@ -26,6 +34,7 @@
 //! | pace | how many instances of a service may switch at one time | `max_unavailable_percent` |
 //! | already unhealthy | unhealthy before it got the candidate | sick |
 //! | tester | an instance of the cohort that the stage must hear from | |
+//! | attempt | what one process did with one candidate | trial |
 //! | shutdown, crash | the end of a process that has reported it, and of one that has not | goodbye, death |
 //! | overdue, lost | silent for [`OVERDUE`], and for [`LOST_AFTER`] | |
 //! | gone | shut down, or silent for so long that nobody counts on it | |
@@ -41,11 +50,16 @@
 //! 1. Add what instances report to [`MeasureCounters`], and its difference between two reports to [`WorkSample`].
 //! 2. Add it to [`domain::Measure`]. The compiler then asks for its value, for its comparison in
 //!    `judging/measures/comparison.rs`, for its [`domain::StopCode`], and for its sentences in `application`.
-//! 3. A rule of another kind gets a module in `judging`, and its memory is a field of `GroupMemory`. Call it in
-//!    `judging/group.rs`: in `judge` to abort, and in `suspicion` to hold the stage and admit nobody.
-//! 4. Give such a rule an [`AbortReason`] and an [`Obstacle`]. A hold aborts at the plan's timeout, unless the obstacle has
-//!    a limit of its own.
-//! 5. Add its name to the manual, a table of cases, and a [planted fault](RolloutFault) for the fleet simulation.
+//!
+//! # Adding a rule
+//!
+//! 1. Give it a module in `judging` that returns a `RuleFinding`, and a row in `GROUP_RULES`. What it remembers is a field
+//!    of `GroupMemory`, and its numbers belong in `thresholds`.
+//! 2. Give it an [`AbortReason`] and an [`Obstacle`]. A hold aborts at the plan's timeout, unless the obstacle has a limit
+//!    of its own.
+//! 3. Give it a method of [`RuleSet`], which names the format version from which it applies, and its
+//!    [planted fault](RolloutFault) for the fleet simulation.
+//! 4. Add its name to the manual, and a table of cases.
 
 mod choosing;
 mod decision;
@@ -55,29 +69,31 @@ mod judging;
 mod memory;
 mod observations;
 mod planted;
+mod rule_set;
 mod survey;
+mod thresholds;
 mod time;
 mod verdict;
 
 pub use choosing::NextStep;
 pub use decision::{RolloutDecision, decide};
 pub use invariant::Invariant;
-pub use judging::{
-    CHECK_FAILURES_MAX, SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result,
-};
+pub use judging::{SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result};
 pub use memory::RolloutMemory;
 pub use observations::{
-    CandidateTrial, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS, EndKind,
-    EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport, InstanceVitals,
-    KnownInstance, LOST_AFTER, LeaderKnowledge, MeasureCounters, OVERDUE, Observations, PacedChanges,
-    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, WorkCounters, WorkHistory,
-    WorkSample,
+    CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS,
+    EndKind, EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport,
+    InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, Observations, PacedChanges, ProcessEnd,
+    ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, WorkCounters, WorkHistory, WorkSample,
 };
 pub use planted::RolloutFault;
+pub use rule_set::RuleSet;
 pub use survey::{
     ClassifiedInstance, EnvironmentPace, FleetSurvey, GroupDetection, RolloutForecast, ServiceGroup,
-    StandingCause, count,
+    StatusCause, count,
 };
+pub use thresholds::instances::{LOST_AFTER, OVERDUE};
+pub use thresholds::stages::CHECK_FAILURES_MAX;
 pub use time::{ClockOffset, SteadyTime};
 pub use verdict::{
     AbortReason, AwaitedInstances, Blocker, CheckObstacle, EmptyCohort, FailedInstances, HoldReason,

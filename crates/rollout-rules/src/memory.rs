@@ -4,13 +4,10 @@ use crate::choosing::StepMemory;
 use crate::judging::{CheckMemory, GroupJudgement, GroupMemory, WaitMemory};
 use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
 use crate::survey::{FleetSurvey, InstanceMemory};
+use crate::thresholds::stages::REPORT_TRANSIT_TIME;
 use crate::time::SteadyTime;
 use domain::{CohortTag, CohortWave, MeasureResult, MetricResult, SignalResult};
 use std::collections::BTreeMap;
-use std::time::Duration;
-
-/// The time in which a report reaches the leader from another node.
-const REPORT_TRANSIT_TIME: Duration = Duration::from_millis(200);
 
 /// Rule `new_leader`: this is not replicated. A new leader starts with the default, so its bakes, timeouts and
 /// measurements begin again. It has the cohort and the reports, and so acts on rejections at once.
@@ -109,7 +106,7 @@ impl RolloutMemory {
         leader.has_read_peers && now.since(*self.informed_since.get_or_insert(now)) >= REPORT_TRANSIT_TIME
     }
 
-    /// A threshold does not replicate who was already unhealthy, so the leader must remember it.
+    /// A rank threshold does not replicate who was already unhealthy, so the leader must remember it.
     pub(crate) fn record_health_outside_cohort(&mut self, survey: &FleetSurvey) {
         for instance in survey.instances().filter(|instance| !instance.is_in_cohort()) {
             self.instances.set_unhealthy(instance.tag(), instance.membership.unhealthy);

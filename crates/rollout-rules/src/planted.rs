@@ -1,5 +1,5 @@
 //! Deliberate bugs in the rules of rollouts, which show that the fleet simulation finds them. Without the feature
-//! `testing` there are none.
+//! `testing` there are none. Each one switches off a rule of [`RuleSet`](crate::RuleSet).
 
 use domain::Measure;
 
@@ -46,7 +46,7 @@ faults! {
     /// The guard passes whatever happens.
     BlindGuard,
     /// Instances that were already unhealthy count as healthy.
-    SicknessIgnored,
+    EarlierHealthIgnored,
     /// No end of a process is usual.
     NoUsualRate,
     /// A hang does not count.
@@ -87,20 +87,15 @@ impl RolloutFault {
         PLANTED.set(fault);
     }
 
-    pub fn is_planted(self) -> bool {
-        Self::planted() == Some(self)
-    }
-
-    pub(crate) fn blinds(measure: Measure) -> bool {
-        let fault = match measure {
+    pub(crate) fn ignoring(measure: Measure) -> Self {
+        match measure {
             Measure::Errors => Self::SignalsIgnored,
             Measure::Hang => Self::HangIgnored,
             Measure::ClientErrors => Self::ClientErrorsIgnored,
             Measure::Cpu => Self::CpuIgnored,
             Measure::Duration => Self::DurationIgnored,
             Measure::Traffic => Self::TrafficIgnored,
-        };
-        fault.is_planted()
+        }
     }
 
     pub(crate) fn planted() -> Option<Self> {

@@ -2,7 +2,7 @@
 
 use super::sentences;
 use domain::{
-    CohortCounts, CohortMember, CohortStanding, GroupFindings, MeasureVerdict, SignalVerdict, StageFindings,
+    CohortCounts, CohortMember, CohortStatus, GroupFindings, MeasureVerdict, SignalVerdict, StageFindings,
     State,
 };
 use rollout_rules::{FleetSurvey, RolloutMoment, count};
@@ -19,9 +19,9 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
     let mut findings = StageFindings { untested: survey.untested.clone(), ..StageFindings::default() };
     for group in &survey.groups {
         let mut counts = CohortCounts::default();
-        let mut listed = BTreeMap::<CohortStanding, usize>::new();
+        let mut listed = BTreeMap::<CohortStatus, usize>::new();
         for instance in &group.instances {
-            let Some((standing, cause)) = instance.standing(moment) else { continue };
+            let Some((standing, cause)) = instance.status(moment) else { continue };
             counts.add(standing);
             findings.counts.add(standing);
 
@@ -34,7 +34,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
                 name: instance.name().clone(),
                 environment: group.environment.clone(),
                 standing,
-                reason: cause.map(|cause| sentences::standing_cause(cause).to_owned()),
+                reason: cause.map(|cause| sentences::status_cause(cause).to_owned()),
                 group: Some(group.name.clone()),
             });
         }
@@ -56,8 +56,8 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
 
     // Many unhealthy instances must not push those that the stage waits for out of a list.
     let order = |instance: &CohortMember| match instance.standing {
-        CohortStanding::Sick => CohortStanding::Pending,
-        CohortStanding::Pending => CohortStanding::Sick,
+        CohortStatus::Sick => CohortStatus::Pending,
+        CohortStatus::Pending => CohortStatus::Sick,
         other => other,
     };
     findings.members.sort_by(|left, right| (order(left), &left.name).cmp(&(order(right), &right.name)));
@@ -68,8 +68,8 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
 pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindings {
     let has_failures = findings.counts.failed() > 0;
     findings.members.retain(|instance| match instance.standing {
-        CohortStanding::Pending => !has_failures,
-        other => other.is_failure() || other == CohortStanding::Sick,
+        CohortStatus::Pending => !has_failures,
+        other => other.is_failure() || other == CohortStatus::Sick,
     });
     findings.members.truncate(RETAINED_MAX);
 

@@ -93,7 +93,8 @@ impl Cohorts {
         view: &View,
         request: &ChangeRequest,
     ) -> Result<Option<RolloutProgress>, Error> {
-        let Some(moment) = RolloutMoment::new(request, self.fleet.now(), self.clock.now()) else {
+        let format = view.state.header().active_version;
+        let Some(moment) = RolloutMoment::new(request, format, self.fleet.now(), self.clock.now()) else {
             return Ok(None);
         };
         let RolloutMoment { plan, rollout, .. } = moment;

@@ -2,9 +2,9 @@
 
 use super::readers::Cohorts;
 use domain::{
-    ChangeRequest, CohortMember, CohortStanding, EnvironmentId, EnvironmentName, InstanceName, State,
+    ChangeRequest, CohortMember, CohortStatus, EnvironmentId, EnvironmentName, InstanceName, State,
 };
-use rollout_rules::{EnvironmentPace, InstanceHistory, LOST_AFTER, PacedChanges, RecalledChange};
+use rollout_rules::{EnvironmentPace, InstanceHistory, LOST_AFTER, PacedChanges, RecalledChange, RuleSet};
 use std::collections::BTreeSet;
 
 #[derive(Debug, Default)]
@@ -37,6 +37,7 @@ impl ReturnProgress {
                 EnvironmentPace::new(
                     &instances,
                     &PacedChanges::of(state, &environment, now),
+                    RuleSet::newest(),
                     cohorts.fleet.now(),
                     now,
                 )
@@ -50,7 +51,7 @@ impl ReturnProgress {
                     progress.add_running(instance, name);
                     progress.waiting += usize::from(pace.waiting.contains(&instance.tag));
                 } else if instance.is_harmed_by(request.id.number) {
-                    progress.not_recovered.push(member(instance, name, CohortStanding::Stable));
+                    progress.not_recovered.push(member(instance, name, CohortStatus::Stable));
                 } else if instance.has_tried(request.id.number) && !report.is_ready() {
                     progress.unready.insert(report.identity.name.clone());
                 }
@@ -67,16 +68,12 @@ impl ReturnProgress {
             return;
         }
 
-        let standing = if is_lost { CohortStanding::Lost } else { CohortStanding::Applied };
+        let standing = if is_lost { CohortStatus::Lost } else { CohortStatus::Applied };
         self.still_running.push(member(instance, environment, standing));
     }
 }
 
-fn member(
-    instance: &InstanceHistory,
-    environment: &EnvironmentName,
-    standing: CohortStanding,
-) -> CohortMember {
+fn member(instance: &InstanceHistory, environment: &EnvironmentName, standing: CohortStatus) -> CohortMember {
     CohortMember {
         name: instance.report().identity.name.clone(),
         environment: environment.clone(),

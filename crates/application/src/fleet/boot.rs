@@ -2,7 +2,7 @@
 
 use super::arrival::Arrival;
 use rollout_rules::{
-    CandidateTrial, CandidateVerdict, ClockOffset, InstanceHealth, InstanceReport, SteadyTime,
+    CandidateAttempt, CandidateVerdict, ClockOffset, InstanceHealth, InstanceReport, SteadyTime,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ pub(super) struct BootSpan {
     pub(super) was_never_ready: bool,
     /// By change request.
     #[serde(default)]
-    pub(super) trials: Arc<BTreeMap<u64, CandidateTrial>>,
+    pub(super) trials: Arc<BTreeMap<u64, CandidateAttempt>>,
 }
 
 fn earliest(left: Option<SteadyTime>, right: Option<SteadyTime>) -> Option<SteadyTime> {
@@ -45,7 +45,7 @@ impl BootSpan {
         let vitals = &report.vitals;
         let trial = |number: &u64| {
             let verdict = report.changes.get(number);
-            let trial = CandidateTrial {
+            let trial = CandidateAttempt {
                 took: arrival.at,
                 applied: (verdict == Some(&CandidateVerdict::Applied)).then_some(arrival.at),
                 proven_ms: vitals.proven_ms.get(number).copied(),
@@ -85,7 +85,7 @@ impl BootSpan {
         let trials = Arc::make_mut(&mut self.trials);
         for (number, new) in &*other.trials {
             let is_held = new.is_held && other.last.id() == self.last.id();
-            let known = trials.entry(*number).or_insert(CandidateTrial { is_held, ..*new });
+            let known = trials.entry(*number).or_insert(CandidateAttempt { is_held, ..*new });
             known.took = known.took.min(new.took);
             known.applied = earliest(known.applied, new.applied);
             known.proven_ms = known.proven_ms.max(new.proven_ms);

@@ -366,7 +366,7 @@ impl InstanceRecord {
                 starting_since: boot.starting,
                 was_never_ready: boot.was_never_ready,
                 end: end.map(|(kind, at)| ProcessEnd { kind, at }),
-                trials: boot.trials.clone(),
+                attempts: boot.trials.clone(),
             }
         };
 

@@ -3,7 +3,7 @@
 
 use super::table::{FleetTable, locked};
 use domain::{Actor, ChangeRequest, CohortTag, EnvironmentId, Revision, State, Timestamp};
-use rollout_rules::{EnvironmentPace, InstanceReport, PacedChanges, RolloutFault};
+use rollout_rules::{EnvironmentPace, InstanceReport, PacedChanges, RuleSet};
 use std::time::Duration;
 
 const USUAL_MS: i64 = 15_000;
@@ -38,7 +38,7 @@ impl FleetTable {
     ) -> ReportReply {
         let may_restart = report.vitals.restart_for.map(|revision| {
             let tag = CohortTag::of_instance(&environment.name, credential, &report.identity.name);
-            RolloutFault::ReturnUnpaced.is_planted()
+            !RuleSet::newest().paces_returns()
                 || self.has_turn(state, environment, tag, report, revision, time)
         });
 
@@ -80,7 +80,7 @@ impl FleetTable {
         });
         let known = turns.entry(environment.clone()).or_insert_with(|| {
             let instances = self.histories(state, environment);
-            let waiting = EnvironmentPace::new(&instances, &changes, now, time).waiting;
+            let waiting = EnvironmentPace::new(&instances, &changes, RuleSet::newest(), now, time).waiting;
             super::table::ReturnTurns { at: now, revision: state.revision(), waiting }
         });
         !known.waiting.contains(&tag)

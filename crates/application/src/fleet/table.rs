@@ -11,7 +11,7 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::request::Env;
 use domain::{Actor, ChangeRequestId, CohortTag, Ending, EnvironmentId, InstanceName, Revision, State};
-use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RolloutFault, SteadyTime};
+use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RuleSet, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -121,7 +121,7 @@ impl FleetTable {
                 && !seen.has_left
                 && unheard.contains(&arrival.origin)
                 && arrival.at + OVERDUE > heard[&arrival.origin];
-            seen.has_left |= is_unheard && RolloutFault::UnheardExcused.is_planted();
+            seen.has_left |= is_unheard && !RuleSet::newest().waits_for_unheard_nodes();
             let node_heard = if seen.has_left {
                 heard.values().filter(|at| **at + PEER_SILENCE > now - seen.silent).min()
             } else {
@@ -129,7 +129,7 @@ impl FleetTable {
             };
 
             let processes = row.record.processes(&seen, &heard, now);
-            let trials = processes.last()?.trials.clone();
+            let attempts = processes.last()?.attempts.clone();
             let mut history = InstanceHistory {
                 latest: seen,
                 tag: row.tag,
@@ -141,7 +141,7 @@ impl FleetTable {
                 is_victim: false,
             };
             history.is_victim =
-                trials.keys().any(|number| was_taken_back(*number) && history.is_harmed_by(*number));
+                attempts.keys().any(|number| was_taken_back(*number) && history.is_harmed_by(*number));
             Some(history)
         })
     }

@@ -134,7 +134,9 @@ impl RolloutJob {
     ) -> Result<Option<ControllerAction>, Error> {
         let cohorts = &self.rollouts.cohorts;
         let affected = cohorts.affected(&self.rollouts.replica.system_context(), view, request).await?;
-        let Some(moment) = RolloutMoment::new(request, cohorts.fleet.now(), cohorts.clock.now()) else {
+        let format = view.state.header().active_version;
+        let Some(moment) = RolloutMoment::new(request, format, cohorts.fleet.now(), cohorts.clock.now())
+        else {
             return Ok(None);
         };
 

@@ -49,7 +49,6 @@ impl WatchedRollout {
             check_answers: self.queries.take_answers(),
             blocker: blocker(state, &moment),
             refused_step: self.refused_step.take(),
-            format_version: state.header().active_version,
         }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::judging::{GroupJudgement, GroupVerdict};
 use crate::observations::RolloutMoment;
-use crate::planted::RolloutFault;
+use crate::rule_set::RuleSet;
 use crate::survey::{
     ClassifiedInstance, CohortPlaces, PaceRoom, ServiceGroup, Workload, Workloads, count,
     serves_earlier_configs,
@@ -57,7 +57,7 @@ impl<'a> GroupWave<'a> {
                 !places.freed.is_empty() || judgement.bake_end.is_some() || judgement.has_unusual_ends;
             let is_replacing = was_complete && !begins_stage;
             if places.vacant > 0 {
-                let workloads = moment.request.has_measure_rules().then(|| Workloads::of(group));
+                let workloads = moment.rules.admits_busy_first().then(|| Workloads::of(group));
                 places.eligible.sort_by_cached_key(|instance| {
                     let is_successor = is_replacing
                         && judgement.has_unusual_ends
@@ -71,7 +71,7 @@ impl<'a> GroupWave<'a> {
                 places.vacant = places.vacant.min(judgement.admissions_max);
             }
 
-            wave.fill(&places, pace, judgement.bake_end.is_some());
+            wave.fill(&places, pace, judgement.bake_end.is_some(), moment.rules);
             wave.baseline.replacements += unusual_replacements(&places, judgement.has_unusual_ends);
             wave.removed = places.freed;
         }
@@ -82,7 +82,13 @@ impl<'a> GroupWave<'a> {
         wave
     }
 
-    fn fill(&mut self, places: &CohortPlaces<'a>, pace: &mut [PaceRoom], has_bake_begun: bool) {
+    fn fill(
+        &mut self,
+        places: &CohortPlaces<'a>,
+        pace: &mut [PaceRoom],
+        has_bake_begun: bool,
+        rules: RuleSet,
+    ) {
         for instance in &places.eligible {
             if self.admitted.len() == places.vacant {
                 break;
@@ -91,7 +97,7 @@ impl<'a> GroupWave<'a> {
             // An instance that does not serve anyway needs no room.
             let room = &mut pace[instance.pace.service];
             let is_serving = instance.is_healthy_by_itself() || serves_earlier_configs(&instance.history);
-            if is_serving && !RolloutFault::NoPace.is_planted() {
+            if is_serving && rules.keeps_to_pace() {
                 let Some(left) = room.free.checked_sub(1) else { continue };
                 room.free = left;
             }
@@ -137,7 +143,7 @@ fn admission_order(
 ) -> impl Ord + use<> {
     let has_other_candidate = !instance.report().changes.is_empty();
     let began = instance.process().began;
-    let is_new = began > moment.rollout_began() || !moment.request.has_measure_rules();
+    let is_new = began > moment.rollout_began() || !moment.rules.replaces_with_oldest();
     let recency = if instance.is_healthy_by_itself() {
         (is_replacing && is_new).then_some(began)
     } else {
@@ -160,7 +166,7 @@ fn admission_order(
 /// that vanished before they reported the candidate.
 fn unusual_replacements(places: &CohortPlaces<'_>, has_unusual_ends: bool) -> u32 {
     let unusual = places.freed.iter().filter(|instance| {
-        let has_vanished = !instance.has_shut_down() && instance.trial.is_none();
+        let has_vanished = !instance.has_shut_down() && instance.attempt.is_none();
         instance.is_healthy_by_itself() && (has_unusual_ends || has_vanished)
     });
     count(unusual.count().min(places.vacant))

@@ -2,10 +2,9 @@
 //! The replicated state checks the order of the steps and the minimum bake again, so it refuses a deposed leader's step.
 
 mod group_wave;
+mod placement;
 mod step;
-mod thresholds;
 mod wave;
 
 pub use step::NextStep;
 pub(crate) use step::StepMemory;
-pub(crate) use thresholds::uses_thresholds;

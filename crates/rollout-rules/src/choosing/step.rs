@@ -1,22 +1,19 @@
 //! Which kind of step comes next.
 
-use super::thresholds::{ThresholdMemory, placement};
+use super::placement::{PlacementMemory, placement};
 use super::wave::next_wave;
 use crate::judging::StageEvidence;
 use crate::observations::{RefusedStep, RolloutMoment};
+use crate::thresholds::stages::RETRY_PAUSE;
 use crate::time::SteadyTime;
 use crate::verdict::Blocker;
 use domain::{CohortPlacement, CohortWave};
-use std::time::Duration;
-
-/// The pause after the cluster has refused a step.
-const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum NextStep {
     /// Changes the cohort, begins the next stage, or both.
     Admit(Box<CohortWave>),
-    /// The same for a cohort that a threshold defines.
+    /// The same for a cohort that a rank threshold defines.
     Place(CohortPlacement),
     /// Makes the change the stable config, after the last stage.
     Apply,
@@ -27,7 +24,7 @@ pub enum NextStep {
 #[derive(Debug, Default)]
 pub(crate) struct StepMemory {
     last_wave: SteadyTime,
-    thresholds: ThresholdMemory,
+    placements: PlacementMemory,
     refused: Option<RefusedStep>,
 }
 
@@ -37,7 +34,7 @@ impl StepMemory {
     }
 
     pub(crate) fn observe(&mut self, moment: &RolloutMoment<'_>, refused: Option<RefusedStep>) {
-        self.thresholds.observe(moment);
+        self.placements.observe(moment);
         self.refused = refused.or(self.refused);
     }
 
@@ -49,12 +46,7 @@ impl StepMemory {
         self.refused.filter(|refused| now.since(refused.at) < RETRY_PAUSE).map(|refused| refused.cause)
     }
 
-    pub(crate) fn choose(
-        &self,
-        evidence: &StageEvidence<'_>,
-        has_passed: bool,
-        uses_thresholds: bool,
-    ) -> Option<NextStep> {
+    pub(crate) fn choose(&self, evidence: &StageEvidence<'_>, has_passed: bool) -> Option<NextStep> {
         let moment = evidence.moment;
         let RolloutMoment { request, plan, rollout, wall_time, .. } = *moment;
         if let Some(guard) = request.guard() {
@@ -65,9 +57,9 @@ impl StepMemory {
         let is_last = rollout.stages.len() == plan.stages.len();
         let next_stage = (has_ended && !is_last).then_some(rollout.stages.len());
 
-        if uses_thresholds {
+        if !moment.rules.admits_by_name() {
             let placement =
-                self.thresholds.correction(evidence).or_else(|| Some(placement(evidence, next_stage?)));
+                self.placements.correction(evidence).or_else(|| Some(placement(evidence, next_stage?)));
             return placement.map(NextStep::Place).or(has_ended.then_some(NextStep::Apply));
         }
 

@@ -4,12 +4,10 @@ use super::group_wave::GroupWave;
 use crate::judging::{StageEvidence, add_earlier_rates, own_earlier_rates};
 use crate::observations::RolloutMoment;
 use crate::survey::{ClassifiedInstance, PaceRoom, count, has_recovered};
+use crate::thresholds::stages::SMALL_WAVE_PAUSE;
 use crate::time::SteadyTime;
 use domain::{CohortSeat, CohortTag, CohortWave, Sickness};
 use std::collections::BTreeSet;
-use std::time::Duration;
-
-const SMALL_WAVE_PAUSE: Duration = Duration::from_secs(5);
 
 /// The next wave of the stage with this index; `None` if the stage has begun, and needs none now.
 pub(super) fn next_wave(
@@ -62,7 +60,7 @@ pub(super) fn next_wave(
     Some(wave)
 }
 
-/// Rule `small_waves`: each wave is a command in the cluster's log. One that is small beside the pace waits five seconds
+/// Rule `small_waves`: each wave is a command in the cluster's log. One that uses little of the pace waits five seconds
 /// for more room, unless the bake waits for it.
 fn is_due(
     wave: &CohortWave,

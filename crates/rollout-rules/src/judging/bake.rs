@@ -5,18 +5,12 @@ use super::group_verdict::GroupVerdict;
 use super::restarts::CohortEnd;
 use crate::observations::RolloutMoment;
 use crate::survey::{CohortPlaces, awaited};
+use crate::thresholds::restarts::{HANG_DETECTION_TIME, REPETITIONS_MAX, SUCCESSOR_WAIT};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
 use domain::CohortTag;
 use std::collections::BTreeSet;
 use std::time::Duration;
-
-/// A shutdown this soon after the bake may still come from a hang within it.
-const HANG_DETECTION_TIME: Duration = Duration::from_secs(30);
-/// For this long, a repeated bake waits for the successor of an instance that is leaving.
-const SUCCESSOR_WAIT: Duration = Duration::from_secs(40);
-/// A bake that begins again this often can abort the rollout.
-const REPETITIONS_MAX: u32 = 4;
 
 /// The bake of one service group in the present stage.
 #[derive(Debug, Default)]
@@ -87,7 +81,7 @@ impl BakeMemory {
         if let BakeState::Switching(switching) = &mut self.state {
             pending.retain(|tester| switching.contains(&tester.tag()));
             for tester in applied.iter().filter(|tester| switching.remove(&tester.tag())) {
-                let applied_at = tester.trial.and_then(|trial| trial.applied).unwrap_or(moment.now);
+                let applied_at = tester.attempt.and_then(|attempt| attempt.applied).unwrap_or(moment.now);
                 self.earliest_start = self.earliest_start.max(applied_at);
             }
         }

@@ -1,6 +1,7 @@
 //! All that is known about a stage once each service group is judged.
 
-use super::group_verdict::{GroupJudgement, GroupVerdict};
+use super::group_judgement::GroupJudgement;
+use super::group_verdict::GroupVerdict;
 use crate::observations::{LeaderKnowledge, RolloutMoment};
 use crate::survey::FleetSurvey;
 

@@ -2,7 +2,7 @@
 
 use super::restarts::UnusualCrashes;
 use crate::observations::EndKind;
-use crate::planted::RolloutFault;
+use crate::rule_set::RuleSet;
 use crate::survey::{ClassifiedInstance, CohortRole, ServiceGroup, names_of};
 use crate::verdict::{AbortReason, FailedInstances, Obstacle};
 use std::collections::BTreeSet;
@@ -21,13 +21,13 @@ pub(super) struct GroupFailures<'a> {
 impl<'a> GroupFailures<'a> {
     /// Rule `failed_instances`: an instance of the cohort has failed if it rejects the change, fails its health check,
     /// shares its id, or has an unexplained crash. Each instance counts once.
-    pub(super) fn of(group: &'a ServiceGroup, crashes: &UnusualCrashes<'a>) -> Self {
+    pub(super) fn of(group: &'a ServiceGroup, crashes: &UnusualCrashes<'a>, rules: RuleSet) -> Self {
         let mut failures = Self {
             rejected: group.with_role(CohortRole::Rejecting),
             duplicate: group.with_role(CohortRole::Duplicate),
             ..Self::default()
         };
-        if RolloutFault::RejectionsExcused.is_planted() {
+        if !rules.counts_rejections() {
             failures.rejected.clear();
         }
 

@@ -4,14 +4,11 @@ use super::failed_instances::GroupFailures;
 use super::restarts::UnusualEnds;
 use crate::observations::RolloutMoment;
 use crate::survey::{ClassifiedInstance, CohortPlaces, CohortRole, ServiceGroup};
+use crate::thresholds::instances::CRASH_LOOP_PAUSE_MAX;
+use crate::thresholds::stages::{LIFETIME_ENDS_MIN, LIFETIME_PERCENT};
 use crate::time::seconds;
 use domain::{ChurnCounts, GroupBaseline};
 use std::time::Duration;
-
-/// Where processes are recycled before a bake is over, this share of their usual lifetime counts as a whole bake.
-const LIFETIME_PERCENT: u32 = 60;
-/// Fewer earlier ends give no usual lifetime.
-const LIFETIME_ENDS_MIN: u64 = 3;
 
 #[derive(Debug)]
 pub(crate) struct GroupFacts<'a> {
@@ -25,12 +22,16 @@ pub(crate) struct GroupFacts<'a> {
     pub(super) bake_time: Duration,
     /// For how long one process must run the candidate to have had a whole bake.
     pub(super) whole_run: Duration,
+    /// Whether the stage selects an instance. One that is gone still counts if the change may have ended it.
+    pub(super) is_in_stage: bool,
 }
 
 impl<'a> GroupFacts<'a> {
+    /// `had_unusual_ends` is what the previous decision found.
     pub(super) fn new(
         group: &'a ServiceGroup,
         baseline: &GroupBaseline,
+        had_unusual_ends: bool,
         moment: &'a RolloutMoment<'a>,
     ) -> Self {
         let places = CohortPlaces::of(group, moment.stage(), baseline.has_baked, moment);
@@ -42,9 +43,33 @@ impl<'a> GroupFacts<'a> {
             .map_or(bake_time, |lifetime| bake_time.min(lifetime * LIFETIME_PERCENT / 100));
 
         let unusual = UnusualEnds::find(group, baseline.churn, bake_time, moment);
-        let failures = GroupFailures::of(group, &unusual.crashes);
+        let failures = GroupFailures::of(group, &unusual.crashes, moment.rules);
         let testers = group.with_role(CohortRole::Tester);
-        Self { moment, group, places, testers, unusual, failures, bake_time, whole_run }
+        let is_in_stage = group
+            .selected_by(moment.stage())
+            .any(|instance| !instance.is_gone || instance.is_in_cohort() || had_unusual_ends);
+        Self { moment, group, places, testers, unusual, failures, bake_time, whole_run, is_in_stage }
+    }
+
+    /// Whether the stage takes fewer than all the instances that it selects.
+    pub(super) fn takes_only_a_part(&self) -> bool {
+        self.moment.stage().percent < 100 || self.places.is_late
+    }
+
+    /// Rule `untested_group`: a service group that cannot test the change does not hold the stage.
+    pub(super) fn is_untested(&self) -> bool {
+        let Self { moment, group, .. } = self;
+        let is_gone = group.size() == 0;
+
+        if group.has_tried_candidate || !self.unusual.shutdowns.ends.is_empty() {
+            // The change may have ended its processes. Only a service that stays away was scaled to zero.
+            let mut last_reports = group.instances.iter().map(|instance| instance.process().last_report);
+            return is_gone && last_reports.all(|at| moment.now.since(at) > CRASH_LOOP_PAUSE_MAX);
+        }
+
+        let is_beyond_rank_threshold = moment.cohort().is_none() && self.testers.is_empty();
+        let takes_no_change = group.is_all_unhealthy && self.places.is_complete();
+        is_gone || is_beyond_rank_threshold || takes_no_change
     }
 }
 

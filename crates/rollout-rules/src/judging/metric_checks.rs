@@ -2,15 +2,11 @@
 
 use super::recent_values::push_recent;
 use crate::observations::{CheckAnswer, CheckQuery, RolloutMoment};
+use crate::thresholds::stages::{CHECK_FAILURES_MAX, MEASUREMENTS_PER_FAILURE};
 use crate::time::{SteadyTime, seconds};
 use crate::verdict::{AbortReason, CheckObstacle, Obstacle};
 use domain::{MetricCheck, MetricResult, MetricValue, MetricVerdict, TimedValue};
 use std::time::Duration;
-
-/// A check aborts the rollout when it fails this often in a row.
-pub const CHECK_FAILURES_MAX: u32 = 3;
-/// A check holds the stage while at least one in so many of its measurements has failed.
-const MEASUREMENTS_PER_FAILURE: u32 = 3;
 
 /// What the series of one query show.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]

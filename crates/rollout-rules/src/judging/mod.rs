@@ -1,5 +1,6 @@
-//! The rules that judge a cohort. `group.rs` applies them to one service group, and `stage.rs` combines the results. Each
-//! other module has the rules of one subject, and owns what they remember.
+//! The rules that judge a cohort. Two tables put them in order: `GROUP_RULES` in `group.rs` gives the verdict on one
+//! service group, and `STAGE_RULES` in `stage.rs` the verdict on the stage. Each other module has the rules of one
+//! subject, and owns what they remember.
 
 mod bake;
 mod empty_cohort;
@@ -7,23 +8,29 @@ mod evidence;
 mod failed_instances;
 mod group;
 mod group_facts;
+mod group_judgement;
 mod group_verdict;
 mod idle_cohort;
 mod measures;
 mod metric_checks;
 mod passing;
+mod progress;
 mod recent_values;
+mod restart_limits;
 mod restarts;
 mod signals;
 mod stage;
 mod timeout;
+mod unheard_node;
+mod work;
 
 pub(crate) use empty_cohort::refused_untested_keys;
 pub(crate) use evidence::StageEvidence;
 pub(crate) use group::GroupMemory;
-pub(crate) use group_verdict::{GroupJudgement, GroupVerdict};
+pub(crate) use group_judgement::GroupJudgement;
+pub(crate) use group_verdict::GroupVerdict;
 pub(crate) use metric_checks::CheckMemory;
-pub use metric_checks::{CHECK_FAILURES_MAX, SampleVerdict, judge_samples, pending_result};
+pub use metric_checks::{SampleVerdict, judge_samples, pending_result};
 pub use signals::fails_more_than;
 pub(crate) use signals::{add_earlier_rates, own_earlier_rates};
 pub use stage::StageTimes;

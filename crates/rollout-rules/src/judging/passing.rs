@@ -5,18 +5,11 @@ use super::bake::{BakeMemory, vacancy};
 use super::group_facts::GroupFacts;
 use super::group_verdict::GroupVerdict;
 use super::signals::SignalMemory;
-use crate::planted::RolloutFault;
 use crate::survey::{ClassifiedInstance, awaited};
+use crate::thresholds::restarts::SCALE_IN_CERTAIN_AFTER;
+use crate::thresholds::stages::{OLDER_CLIENT_REPORT_DELAY, REPORT_DELAY};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
-use std::time::Duration;
-
-/// For this long after the bake, a missing report is normal, and does not start the timeout.
-const REPORT_DELAY: Duration = Duration::from_secs(3);
-/// The same for a client that may not report early when it is asked to.
-const OLDER_CLIENT_REPORT_DELAY: Duration = Duration::from_secs(20);
-/// If no new process appears this long after a shutdown, it was a scale-in.
-const SCALE_IN_CERTAIN_AFTER: Duration = Duration::from_secs(15);
 
 pub(super) fn judge_after_bake(
     facts: &GroupFacts<'_>,
@@ -98,7 +91,7 @@ fn whole_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<GroupVerdi
         })
     };
     let baked = group.instances.iter().filter(|instance| instance.is_judged && has_baked(instance)).count();
-    if 2 * baked >= testers.len() || is_applying_enough(facts) || RolloutFault::NoWholeBake.is_planted() {
+    if 2 * baked >= testers.len() || is_applying_enough(facts) || !moment.rules.needs_whole_bake() {
         return None;
     }
 
@@ -126,5 +119,5 @@ fn min_events(facts: &GroupFacts<'_>, signals: &SignalMemory) -> Option<GroupVer
 
 /// A stage without a bake asks only that the instances apply the change.
 fn is_applying_enough(facts: &GroupFacts<'_>) -> bool {
-    facts.bake_time.is_zero() || RolloutFault::EarlyEvidence.is_planted()
+    facts.bake_time.is_zero() || !facts.moment.rules.needs_reports_after_bake()
 }

@@ -1,4 +1,5 @@
-//! Combines the verdicts on the service groups, the metric checks and the timeout into the verdict on a stage or a guard.
+//! Combines the verdicts on the service groups, the metric checks and the timeout into the verdict on a stage or a guard,
+//! in the order of [`STAGE_RULES`].
 
 use super::empty_cohort::empty_cohort;
 use super::evidence::StageEvidence;
@@ -6,9 +7,41 @@ use super::failed_instances::GroupFailures;
 use super::group_verdict::GroupVerdict;
 use super::metric_checks::CheckMemory;
 use super::timeout::WaitMemory;
+use crate::observations::RolloutMoment;
 use crate::time::{SteadyTime, seconds};
+use crate::verdict::StageVerdict::{Abort, Hold};
 use crate::verdict::{AbortReason, HoldReason, Obstacle, StageVerdict, StageWait};
 use domain::{CohortTag, StopCode};
+
+/// The rules run from top to bottom, and the first finding is the verdict.
+///
+/// Rule `held_stage`: a stage passes when no rule finds anything. Failures and the timeout come first, so they also abort
+/// a paused or a manual stage.
+const STAGE_RULES: &[StageRule] = &[
+    |facts, waits| failed_instances(facts, waits).map(Abort),
+    |facts, _| failed_group(facts.evidence).map(Abort),
+    |facts, _| facts.checks.iter().find_map(CheckMemory::failure).map(Abort),
+    // Only this rule changes the memory, so the deadline stays as it is after a failure.
+    |facts, waits| timeout(facts, waits).map(Abort),
+    |facts, _| facts.evidence.moment.rollout.is_paused.then_some(Hold(HoldReason::Paused)),
+    |facts, _| facts.wait.clone().map(HoldReason::Waiting).map(Hold),
+    |facts, _| facts.evidence.leader.may_lack_instances.then_some(Hold(HoldReason::NewLeader)),
+    |facts, _| is_admitting(facts.evidence).then_some(Hold(HoldReason::Admitting)),
+    |facts, _| unfinished_bake(facts).map(Hold),
+    |facts, _| awaits_person(facts.evidence.moment).then_some(Hold(HoldReason::Manual)),
+];
+
+type StageRule = fn(&StageFacts<'_>, &mut WaitMemory) -> Option<StageVerdict>;
+
+struct StageFacts<'a> {
+    evidence: &'a StageEvidence<'a>,
+    checks: &'a [CheckMemory],
+    /// Of all service groups.
+    failures: GroupFailures<'a>,
+    /// The most serious obstacle of a service group, or else of the stage.
+    wait: Option<StageWait>,
+    is_bake_over: bool,
+}
 
 #[derive(Debug)]
 pub(crate) struct StageJudgement {
@@ -36,49 +69,78 @@ pub(crate) fn judge_stage(
     checks: &[CheckMemory],
     waits: &mut WaitMemory,
 ) -> StageJudgement {
-    let moment = evidence.moment;
     let bake_end = bake_end(evidence, watched_since);
-    let is_bake_over = bake_end.is_some_and(|end| end <= moment.now);
-    let abort = |reason| StageJudgement {
-        verdict: StageVerdict::Abort(reason),
-        times: StageTimes { bake_end, ..StageTimes::default() },
-        tolerated: Vec::new(),
+    let facts = StageFacts {
+        evidence,
+        checks,
+        failures: evidence
+            .groups
+            .iter()
+            .fold(GroupFailures::default(), |sum, group| sum.plus(&group.failures)),
+        wait: wait_for_groups(evidence).or_else(|| wait_of_stage(evidence, checks, bake_end)),
+        is_bake_over: bake_end.is_some_and(|end| end <= evidence.moment.now),
     };
 
-    let failures =
-        evidence.groups.iter().fold(GroupFailures::default(), |sum, group| sum.plus(&group.failures));
-    let failure = failures
-        .abort_at(moment.plan.abort_after_failures, waits.tolerated())
-        .or_else(|| failed_group(evidence))
-        .or_else(|| checks.iter().find_map(CheckMemory::failure));
-    if let Some(reason) = failure {
-        return abort(hang_behind(&reason, evidence).unwrap_or(reason));
-    }
-
-    let wait = wait_for_groups(evidence).or_else(|| wait_of_stage(evidence, checks, bake_end));
-    waits.update_deadline(wait.as_ref().map(|wait| &wait.obstacle), is_bake_over, evidence);
-
-    let mut tolerated = Vec::new();
-    if let Some(wait) = &wait
-        && waits.deadline().is_some_and(|deadline| deadline <= moment.now)
-    {
-        match waits.tolerate(&wait.obstacle, failures.count, moment) {
-            Some(instances) => tolerated = instances,
-            None => return abort(AbortReason::Timeout(wait.clone())),
-        }
+    let verdict = STAGE_RULES.iter().find_map(|rule| rule(&facts, waits)).unwrap_or(StageVerdict::Pass);
+    if let Abort(reason) = verdict {
+        return StageJudgement {
+            verdict: Abort(hang_behind(&reason, evidence).unwrap_or(reason)),
+            times: StageTimes { bake_end, ..StageTimes::default() },
+            tolerated: Vec::new(),
+        };
     }
 
     let group_aborts = evidence.groups.iter().filter_map(|group| group.earliest_abort);
     let check_aborts = checks.iter().filter_map(|check| check.earliest_abort(bake_end));
+    let earliest_abort = group_aborts.chain(check_aborts).min();
     StageJudgement {
-        verdict: hold_reason(evidence, wait, is_bake_over).map_or(StageVerdict::Pass, StageVerdict::Hold),
-        times: StageTimes {
-            bake_end,
-            deadline: waits.deadline(),
-            earliest_abort: group_aborts.chain(check_aborts).min(),
-        },
-        tolerated,
+        verdict,
+        times: StageTimes { bake_end, deadline: waits.deadline(), earliest_abort },
+        tolerated: waits.take_newly_tolerated(),
     }
+}
+
+fn failed_instances(facts: &StageFacts<'_>, waits: &WaitMemory) -> Option<AbortReason> {
+    facts.failures.abort_at(facts.evidence.moment.plan.abort_after_failures, waits.tolerated())
+}
+
+fn failed_group(evidence: &StageEvidence<'_>) -> Option<AbortReason> {
+    evidence.verdicts().find_map(|verdict| {
+        if let GroupVerdict::Failed(reason) = verdict { Some(reason.clone()) } else { None }
+    })
+}
+
+fn timeout(facts: &StageFacts<'_>, waits: &mut WaitMemory) -> Option<AbortReason> {
+    let moment = facts.evidence.moment;
+    waits.update_deadline(facts.wait.as_ref().map(|wait| &wait.obstacle), facts.is_bake_over, facts.evidence);
+
+    let has_timed_out = waits.deadline().is_some_and(|deadline| deadline <= moment.now);
+    let wait = facts.wait.as_ref().filter(|_| has_timed_out)?;
+    let goes_on = waits.tolerate(&wait.obstacle, facts.failures.count, moment);
+    (!goes_on).then(|| AbortReason::Timeout(wait.clone()))
+}
+
+fn is_admitting(evidence: &StageEvidence<'_>) -> bool {
+    evidence.moment.is_before_first_stage() || evidence.any_group_is(&GroupVerdict::Admitting)
+}
+
+fn unfinished_bake(facts: &StageFacts<'_>) -> Option<HoldReason> {
+    let evidence = facts.evidence;
+    if facts.is_bake_over && !evidence.any_group_is(&GroupVerdict::Baking) {
+        None
+    } else if evidence.moment.is_guard() {
+        Some(HoldReason::Guarding)
+    } else if facts.is_bake_over {
+        Some(HoldReason::ConfirmingBake)
+    } else if evidence.is_untested() {
+        Some(HoldReason::BakingUntested)
+    } else {
+        Some(HoldReason::Baking)
+    }
+}
+
+fn awaits_person(moment: &RolloutMoment<'_>) -> bool {
+    !moment.is_guard() && moment.stage().manual && !moment.rollout.is_released
 }
 
 /// The end of the last bake of a service group. A stage without any still bakes, for its metric checks.
@@ -114,12 +176,6 @@ fn hang_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Abo
         .iter()
         .filter(|group| matches!(group.verdict, GroupVerdict::Failed(_)) || group.failures.count > 0);
     failed.find_map(|group| group.hang.clone()).filter(|_| CONSEQUENCES.contains(&reason.code()))
-}
-
-fn failed_group(evidence: &StageEvidence<'_>) -> Option<AbortReason> {
-    evidence.verdicts().find_map(|verdict| {
-        if let GroupVerdict::Failed(reason) = verdict { Some(reason.clone()) } else { None }
-    })
 }
 
 /// A suspicion is the most serious obstacle, and the need for another instance the least.
@@ -166,33 +222,4 @@ fn lacks_signals(evidence: &StageEvidence<'_>) -> bool {
         && !moment.is_guard()
         && !evidence.is_untested()
         && !evidence.groups.iter().any(|group| group.has_signals)
-}
-
-/// Rule `held_stage`: a stage passes when nothing holds it. Failures are judged before this, so they also abort a paused
-/// or a manual stage.
-fn hold_reason(
-    evidence: &StageEvidence<'_>,
-    wait: Option<StageWait>,
-    is_bake_over: bool,
-) -> Option<HoldReason> {
-    let moment = evidence.moment;
-    let is_baking = !is_bake_over || evidence.any_group_is(&GroupVerdict::Baking);
-
-    if moment.rollout.is_paused {
-        Some(HoldReason::Paused)
-    } else if let Some(wait) = wait {
-        Some(HoldReason::Waiting(wait))
-    } else if evidence.leader.may_lack_instances {
-        Some(HoldReason::NewLeader)
-    } else if moment.is_before_first_stage() || evidence.any_group_is(&GroupVerdict::Admitting) {
-        Some(HoldReason::Admitting)
-    } else if moment.is_guard() {
-        is_baking.then_some(HoldReason::Guarding)
-    } else if !is_bake_over {
-        Some(if evidence.is_untested() { HoldReason::BakingUntested } else { HoldReason::Baking })
-    } else if is_baking {
-        Some(HoldReason::ConfirmingBake)
-    } else {
-        (moment.stage().manual && !moment.rollout.is_released).then_some(HoldReason::Manual)
-    }
 }

@@ -14,6 +14,8 @@ pub(crate) struct WaitMemory {
     largest_cohort: usize,
     /// The instances that the rollout has gone on without, in all its stages.
     tolerated: usize,
+    /// Those that the present decision has added.
+    newly_tolerated: Vec<CohortTag>,
 }
 
 impl WaitMemory {
@@ -27,6 +29,10 @@ impl WaitMemory {
 
     pub(super) fn tolerated(&self) -> usize {
         self.tolerated
+    }
+
+    pub(super) fn take_newly_tolerated(&mut self) -> Vec<CohortTag> {
+        std::mem::take(&mut self.newly_tolerated)
     }
 
     /// Rule `timeout`: a stage may wait for `timeout_seconds` without a break, even if the obstacle changes meanwhile.
@@ -67,23 +73,24 @@ impl WaitMemory {
     /// the plan tolerates so many, the stage goes on without them. They count as stuck from then on, and as failed in all
     /// later stages under this leader.
     ///
-    /// Returns them, or `None` if the rollout must abort.
+    /// Returns false if the rollout must abort.
     pub(super) fn tolerate(
         &mut self,
         obstacle: &Obstacle,
         other_failures: usize,
         moment: &RolloutMoment<'_>,
-    ) -> Option<Vec<CohortTag>> {
+    ) -> bool {
         let (Obstacle::NotApplied(awaited) | Obstacle::NoHealthReport(awaited)) = obstacle else {
-            return None;
+            return false;
         };
         let failures = other_failures + self.tolerated + awaited.healthy.len();
         if awaited.healthy.is_empty() || failures >= moment.plan.abort_after_failures as usize {
-            return None;
+            return false;
         }
 
         self.tolerated += awaited.healthy.len();
         self.deadline = None;
-        Some(awaited.healthy.clone())
+        self.newly_tolerated.clone_from(&awaited.healthy);
+        true
     }
 }

@@ -1,7 +1,8 @@
 //! An instance with its recent processes. An *instance* is an id that reports; each start under that id is a *process*.
 
-use super::report::{InstanceReport, KnownInstance, OVERDUE};
+use super::report::{InstanceReport, KnownInstance};
 use super::work_history::WorkHistory;
+use crate::thresholds::instances::OVERDUE;
 use crate::time::SteadyTime;
 use domain::{CohortTag, ConfigKey, SignalCounts};
 use serde::{Deserialize, Serialize};
@@ -38,7 +39,7 @@ pub struct ProcessSpan {
     pub was_never_ready: bool,
     pub end: Option<ProcessEnd>,
     /// By change request.
-    pub trials: Arc<BTreeMap<u64, CandidateTrial>>,
+    pub attempts: Arc<BTreeMap<u64, CandidateAttempt>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -61,7 +62,7 @@ pub enum EndKind {
 
 /// What one process did with one candidate. Nodes exchange it, so its fields keep their names.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
-pub struct CandidateTrial {
+pub struct CandidateAttempt {
     /// The first report that named the candidate.
     pub took: SteadyTime,
     pub applied: Option<SteadyTime>,
@@ -87,7 +88,7 @@ impl InstanceHistory {
 
     /// Whether its present process has given up this candidate, and still fails or hangs on the stable configs.
     pub fn is_harmed_by(&self, candidate: u64) -> bool {
-        self.process().trials.contains_key(&candidate)
+        self.process().attempts.contains_key(&candidate)
             && !self.process().holds_a_candidate()
             && self.is_present()
             && self.work.as_ref().is_some_and(|work| work.is_worse_than_before(candidate))
@@ -99,11 +100,11 @@ impl InstanceHistory {
 
     /// Whether any of its processes has had the candidate of this change request.
     pub fn has_tried(&self, candidate: u64) -> bool {
-        self.trials_of(candidate).next().is_some()
+        self.attempts_of(candidate).next().is_some()
     }
 
-    pub(crate) fn trials_of(&self, candidate: u64) -> impl Iterator<Item = &CandidateTrial> {
-        self.processes.iter().filter_map(move |process| process.trials.get(&candidate))
+    pub(crate) fn attempts_of(&self, candidate: u64) -> impl Iterator<Item = &CandidateAttempt> {
+        self.processes.iter().filter_map(move |process| process.attempts.get(&candidate))
     }
 
     /// The process of the latest report.
@@ -119,7 +120,7 @@ impl InstanceHistory {
 impl ProcessSpan {
     /// Whether its last report names the candidate of any rollout.
     pub fn holds_a_candidate(&self) -> bool {
-        self.trials.values().any(|trial| trial.is_held)
+        self.attempts.values().any(|attempt| attempt.is_held)
     }
 
     pub(crate) fn ended_at(&self) -> Option<SteadyTime> {

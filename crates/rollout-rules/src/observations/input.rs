@@ -21,8 +21,6 @@ pub struct Observations<'a> {
     pub blocker: Option<Blocker>,
     /// The step of the last decision, if the cluster has refused it.
     pub refused_step: Option<RefusedStep>,
-    /// The cluster's active format version.
-    pub format_version: u32,
 }
 
 #[derive(Debug)]

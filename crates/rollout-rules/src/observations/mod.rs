@@ -9,7 +9,7 @@ mod report;
 mod work_history;
 mod work_sample;
 
-pub use history::{CandidateTrial, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
+pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
 pub use input::{CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, Observations, RefusedStep};
 pub use measures::{DURATION_BOUNDS_MS, DURATION_BUCKETS, MeasureCounters, WorkCounters};
 pub use moment::RolloutMoment;
@@ -18,8 +18,6 @@ pub use recalled::{PacedChanges, RecalledChange};
 pub(crate) use report::ServiceKey;
 pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
-    LOST_AFTER, OVERDUE,
 };
 pub use work_history::WorkHistory;
 pub use work_sample::WorkSample;
-pub(crate) use work_sample::{ABORT_EVENTS, STUCK_AFTER_MIN_MS, VERDICT_EVENTS};

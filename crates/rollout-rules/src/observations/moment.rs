@@ -1,20 +1,19 @@
 //! A rollout or its guard at one moment: its replicated state, and the time.
 
-use crate::planted::RolloutFault;
+use crate::rule_set::RuleSet;
+use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};
 use domain::{
     ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, Timestamp,
 };
 use std::time::Duration;
 
-/// Wall clocks that differ by no more count as equal.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(1);
-
 #[derive(Clone, Copy, Debug)]
 pub struct RolloutMoment<'a> {
     pub request: &'a ChangeRequest,
     pub plan: &'a RolloutPlan,
     pub rollout: &'a Rollout,
+    pub(crate) rules: RuleSet,
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -23,14 +22,28 @@ pub struct RolloutMoment<'a> {
 }
 
 impl<'a> RolloutMoment<'a> {
-    /// `None` if the request has no rollout.
-    pub fn new(request: &'a ChangeRequest, now: SteadyTime, wall_time: Timestamp) -> Option<Self> {
+    /// `None` if the request has no rollout. `active_format` is the cluster's format version.
+    pub fn new(
+        request: &'a ChangeRequest,
+        active_format: u32,
+        now: SteadyTime,
+        wall_time: Timestamp,
+    ) -> Option<Self> {
         let plan = request.plan.as_deref()?;
         let rollout = request.rollout.as_deref()?;
 
         let guard_began = request.end.as_ref().map(|end| end.at);
         let began = guard_began.or(rollout.stages.last().map(|stage| stage.at)).unwrap_or(wall_time);
-        Some(Self { request, plan, rollout, now, wall_time, stage_began: now - elapsed(began, wall_time) })
+        let rules = RuleSet::of(request, rollout, active_format);
+        Some(Self {
+            request,
+            plan,
+            rollout,
+            rules,
+            now,
+            wall_time,
+            stage_began: now - elapsed(began, wall_time),
+        })
     }
 
     pub fn is_guard(&self) -> bool {
@@ -47,12 +60,9 @@ impl<'a> RolloutMoment<'a> {
         self.rollout.stages.len() + usize::from(self.is_guard())
     }
 
-    /// Rule `ignored_measure`: a plan can ignore measures. An undo or a rollback is judged only by errors and hangs, because
-    /// the earlier configs may well be slower or stricter.
+    /// Rule `ignored_measure`: a plan can ignore measures, and an undo or a rollback ignores all but errors and hangs.
     pub(crate) fn judges(&self, measure: Measure) -> bool {
-        let is_way_back = self.request.has_measure_rules() && self.request.is_way_back();
-        let applies = !is_way_back || matches!(measure, Measure::Errors | Measure::Hang);
-        applies && !self.plan.ignores(measure) && !RolloutFault::blinds(measure)
+        self.rules.judges(measure) && !self.plan.ignores(measure)
     }
 
     pub(crate) fn stage_index(&self) -> usize {
@@ -85,7 +95,7 @@ impl<'a> RolloutMoment<'a> {
         self.rollout.stages.last().is_some_and(|stage| elapsed(self.wall_time, stage.at) > CLOCK_TOLERANCE)
     }
 
-    /// `None` before the first stage, and if the cohort is defined by thresholds.
+    /// `None` before the first stage, and if the cohort is defined by rank thresholds.
     pub(crate) fn cohort(&self) -> Option<&'a Cohort> {
         self.rollout.cohort.as_deref()
     }
@@ -96,7 +106,7 @@ impl<'a> RolloutMoment<'a> {
     }
 
     /// Whether instances join the cohort without being chosen: because the last stage has admitted everyone, or by a
-    /// threshold.
+    /// rank threshold.
     pub(crate) fn is_cohort_open(&self) -> bool {
         self.cohort().map_or(!self.is_before_first_stage(), |cohort| cohort.opened_at.is_some())
     }

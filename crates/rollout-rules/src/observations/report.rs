@@ -8,11 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// An instance that is silent for this long is lost.
-pub const LOST_AFTER: Duration = Duration::from_secs(45);
-/// An instance that is silent for this long has missed a report. It holds a stage, and no new cohort counts on it.
-pub const OVERDUE: Duration = Duration::from_secs(25);
-
 /// The whole state of an instance. It replaces the previous report.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct InstanceReport {

@@ -4,21 +4,15 @@
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
 use super::report::InstanceReport;
-use super::work_sample::{ABORT_EVENTS, VERDICT_EVENTS, WorkSample};
+use super::work_sample::WorkSample;
+use crate::thresholds::measures::{
+    ABORT_EVENTS, HARM_FACTOR, HARM_MARGIN, LATEST_MIN_MS, PAST_MIN_MS, PERIOD_MAX_MS, PERIOD_MS,
+    VERDICT_EVENTS,
+};
 use std::sync::Arc;
 
-/// The recent work is that of one to two such periods.
-const PERIOD_MS: u64 = 120_000;
-/// With little work, a period lasts until it has enough events, but no longer than this.
-const PERIOD_MAX_MS: u64 = 600_000;
-/// A shorter past is no reference.
-const PAST_MIN_MS: u64 = 10_000;
-/// The latest work is that of at least this time.
-const LATEST_MIN_MS: u64 = 4_000;
-/// Maximum number of earlier candidates that are remembered beside the present ones.
+/// Maximum number of earlier candidates that are remembered besides the present ones.
 const PAST_CANDIDATES_MAX: usize = 4;
-/// An instance is harmed if its error rate exceeds twice the earlier one by this.
-const HARM_MARGIN: f64 = 0.05;
 
 #[derive(Clone, Debug, Default)]
 pub struct WorkHistory {
@@ -94,7 +88,7 @@ impl WorkHistory {
         let recent = self.both_periods();
         let has_dropped = sample.elapsed_ms >= LATEST_MIN_MS
             && sample.expected_events(&recent) >= VERDICT_EVENTS
-            && (sample.hangs_beside(&recent) || sample.floods_beside(&recent));
+            && (sample.hangs_compared_with(&recent) || sample.floods_compared_with(&recent));
 
         let has_enough =
             self.newer.work.finished as f64 >= ABORT_EVENTS || self.newer.elapsed_ms >= PERIOD_MAX_MS;
@@ -129,9 +123,9 @@ impl WorkHistory {
 
 fn is_harmed(sample: &WorkSample, before: &WorkSample, events_min: f64) -> bool {
     let usual = before.signal_error_rate();
-    let limit = (2.0 * usual + HARM_MARGIN).min(usual.midpoint(1.0));
+    let limit = (HARM_FACTOR * usual + HARM_MARGIN).min(usual.midpoint(1.0));
     let fails = sample.signals.bad as f64 >= events_min && sample.signal_error_rate() > limit;
 
     let is_comparable = sample.expected_events(before) >= events_min;
-    fails || (is_comparable && (sample.hangs_beside(before) || sample.floods_beside(before)))
+    fails || (is_comparable && (sample.hangs_compared_with(before) || sample.floods_compared_with(before)))
 }

@@ -4,23 +4,12 @@
 
 use super::measures::{DURATION_BOUNDS_MS, MeasureCounters, WorkCounters};
 use super::report::InstanceReport;
+use crate::thresholds::measures::{
+    CLIENT_ERRORS_FACTOR, CPU_FACTOR, CPU_MARGIN_CORES, DISPLACED_FACTOR, ENDED_SHARE, FAILED_WORK_FACTOR,
+    LONG_JOB_TIME_SHARE, SLOW_FACTOR, SLOW_MARGIN_MS, STUCK_AFTER_MIN_MS, STUCK_FACTOR, UNFINISHED_FACTOR,
+    VERDICT_EVENTS,
+};
 use domain::{EventCounts, Measure};
-
-/// Fewer events, seen or expected, say nothing.
-pub(crate) const VERDICT_EVENTS: f64 = 5.0;
-/// So many are enough for an abort.
-pub(crate) const ABORT_EVENTS: f64 = 20.0;
-/// Work has all but ended below this share of its earlier rate.
-const ENDED_SHARE: f64 = 0.1;
-/// Open work is stuck after so many times the longest earlier duration, but not before [`STUCK_AFTER_MIN_MS`].
-const STUCK_FACTOR: u64 = 3;
-/// It is below the 30 seconds after which servers and probes commonly end a hung process.
-pub(crate) const STUCK_AFTER_MIN_MS: u64 = 10_000;
-/// Long jobs are usual if they fill at least this share of the time. A single slow request does not.
-const LONG_JOB_TIME_SHARE: f64 = 0.005;
-const SLOW_FACTOR: f64 = 3.0;
-const SLOW_MARGIN_MS: f64 = 50.0;
-const CPU_MARGIN_CORES: f64 = 0.5;
 
 /// Times add up over instances, so every rate is that of one instance.
 #[derive(Clone, Debug, Default)]
@@ -103,48 +92,50 @@ impl WorkSample {
     }
 
     /// Rule `hang`: finished work is under a tenth of its earlier rate, although work still starts, or open work is stuck.
-    pub fn hangs_beside(&self, earlier: &Self) -> bool {
+    pub fn hangs_compared_with(&self, earlier: &Self) -> bool {
         let unfinished = self.unfinished();
         let piles_up = unfinished as f64 >= VERDICT_EVENTS
             && unfinished > self.work.finished
-            && self.per_second(unfinished) > 2.0 * earlier.per_second(earlier.unfinished());
+            && self.per_second(unfinished) > UNFINISHED_FACTOR * earlier.per_second(earlier.unfinished());
 
-        self.has_ended_beside(earlier) && (piles_up || self.work.oldest_open_ms > earlier.stuck_after_ms())
+        self.has_ended_compared_with(earlier)
+            && (piles_up || self.work.oldest_open_ms > earlier.stuck_after_ms())
     }
 
     /// Rule `client_errors`: the other responses have halved in share and in rate, and 4xx responses have doubled. So a
     /// scanner is no harm, even if it goes on while the traffic ends. The status 429 does not count.
-    pub fn floods_beside(&self, earlier: &Self) -> bool {
-        self.is_displaced_beside(earlier, |work| work.client_errors)
+    pub fn floods_compared_with(&self, earlier: &Self) -> bool {
+        self.is_displaced_compared_with(earlier, |work| work.client_errors)
     }
 
     /// The same with the status 429, which is often the very purpose of a change.
-    pub(crate) fn throttles_beside(&self, earlier: &Self) -> bool {
-        self.is_displaced_beside(earlier, |work| work.client_errors.saturating_add(work.throttled))
+    pub(crate) fn throttles_compared_with(&self, earlier: &Self) -> bool {
+        self.is_displaced_compared_with(earlier, |work| work.client_errors.saturating_add(work.throttled))
     }
 
     /// Whether the share of other responses than 4xx is less than half as high.
     pub(crate) fn refuses_more_than(&self, other: &Self) -> bool {
-        2.0 * (1.0 - self.share(self.work.client_errors)) < 1.0 - other.share(other.work.client_errors)
+        DISPLACED_FACTOR * (1.0 - self.share(self.work.client_errors))
+            < 1.0 - other.share(other.work.client_errors)
     }
 
     /// Whether the share of work that does not fail has halved.
-    pub(crate) fn fails_beside(&self, earlier: &Self) -> bool {
+    pub(crate) fn fails_compared_with(&self, earlier: &Self) -> bool {
         let sound = |sample: &Self| sample.share(sample.work.finished.saturating_sub(sample.work.failed));
-        self.work.failed > 0 && 2.0 * sound(self) < sound(earlier)
+        self.work.failed > 0 && FAILED_WORK_FACTOR * sound(self) < sound(earlier)
     }
 
     /// Rule `slowdown`: the median duration is three times as long, and 50 ms longer.
-    pub(crate) fn is_slow_beside(&self, earlier: &Self) -> bool {
+    pub(crate) fn is_slow_compared_with(&self, earlier: &Self) -> bool {
         let medians = self.median_ms().zip(earlier.median_ms());
         medians.is_some_and(|(now, before)| now >= SLOW_FACTOR * before && now >= before + SLOW_MARGIN_MS)
     }
 
     pub(crate) fn is_busier_than(&self, cores: f64) -> bool {
-        self.cores() >= 2.0 * cores && self.cores() >= cores + CPU_MARGIN_CORES
+        self.cores() >= CPU_FACTOR * cores && self.cores() >= cores + CPU_MARGIN_CORES
     }
 
-    pub(crate) fn has_ended_beside(&self, earlier: &Self) -> bool {
+    pub(crate) fn has_ended_compared_with(&self, earlier: &Self) -> bool {
         (self.work.finished as f64) < ENDED_SHARE * self.expected_events(earlier)
     }
 
@@ -229,11 +220,12 @@ impl WorkSample {
         self.work.started.saturating_sub(self.work.finished)
     }
 
-    fn is_displaced_beside(&self, earlier: &Self, refused: fn(&WorkCounters) -> u64) -> bool {
+    fn is_displaced_compared_with(&self, earlier: &Self, refused: fn(&WorkCounters) -> u64) -> bool {
         let others = |sample: &Self| sample.work.finished.saturating_sub(refused(&sample.work));
-        2.0 * self.share(others(self)) < earlier.share(others(earlier))
-            && 2.0 * self.per_second(others(self)) < earlier.per_second(others(earlier))
-            && self.per_second(refused(&self.work)) > 2.0 * earlier.per_second(refused(&earlier.work))
+        DISPLACED_FACTOR * self.share(others(self)) < earlier.share(others(earlier))
+            && DISPLACED_FACTOR * self.per_second(others(self)) < earlier.per_second(others(earlier))
+            && self.per_second(refused(&self.work))
+                > CLIENT_ERRORS_FACTOR * earlier.per_second(refused(&earlier.work))
     }
 
     fn combined(mut self, other: &Self, operation: impl Fn(u64, u64) -> u64) -> Self {

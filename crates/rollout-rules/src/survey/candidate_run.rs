@@ -24,13 +24,13 @@ impl CandidateRun {
         membership: &CohortMembership,
         moment: &RolloutMoment<'_>,
     ) -> Option<Self> {
-        if let Some(trial) = process.trials.get(&moment.candidate())
-            && (trial.is_held || moment.is_guard())
+        if let Some(attempt) = process.attempts.get(&moment.candidate())
+            && (attempt.is_held || moment.is_guard())
         {
-            let healthy_for = trial.applied.and_then(|applied| {
-                trial.proven_ms.map(Duration::from_millis).or(process.alive_until.checked_since(applied))
+            let healthy_for = attempt.applied.and_then(|applied| {
+                attempt.proven_ms.map(Duration::from_millis).or(process.alive_until.checked_since(applied))
             });
-            return Some(Self { began: trial.took, healthy_for, is_uncertain: false });
+            return Some(Self { began: attempt.took, healthy_for, is_uncertain: false });
         }
 
         // During a guard, the change is the stable config of every process.
@@ -48,8 +48,7 @@ impl CandidateRun {
             instance.report().is_older_client() && process.end.is_none_or(|end| end.at >= admitted);
         may_have_taken.then(|| Self {
             began: admitted.max(process.began),
-            // A planted fault of the cluster's simulation.
-            healthy_for: domain::is_silence_success().then_some(Duration::MAX),
+            healthy_for: (!moment.rules.needs_proof_of_health()).then_some(Duration::MAX),
             is_uncertain: process.alive_until < moment.rollout_began(),
         })
     }
@@ -61,15 +60,16 @@ pub(super) fn healthy_until(instance: &InstanceHistory, moment: &RolloutMoment<'
     let report = instance.report();
     let runs_change = report.changes.get(&moment.candidate()) == Some(&CandidateVerdict::Applied)
         || moment.request.end.as_ref().is_some_and(|end| report.applied >= end.revision);
-    let runs_well = (runs_change && report.is_ready()) || domain::is_silence_success();
+    let runs_well = (runs_change && report.is_ready()) || !moment.rules.needs_proof_of_health();
     if !runs_well {
         return None;
     }
 
     // A process whose health check hangs keeps reporting, so the last successful check counts.
     let process = instance.process();
-    let trial = process.trials.get(&moment.candidate()).filter(|trial| trial.is_held);
-    let last_check = trial.and_then(|trial| Some(trial.took + Duration::from_millis(trial.proven_ms?)));
+    let attempt = process.attempts.get(&moment.candidate()).filter(|attempt| attempt.is_held);
+    let last_check =
+        attempt.and_then(|attempt| Some(attempt.took + Duration::from_millis(attempt.proven_ms?)));
     Some(last_check.map_or(process.last_report, |checked| checked.min(process.last_report)))
 }
 
@@ -94,8 +94,8 @@ pub(super) fn rejection<'a>(
     }
 
     // A later report or a restart does not erase a failure.
-    let mut trials = instance.trials_of(moment.candidate());
-    trials.any(|trial| trial.has_rejected || (was_healthy && trial.was_failing)).then_some("")
+    let mut attempts = instance.attempts_of(moment.candidate());
+    attempts.any(|attempt| attempt.has_rejected || (was_healthy && attempt.was_failing)).then_some("")
 }
 
 fn present_failure<'a>(instance: &'a InstanceHistory, moment: &RolloutMoment<'_>) -> Option<&'a str> {
@@ -123,8 +123,8 @@ pub(crate) fn is_left_to_newer_rollout(
         return false;
     }
 
-    let first_took = |number| instance.trials_of(number).map(|trial| trial.took).min();
-    let mut held = process.trials.iter().filter(|(_, trial)| trial.is_held).map(|(number, _)| *number);
+    let first_took = |number| instance.attempts_of(number).map(|attempt| attempt.took).min();
+    let mut held = process.attempts.iter().filter(|(_, attempt)| attempt.is_held).map(|(number, _)| *number);
     // An instance that started with both has only their numbers to go by.
     let own = first_took(moment.candidate());
     held.any(|number| match own {

@@ -9,17 +9,12 @@
 
 use super::grouping::GroupOutline;
 use super::service_group::{count, share_of};
-use crate::observations::{ABORT_EVENTS, InstanceHistory, VERDICT_EVENTS, WorkSample};
+use crate::observations::{InstanceHistory, WorkSample};
+use crate::rule_set::RuleSet;
+use crate::thresholds::forecast::{ENOUGH_EVENTS, JUDGED_SECONDS, NOTICED_BAD_EVENTS, NOTICED_MARGIN};
+use crate::thresholds::measures::{ABORT_EVENTS, CPU_SECONDS_MIN, VERDICT_EVENTS};
+use crate::thresholds::signals::LIMIT_FACTOR;
 use domain::{EnvironmentName, Measure, PlanStage, RolloutPlan};
-
-/// So many events are enough for every measure, and to notice that a tenth of the work fails.
-const ENOUGH_EVENTS: f64 = 100.0;
-/// A rise of the error rate is very likely noticed if it gives so many bad events.
-const NOTICED_BAD_EVENTS: f64 = 8.0;
-/// Signals are judged over about this time, or over [`ENOUGH_EVENTS`] if that takes longer.
-const JUDGED_SECONDS: f64 = 30.0;
-/// The time that a verdict on the CPU needs.
-pub(crate) const CPU_SECONDS_MIN: u32 = 10;
 
 #[derive(Clone, Debug)]
 pub struct GroupDetection {
@@ -46,6 +41,7 @@ impl GroupDetection {
         environment: &EnvironmentName,
         present: &[&InstanceHistory],
         plan: &RolloutPlan,
+        rules: RuleSet,
     ) -> Option<Self> {
         let selected_by = |stage: &PlanStage| -> Vec<_> {
             present.iter().filter(|instance| stage.selects(&instance.report().identity.labels)).collect()
@@ -53,7 +49,7 @@ impl GroupDetection {
         let stage =
             plan.stages.iter().find(|stage| stage.reaches(environment) && !selected_by(stage).is_empty())?;
         let selected = selected_by(stage);
-        let size = share_of(stage, selected.len());
+        let size = share_of(stage, selected.len(), rules);
 
         // Instances with work are chosen first.
         let recent: Vec<_> = selected.iter().filter_map(|instance| recent_work(instance)).collect();
@@ -75,8 +71,9 @@ impl GroupDetection {
 
         let judged_events = (rate * bake).min((rate * JUDGED_SECONDS).max(ENOUGH_EVENTS));
         let sees_errors = has_work || judged_events >= VERDICT_EVENTS;
-        let noticed_rate =
-            2.0 * work.signal_error_rate() + 0.02 + NOTICED_BAD_EVENTS / judged_events.max(1.0);
+        let noticed_rate = LIMIT_FACTOR * work.signal_error_rate()
+            + NOTICED_MARGIN
+            + NOTICED_BAD_EVENTS / judged_events.max(1.0);
 
         let mut detection = Self {
             group: group.name.clone(),

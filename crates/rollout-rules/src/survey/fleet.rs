@@ -9,7 +9,6 @@ use super::pace::{EnvironmentPace, PaceRoom};
 use super::service_group::ServiceGroup;
 use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
-use crate::planted::RolloutFault;
 use domain::{ConfigId, ConfigKey, EnvironmentName, InstanceName, RolloutPlan};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -52,7 +51,7 @@ impl FleetSurvey {
             classified.push((environment, readers, jobs));
         }
         // If only jobs read the change, they must test it.
-        let omits_jobs = moment.request.has_measure_rules()
+        let omits_jobs = moment.rules.omits_jobs()
             && classified.iter().any(|(_, readers, jobs)| {
                 readers.iter().any(|reader| !reader.is_gone && !jobs.contains(&reader.tag()))
             });
@@ -98,7 +97,7 @@ impl FleetSurvey {
         let mut sizes = vec![0; plan.stages.len()];
         for group in &self.groups {
             let instances = group.instances.iter().map(|instance| &instance.history);
-            add_cohort_sizes(&mut sizes, plan, &group.environment, instances);
+            add_cohort_sizes(&mut sizes, plan, &group.environment, instances, group.rules);
         }
         sizes
     }
@@ -111,11 +110,16 @@ impl FleetSurvey {
         memory: &InstanceMemory,
         has_led_for: Duration,
     ) -> Vec<ClassifiedInstance> {
-        if RolloutFault::PaceOfOneRollout.is_planted() {
+        if !moment.rules.shares_pace() {
             environment.paced.rolling.retain(|request| request.id == moment.request.id);
         }
-        let pace =
-            EnvironmentPace::new(&environment.instances, &environment.paced, moment.now, moment.wall_time);
+        let pace = EnvironmentPace::new(
+            &environment.instances,
+            &environment.paced,
+            moment.rules,
+            moment.now,
+            moment.wall_time,
+        );
         let first_service = self.pace.len();
         self.pace.extend(pace.services);
 
@@ -147,7 +151,7 @@ impl FleetSurvey {
         moment: &RolloutMoment<'_>,
     ) {
         let histories: Vec<_> = readers.iter().map(|reader| &reader.history).collect();
-        let mut outlines = service_groups(environment, changed, &histories);
+        let mut outlines = service_groups(environment, changed, &histories, moment.rules);
         if outlines.len() == 1 {
             // The readers are large, and need not be copied.
             self.groups.push(ServiceGroup::new(outlines.remove(0), environment.clone(), readers, moment));

@@ -5,6 +5,7 @@ use super::grouping::service_groups;
 use super::service_group::{count, share_of};
 use super::untested::{KeyCoverage, untested_keys};
 use crate::observations::{EnvironmentReports, InstanceHistory};
+use crate::rule_set::RuleSet;
 use domain::{ConfigId, EnvironmentName, RolloutPlan};
 
 #[derive(Debug)]
@@ -20,6 +21,7 @@ pub struct RolloutForecast {
 
 impl RolloutForecast {
     pub fn new(environments: &[EnvironmentReports<'_>], plan: Option<&RolloutPlan>) -> Self {
+        let rules = RuleSet::newest();
         let changed = environments.iter().flat_map(|environment| environment.changed_keys).collect();
         let mut reader_count = 0;
         let mut cohort_sizes = vec![0; plan.map_or(0, |plan| plan.stages.len())];
@@ -38,13 +40,13 @@ impl RolloutForecast {
 
             let Some(plan) = plan else { continue };
             readers.retain(|reader| reader.report().identity.is_enrolled || !plan.enrolled_only);
-            for group in service_groups(&environment.id.name, &changed, &readers) {
+            for group in service_groups(&environment.id.name, &changed, &readers, rules) {
                 let instances = group.readers.iter().map(|index| readers[*index]);
-                add_cohort_sizes(&mut cohort_sizes, plan, &environment.id.name, instances.clone());
+                add_cohort_sizes(&mut cohort_sizes, plan, &environment.id.name, instances.clone(), rules);
 
                 let present: Vec<_> = instances.filter(|instance| instance.is_present()).collect();
                 detection.extend(
-                    GroupDetection::of(&group, &environment.id.name, &present, plan)
+                    GroupDetection::of(&group, &environment.id.name, &present, plan, rules)
                         .filter(|_| plan.judges_signals()),
                 );
             }
@@ -59,6 +61,7 @@ pub(super) fn add_cohort_sizes<'a>(
     plan: &RolloutPlan,
     environment: &EnvironmentName,
     instances: impl Iterator<Item = &'a InstanceHistory>,
+    rules: RuleSet,
 ) {
     let present = instances.filter(|instance| instance.is_present());
     let labels: Vec<_> = present.map(|instance| &*instance.report().identity.labels).collect();
@@ -70,7 +73,7 @@ pub(super) fn add_cohort_sizes<'a>(
             .collect();
         selected.sort_by_key(|index| !is_in_cohort[*index]);
 
-        for index in &selected[..share_of(stage, selected.len())] {
+        for index in &selected[..share_of(stage, selected.len(), rules)] {
             is_in_cohort[*index] = true;
         }
         *size += count(is_in_cohort.iter().filter(|is_in| **is_in).count());

@@ -1,14 +1,13 @@
 //! Divides the readers of a change in one environment by their service, and by the changed keys that they read.
 
 use crate::observations::{InstanceHistory, ServiceKey};
-use crate::planted::RolloutFault;
+use crate::rule_set::RuleSet;
+use crate::thresholds::stages::GROUPS_MAX;
 use crate::time::SteadyTime;
 use domain::{CohortTag, ConfigKey, EnvironmentName, KeyFilter};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Maximum number of service groups in one environment, besides the pool of the smallest ones.
-const GROUPS_MAX: usize = 100;
 /// Maximum number of keys that a service group is shown with.
 const KEYS_SHOWN_MAX: usize = 5;
 
@@ -46,15 +45,16 @@ pub(super) fn service_groups(
     environment: &EnvironmentName,
     changed: &BTreeSet<&ConfigKey>,
     readers: &[&InstanceHistory],
+    rules: RuleSet,
 ) -> Vec<GroupOutline> {
     let mut key_sets = KeySets { changed, numbers: BTreeMap::new(), previous: None };
     let mut groups: BTreeMap<GroupKey<'_>, Vec<usize>> = BTreeMap::new();
     for (index, reader) in readers.iter().enumerate() {
         let key_set = key_sets.number_of(&reader.report().reads);
-        let key = if RolloutFault::OneGroup.is_planted() {
-            GroupKey::default()
-        } else {
+        let key = if rules.groups_by_service() {
             GroupKey { service: Some(reader.latest.service()), key_set: Some(key_set) }
+        } else {
+            GroupKey::default()
         };
         groups.entry(key).or_default().push(index);
     }

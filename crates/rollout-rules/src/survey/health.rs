@@ -1,16 +1,9 @@
 //! What the reports of an instance show to be wrong with it, apart from any rollout.
 
-use crate::observations::{EndKind, InstanceHistory, OVERDUE, ProcessSpan};
+use crate::observations::{EndKind, InstanceHistory, ProcessSpan};
+use crate::thresholds::instances::{LOOP_LIFE_OF_ONE_CRASH, LOOP_LIFE_OF_TWO_CRASHES, OVERDUE, STUCK_AFTER};
 use crate::time::SteadyTime;
 use domain::Sickness;
-use std::time::Duration;
-
-/// An instance that has been starting for this long is stuck.
-const STUCK_AFTER: Duration = Duration::from_mins(5);
-/// One crash after a shorter life than this is the start of a crash loop.
-const LOOP_LIFE_OF_ONE_CRASH: Duration = Duration::from_mins(1);
-/// So are two crashes in a row, each after a shorter life than this.
-const LOOP_LIFE_OF_TWO_CRASHES: Duration = Duration::from_mins(5);
 
 /// Why the instance is unhealthy now.
 pub(super) fn symptom(instance: &InstanceHistory, now: SteadyTime) -> Option<Sickness> {

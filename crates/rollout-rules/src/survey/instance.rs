@@ -3,20 +3,13 @@
 use super::candidate_run::{CandidateRun, healthy_until, rejection};
 use super::membership::CohortMembership;
 use super::pace::InstancePace;
-use crate::observations::{
-    CandidateTrial, InstanceHistory, InstanceReport, LOST_AFTER, OVERDUE, ProcessSpan, RolloutMoment,
-};
+use crate::observations::{CandidateAttempt, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment};
+use crate::thresholds::instances::{GONE_AFTER, LOST_AFTER, OVERDUE, UNHEARD_NODE_WAIT};
 use crate::time::SteadyTime;
 use crate::verdict::{AwaitedInstances, NameSample};
 use domain::{CohortTag, InstanceName, Sickness};
 use std::collections::BTreeSet;
 use std::time::Duration;
-
-/// An instance that is silent for this long is not expected back. A crash loop pauses for up to five minutes.
-const GONE_AFTER: Duration = Duration::from_mins(10);
-/// For this long, but for at most half of the timeout, an instance may turn up at a node that the leader does not hear.
-/// After that, it was probably lost in the same outage.
-const UNHEARD_NODE_WAIT: Duration = Duration::from_mins(5);
 
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
@@ -33,7 +26,7 @@ pub struct ClassifiedInstance {
     /// Whether what happens to it with the candidate counts. See the rule `unhealthy_testers`.
     pub(crate) is_judged: bool,
     /// What its present process did with the candidate.
-    pub(crate) trial: Option<CandidateTrial>,
+    pub(crate) attempt: Option<CandidateAttempt>,
     /// Until when it is known to have been healthy with the change; `None` unless it runs the change and is ready.
     pub(crate) healthy_until: Option<SteadyTime>,
     /// Its own words, if it has rejected the change or has failed its health check with it.
@@ -81,7 +74,7 @@ impl ClassifiedInstance {
             is_lost: is_lost(&history, &membership, has_led_for),
             may_turn_up: latest.silent < UNHEARD_NODE_WAIT.min(moment.timeout() / 2),
             is_judged: is_healthy || !is_in_cohort || was_chosen_and_recovered,
-            trial: history.process().trials.get(&moment.candidate()).copied(),
+            attempt: history.process().attempts.get(&moment.candidate()).copied(),
             healthy_until,
             rejection: rejection(&history, &membership, moment).map(str::to_owned),
             runs: history.processes.iter().map(run_of).collect(),
@@ -110,7 +103,7 @@ impl ClassifiedInstance {
             CohortRole::Leaving
         } else if self.is_healthy_by_itself() && self.history.latest.is_duplicate {
             CohortRole::Duplicate
-        } else if self.is_healthy_by_itself() || self.trial.is_some() {
+        } else if self.is_healthy_by_itself() || self.attempt.is_some() {
             CohortRole::Tester
         } else {
             CohortRole::Excused

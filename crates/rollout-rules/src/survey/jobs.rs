@@ -3,16 +3,10 @@
 use super::instance::ClassifiedInstance;
 use super::membership::InstanceMemory;
 use crate::observations::{EndKind, ProcessSpan, RolloutMoment};
+use crate::thresholds::instances::{FIRST_RUN_LEAD, RUNNING_JOB_AGE_MAX, RUNNING_JOB_MARGIN};
 use domain::CohortTag;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// A process that has run for this long takes part, whatever its predecessors did.
-const RUNNING_JOB_AGE_MAX: Duration = Duration::from_mins(1);
-/// So does one that has run twice as long as they did, and this time.
-const RUNNING_JOB_MARGIN: Duration = Duration::from_secs(2);
-/// The first run of a job may have begun this long before the rollout.
-const FIRST_RUN_LEAD: Duration = Duration::from_secs(10);
 
 /// Rule `short_jobs`: a service takes no part if it is absent most of the time, and all its processes have ended cleanly.
 pub(super) fn job_instances(

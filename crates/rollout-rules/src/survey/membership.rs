@@ -3,21 +3,12 @@
 use super::health::symptom;
 use super::pace::InstancePace;
 use crate::observations::{InstanceHistory, RolloutMoment};
-use crate::planted::RolloutFault;
+use crate::thresholds::instances::{CATCH_UP_TIME, PROMPT_INSTANCES_MAX, REPORT_WAIT_MAX, ROUND_TRIP_TIME};
+use crate::thresholds::stages::REMOVAL_MEMORY;
 use crate::time::SteadyTime;
 use domain::{CohortTag, Revision, Sickness, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// An instance that still lacks an earlier change this long after the start of a rollout is stuck.
-const CATCH_UP_TIME: Duration = Duration::from_secs(10);
-/// Among more instances, the report of an applied change may wait for up to [`REPORT_WAIT_MAX`].
-const PROMPT_INSTANCES_MAX: usize = 200;
-const REPORT_WAIT_MAX: Duration = Duration::from_secs(10);
-/// The time for a change to reach an instance, and for its report to reach the leader.
-const ROUND_TRIP_TIME: Duration = Duration::from_secs(2);
-/// For this long, the leader remembers that it has removed an instance from the cohort.
-const REMOVAL_MEMORY: Duration = Duration::from_hours(1);
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CohortMembership {
@@ -71,7 +62,7 @@ impl CohortMembership {
         } else {
             let is_stuck =
                 is_behind && !pace.is_returning && moment.now.since(moment.rollout_began()) >= catch_up_time;
-            // With thresholds, the memory follows the present health until the instance joins the cohort.
+            // With rank thresholds, the memory follows the present health until the instance joins the cohort.
             remembered
                 .filter(|_| moment.cohort().is_some())
                 .or(symptom(instance, moment.now))
@@ -84,7 +75,7 @@ impl CohortMembership {
             admitted,
             former: memory.former.get(&instance.tag).copied(),
             unhealthy: unhealthy
-                .filter(|cause| *cause == Sickness::Silent || !RolloutFault::SicknessIgnored.is_planted()),
+                .filter(|cause| *cause == Sickness::Silent || moment.rules.excuses_already_unhealthy()),
             is_catching_up: (is_behind || pace.is_returning) && unhealthy.is_none(),
         }
     }
@@ -142,5 +133,5 @@ fn was_unready_at(instance: &InstanceHistory, admitted: SteadyTime) -> bool {
     process.was_never_ready
         && process.began < admitted
         && process.end.is_none()
-        && process.trials.values().all(|trial| !trial.has_rejected)
+        && process.attempts.values().all(|attempt| !attempt.has_rejected)
 }

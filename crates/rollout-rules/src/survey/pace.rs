@@ -3,15 +3,13 @@
 
 use super::grouping::is_single_instance;
 use super::health::{has_recovered, serves_earlier_configs, symptom};
-use crate::observations::{InstanceHistory, LOST_AFTER, PacedChanges, elapsed};
-use crate::planted::RolloutFault;
+use crate::observations::{InstanceHistory, PacedChanges, elapsed};
+use crate::rule_set::RuleSet;
+use crate::thresholds::instances::LOST_AFTER;
+use crate::thresholds::stages::UNHEALTHY_SWITCH_TIME;
 use crate::time::SteadyTime;
 use domain::{ChangeRequest, CohortTag, Sickness, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
-
-/// For this long after its admission, an unhealthy instance that still serves may keep others waiting.
-const UNHEALTHY_SWITCH_TIME: Duration = Duration::from_mins(1);
 
 #[derive(Debug, Default)]
 pub struct EnvironmentPace {
@@ -46,6 +44,7 @@ impl EnvironmentPace {
     pub fn new(
         instances: &[InstanceHistory],
         changes: &PacedChanges<'_>,
+        rules: RuleSet,
         now: SteadyTime,
         wall_time: Timestamp,
     ) -> Self {
@@ -60,7 +59,7 @@ impl EnvironmentPace {
             let mut unavailable = 0;
             let mut returning = BTreeSet::new();
             for index in indexes {
-                let own = InstancePace::of(&instances[index], service, changes, now, wall_time);
+                let own = InstancePace::of(&instances[index], service, changes, rules, now, wall_time);
                 healthy += usize::from(own.is_healthy);
                 unavailable += usize::from(own.is_unavailable);
                 returning.extend(own.is_returning.then_some(instances[index].tag));
@@ -82,6 +81,7 @@ impl InstancePace {
         instance: &InstanceHistory,
         service: usize,
         changes: &PacedChanges<'_>,
+        rules: RuleSet,
         now: SteadyTime,
         wall_time: Timestamp,
     ) -> Self {
@@ -93,7 +93,7 @@ impl InstancePace {
 
         let was_available = is_healthy || (instance.is_present() && symptom == Some(Sickness::Restarting));
         let is_reloading = was_available && has_served && process.starting_since.is_some();
-        let is_unavailable = (is_reloading && !RolloutFault::PaceOfOneRollout.is_planted())
+        let is_unavailable = (is_reloading && rules.shares_pace())
             || changes.rolling.iter().any(|request| is_switching(instance, request, wall_time));
 
         // Rule `paced_return`: only an instance that serves, and must restart, waits to give up a change.
@@ -140,6 +140,6 @@ fn is_switching(instance: &InstanceHistory, request: &ChangeRequest, wall_time: 
 
     // A successor starts with the candidate, so it is not the rollout that takes it away.
     let is_starting_successor = instance.process().starting_since == Some(instance.process().began)
-        && instance.trials_of(request.id.number).any(|trial| trial.applied.is_some());
+        && instance.attempts_of(request.id.number).any(|attempt| attempt.applied.is_some());
     was_ever_ready && was_serving && !is_starting_successor
 }

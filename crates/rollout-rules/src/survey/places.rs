@@ -4,16 +4,11 @@
 use super::instance::{ClassifiedInstance, CohortRole};
 use super::service_group::ServiceGroup;
 use crate::observations::RolloutMoment;
-use crate::planted::RolloutFault;
+use crate::thresholds::instances::CRASH_LOOP_PAUSE_MAX;
+use crate::thresholds::restarts::SUCCESSOR_AGE_MAX;
+use crate::thresholds::stages::PLACE_KEPT_FOR;
 use domain::PlanStage;
 use std::time::Duration;
-
-/// Longer than any pause between the starts of a crash loop.
-pub(crate) const CRASH_LOOP_PAUSE_MAX: Duration = Duration::from_mins(6);
-/// An instance that has shut down keeps its place for this long, but for at most a quarter of the timeout.
-const PLACE_KEPT_FOR: Duration = Duration::from_secs(5);
-/// A process that began in this stage may be a successor for this long.
-const SUCCESSOR_AGE_MAX: Duration = Duration::from_secs(90);
 
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
@@ -57,10 +52,8 @@ impl<'a> CohortPlaces<'a> {
         // Rule `late_group`: a service group that appears during the rollout gets one instance, until that has baked.
         let takes_all = stage.percent == 100;
         let wants_several = share > 1 || (takes_all && taken_by_selected + places.eligible.len() > 1);
-        places.is_late = !has_baked
-            && wants_several
-            && !group.is_all_unhealthy
-            && !RolloutFault::LateGroupUnbaked.is_planted();
+        places.is_late =
+            !has_baked && wants_several && !group.is_all_unhealthy && moment.rules.limits_late_groups();
         if places.is_late {
             places.share = 1;
         }

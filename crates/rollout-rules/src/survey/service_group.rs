@@ -2,8 +2,9 @@
 
 use super::grouping::GroupOutline;
 use super::instance::{ClassifiedInstance, CohortRole};
-use crate::observations::{OVERDUE, RolloutMoment};
-use crate::planted::RolloutFault;
+use crate::observations::RolloutMoment;
+use crate::rule_set::RuleSet;
+use crate::thresholds::instances::OVERDUE;
 use crate::time::SteadyTime;
 use domain::{CohortTag, ConfigKey, EnvironmentName, PlanStage};
 
@@ -24,6 +25,7 @@ pub struct ServiceGroup {
     pub(crate) has_several_services: bool,
     /// Instances that began later do not raise its share yet: they may replace others whose shutdown is not known here.
     counted_until: SteadyTime,
+    pub(super) rules: RuleSet,
 }
 
 impl ServiceGroup {
@@ -57,6 +59,7 @@ impl ServiceGroup {
                 .any(|instance| instance.history.has_tried(moment.candidate())),
             has_several_services: outline.has_several_services,
             counted_until: known_until.max(moment.rollout_began()),
+            rules: moment.rules,
             instances,
         }
     }
@@ -74,7 +77,7 @@ impl ServiceGroup {
         let certain =
             counted.clone().filter(|instance| instance.history.first_seen() <= self.counted_until).count();
         let at_least = usize::from(counted.next().is_some());
-        share_of(stage, certain.max(at_least))
+        share_of(stage, certain.max(at_least), self.rules)
     }
 
     pub(crate) fn selected_by<'a>(
@@ -108,8 +111,8 @@ impl ServiceGroup {
     }
 }
 
-pub(super) fn share_of(stage: &PlanStage, size: usize) -> usize {
-    let factor = if RolloutFault::DoubleShare.is_planted() { 2 } else { 1 };
+pub(super) fn share_of(stage: &PlanStage, size: usize, rules: RuleSet) -> usize {
+    let factor = if rules.keeps_to_share() { 1 } else { 2 };
     (size * usize::from(stage.percent) * factor).div_ceil(100).min(size)
 }
 

@@ -4,7 +4,8 @@
 
 use super::instance::ClassifiedInstance;
 use super::service_group::ServiceGroup;
-use crate::observations::{VERDICT_EVENTS, WorkSample};
+use crate::observations::WorkSample;
+use crate::thresholds::measures::VERDICT_EVENTS;
 
 /// The best tester first.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -32,7 +33,7 @@ impl Workloads {
     pub(crate) fn of_instance(&self, instance: &ClassifiedInstance) -> Workload {
         match present_rate(instance).zip(self.median_rate) {
             // It has lost its place for want of work, whatever it had before the candidate.
-            Some(_) if instance.trial.is_some() && !instance.is_in_cohort() => Workload::Idle,
+            Some(_) if instance.attempt.is_some() && !instance.is_in_cohort() => Workload::Idle,
             Some((rate, median)) if 2.0 * rate >= median => Workload::Busy,
             Some(_) => Workload::Idle,
             None => Workload::Unknown,

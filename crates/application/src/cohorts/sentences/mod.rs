@@ -11,5 +11,5 @@ mod words;
 pub(crate) use abort::abort_reason;
 pub(super) use ending::ending;
 pub(crate) use hold::{JUST_STEPPED, NO_LEADER, PASSED, REJECTED, hold};
-pub(super) use words::standing_cause;
+pub(super) use words::status_cause;
 pub(crate) use words::{as_message, cut};

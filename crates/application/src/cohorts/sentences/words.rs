@@ -2,7 +2,7 @@
 
 use domain::limits::MESSAGE_BYTES_MAX;
 use domain::{ChangeRequest, InstanceName, Message, Sickness};
-use rollout_rules::{NameSample, StandingCause};
+use rollout_rules::{NameSample, StatusCause};
 use std::fmt::Display;
 
 /// A command about the request. The command line adds the options that it needs, such as the project.
@@ -26,16 +26,16 @@ pub(super) fn counted(count: usize, singular: &str, plural: &str) -> String {
 }
 
 /// It is shown only to those who may read the instance's configs.
-pub(crate) fn standing_cause(cause: StandingCause<'_>) -> &str {
+pub(crate) fn status_cause(cause: StatusCause<'_>) -> &str {
     match cause {
-        StandingCause::OwnWords(words) => words,
-        StandingCause::Symptom(Sickness::Failing) => {
+        StatusCause::OwnWords(words) => words,
+        StatusCause::Symptom(Sickness::Failing) => {
             "it failed its health check or its work, or rejected a config, before the change"
         }
-        StandingCause::Symptom(Sickness::Restarting) => "it kept restarting before the change",
-        StandingCause::Symptom(Sickness::Duplicate) => "two processes report with this id",
-        StandingCause::Symptom(Sickness::Stuck) => "it is stuck, and takes no changes",
-        StandingCause::Symptom(Sickness::Silent) => "it has stopped reporting",
+        StatusCause::Symptom(Sickness::Restarting) => "it kept restarting before the change",
+        StatusCause::Symptom(Sickness::Duplicate) => "two processes report with this id",
+        StatusCause::Symptom(Sickness::Stuck) => "it is stuck, and takes no changes",
+        StatusCause::Symptom(Sickness::Silent) => "it has stopped reporting",
     }
 }
 

@@ -49,9 +49,9 @@ impl RecentWork {
 
     pub(super) fn symptom(&self, earlier: &EarlierWork) -> Option<HarmSymptom> {
         let usual = &earlier.usual;
-        if self.began_to(WorkSample::hangs_beside, earlier) {
+        if self.began_to(WorkSample::hangs_compared_with, earlier) {
             Some(HarmSymptom::Hang { usual_per_hour: usual.finished_per_hour() })
-        } else if self.began_to(WorkSample::floods_beside, earlier) {
+        } else if self.began_to(WorkSample::floods_compared_with, earlier) {
             Some(HarmSymptom::ClientErrors(RateRise {
                 before: usual.client_errors(),
                 after: self.whole.client_errors(),

@@ -42,7 +42,7 @@ pub struct CohortCounts {
 pub struct CohortMember {
     pub name: InstanceName,
     pub environment: EnvironmentName,
-    pub standing: CohortStanding,
+    pub standing: CohortStatus,
     /// The words of the instance. They may quote a document.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
@@ -54,7 +54,7 @@ pub struct CohortMember {
 /// In the order in which instances are listed.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum CohortStanding {
+pub enum CohortStatus {
     Rejected,
     Restarted,
     Lost,
@@ -146,15 +146,15 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl CohortCounts {
-    pub fn add(&mut self, standing: CohortStanding) {
+    pub fn add(&mut self, standing: CohortStatus) {
         *match standing {
-            CohortStanding::Rejected => &mut self.rejected,
-            CohortStanding::Restarted => &mut self.restarted,
-            CohortStanding::Lost => &mut self.lost,
-            CohortStanding::Sick => &mut self.sick,
-            CohortStanding::Pending => &mut self.pending,
-            CohortStanding::Applied => &mut self.applied,
-            CohortStanding::Stable => &mut self.stable,
+            CohortStatus::Rejected => &mut self.rejected,
+            CohortStatus::Restarted => &mut self.restarted,
+            CohortStatus::Lost => &mut self.lost,
+            CohortStatus::Sick => &mut self.sick,
+            CohortStatus::Pending => &mut self.pending,
+            CohortStatus::Applied => &mut self.applied,
+            CohortStatus::Stable => &mut self.stable,
         } += 1;
     }
 
@@ -163,7 +163,7 @@ impl CohortCounts {
     }
 }
 
-impl CohortStanding {
+impl CohortStatus {
     /// The name in the API.
     pub fn name(self) -> &'static str {
         match self {
@@ -219,7 +219,7 @@ impl StageFindings {
         if version < COHORT_FORMAT_VERSION {
             self.groups.clear();
             self.counts.sick = 0;
-            self.members.retain(|member| member.standing != CohortStanding::Sick);
+            self.members.retain(|member| member.standing != CohortStatus::Sick);
             for member in &mut self.members {
                 member.group = None;
             }

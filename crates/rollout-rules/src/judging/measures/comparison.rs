@@ -1,16 +1,15 @@
-//! The work of a cohort in one window, beside its own past and the stable instances, and the verdict on each measure.
+//! The work of a cohort in one window, its references, and the verdict on each measure.
 
-use super::windows::{WINDOW_MAX, has_work};
-use crate::observations::{ABORT_EVENTS, STUCK_AFTER_MIN_MS, VERDICT_EVENTS, WorkSample};
-use crate::planted::RolloutFault;
-use crate::survey::{CPU_SECONDS_MIN, needs_stable_instances};
+use super::windows::has_work;
+use crate::observations::WorkSample;
+use crate::rule_set::RuleSet;
+use crate::survey::needs_stable_instances;
+use crate::thresholds::measures::{
+    ABORT_EVENTS, CPU_FACTOR, CPU_SECONDS_MIN, KEPT_TRAFFIC_MIN, REPAIR_MARGIN, SCANNED_SHARE_MIN,
+    STUCK_AFTER_MIN_MS, VERDICT_EVENTS, WINDOW_MAX,
+};
 use domain::{Measure, MeasureVerdict};
 use std::time::Duration;
-
-/// A change repairs an outage if the share of good work has risen by this.
-const REPAIR_MARGIN: f64 = 0.2;
-/// A stable instance has kept its traffic if it has more than this share of it.
-const KEPT_TRAFFIC_MIN: f64 = 0.25;
 
 #[derive(Debug, Default)]
 pub(super) struct WorkComparison {
@@ -69,20 +68,20 @@ impl WorkComparison {
         let cohort = WorkSample { work_elapsed_ms: self.cohort.elapsed_ms, ..self.cohort.clone() };
         !has_work(&cohort)
             && cohort.expected_events(&self.stable) >= VERDICT_EVENTS
-            && cohort.has_ended_beside(&self.stable)
+            && cohort.has_ended_compared_with(&self.stable)
     }
 
-    /// Rule `worse_measure`: a measure is worse if it is so beside both the cohort's own past and the stable instances.
+    /// Rule `worse_measure`: a measure is worse compared with both the cohort's own past and the stable instances.
     /// Without the latter, only errors, a hang and 4xx responses can be. Anything less is a warning.
-    pub(super) fn verdict(&self, measure: Measure, time_left: Duration) -> MeasureVerdict {
+    pub(super) fn verdict(&self, measure: Measure, time_left: Duration, rules: RuleSet) -> MeasureVerdict {
         let Some(deviation) = self.deviation(measure) else { return MeasureVerdict::Untested };
         if !deviation.from_past {
             return self.verdict_without_harm(measure);
         }
 
         let is_of_change = deviation.from_stable.unwrap_or(!needs_stable_instances(measure))
-            || RolloutFault::StableIgnored.is_planted();
-        let is_excused = needs_stable_instances(measure) && self.is_repair();
+            || !rules.compares_with_stable();
+        let is_excused = needs_stable_instances(measure) && rules.excuses_repairs() && self.is_repair();
         if is_of_change && !is_excused && (self.may_abort() || self.will_have_events(time_left)) {
             MeasureVerdict::Worse
         } else {
@@ -98,7 +97,8 @@ impl WorkComparison {
                 has_work(&self.cohort)
             }
         };
-        let is_throttled = self.usual.as_ref().is_some_and(|usual| self.cohort.throttles_beside(usual));
+        let is_throttled =
+            self.usual.as_ref().is_some_and(|usual| self.cohort.throttles_compared_with(usual));
 
         if !is_shown {
             MeasureVerdict::Untested
@@ -112,7 +112,7 @@ impl WorkComparison {
     /// `None` if there is too little to compare.
     fn deviation(&self, measure: Measure) -> Option<Deviation> {
         let usual = self.usual.as_ref().filter(|_| self.events() >= VERDICT_EVENTS);
-        let beside_both = |is_worse: fn(&WorkSample, &WorkSample) -> bool| {
+        let compare_with_both = |is_worse: fn(&WorkSample, &WorkSample) -> bool| {
             Some(Deviation {
                 from_past: is_worse(&self.cohort, usual?),
                 from_stable: has_work(&self.stable).then(|| is_worse(&self.cohort, &self.stable)),
@@ -120,26 +120,28 @@ impl WorkComparison {
         };
 
         match measure {
-            Measure::Errors => beside_both(WorkSample::fails_beside),
+            Measure::Errors => compare_with_both(WorkSample::fails_compared_with),
             // Stable instances that hang too are no excuse: one instance can hold a lock that all need.
-            Measure::Hang => Some(Deviation { from_past: self.hangs_beside(usual?), from_stable: None }),
+            Measure::Hang => {
+                Some(Deviation { from_past: self.hangs_compared_with(usual?), from_stable: None })
+            }
             Measure::ClientErrors => Some(Deviation {
-                from_past: self.cohort.floods_beside(usual?),
+                from_past: self.cohort.floods_compared_with(usual?),
                 from_stable: has_work(&self.stable).then(|| self.cohort.refuses_more_than(&self.stable)),
             }),
-            Measure::Duration => beside_both(WorkSample::is_slow_beside)
+            Measure::Duration => compare_with_both(WorkSample::is_slow_compared_with)
                 .filter(|_| usual.is_some_and(|usual| usual.good() > 0)),
             Measure::Traffic => usual.and_then(|_| self.lost_traffic()),
             Measure::Cpu => self.cpu_usage(),
         }
     }
 
-    fn hangs_beside(&self, usual: &WorkSample) -> bool {
+    fn hangs_compared_with(&self, usual: &WorkSample) -> bool {
         let mut cohort = self.cohort.clone();
         if self.has_long_job() {
             cohort.work.oldest_open_ms = 0;
         }
-        cohort.hangs_beside(usual)
+        cohort.hangs_compared_with(usual)
     }
 
     /// Rule `lost_traffic`: work starts at under a tenth of the cohort's own earlier rate, while over three quarters
@@ -170,7 +172,8 @@ impl WorkComparison {
         let usual_cost = if has_work(&self.stable) { cost(past).min(cost(&self.stable)) } else { cost(past) };
         let stable_cores = if self.counts_work { self.stable.cores() } else { self.peak_cores };
         Some(Deviation {
-            from_past: self.cohort.is_busier_than(past.cores()) && cost(&self.cohort) >= 2.0 * usual_cost,
+            from_past: self.cohort.is_busier_than(past.cores())
+                && cost(&self.cohort) >= CPU_FACTOR * usual_cost,
             from_stable: is_known(&self.stable).then(|| self.cohort.is_busier_than(stable_cores)),
         })
     }
@@ -182,13 +185,12 @@ impl WorkComparison {
             |sample: &WorkSample| sample.good() as f64 / sample.work.started.max(sample.good()).max(1) as f64;
         // A scanner adds 4xx responses to the stable instances, but takes none of their good work.
         let good_rate = |sample: &WorkSample| sample.per_second(sample.good());
-        let is_scanned = self.stable.share(self.stable.work.client_errors) >= REPAIR_MARGIN
+        let is_scanned = self.stable.share(self.stable.work.client_errors) >= SCANNED_SHARE_MIN
             && 2.0 * good_rate(&self.stable) > good_rate(&self.cohort);
 
         self.stable.work.started as f64 >= VERDICT_EVENTS
             && !is_scanned
             && good_share(&self.cohort) >= good_share(&self.stable) + REPAIR_MARGIN
-            && !RolloutFault::RepairUnnoticed.is_planted()
     }
 
     fn has_long_job(&self) -> bool {

@@ -2,16 +2,12 @@
 
 use super::comparison::WorkComparison;
 use crate::observations::{RolloutMoment, WorkSample};
-use crate::planted::RolloutFault;
 use crate::survey::needs_stable_instances;
+use crate::thresholds::measures::{CONFIRMATION_TIME, UNBROKEN_HARM_TIME};
 use crate::time::SteadyTime;
 use domain::{Measure, MeasurePoint, MeasureResult, MeasureVerdict, MetricValue};
 use std::time::Duration;
 
-/// A cold cache warms up in this time.
-const CONFIRMATION_TIME: Duration = Duration::from_mins(2);
-/// During the bake, harm aborts after this time.
-const UNBROKEN_HARM_TIME: Duration = Duration::from_mins(3);
 const POINTS_MAX: usize = 30;
 const POINT_INTERVAL_MIN: Duration = Duration::from_secs(5);
 /// Values are shown with three decimal places.
@@ -120,5 +116,5 @@ impl MeasureCourse {
 
 /// No wait is longer than the plan's timeout.
 pub(crate) fn confirmation_time(moment: &RolloutMoment<'_>) -> Duration {
-    if RolloutFault::NoWarmUp.is_planted() { Duration::ZERO } else { CONFIRMATION_TIME.min(moment.timeout()) }
+    if moment.rules.allows_warm_up() { CONFIRMATION_TIME.min(moment.timeout()) } else { Duration::ZERO }
 }

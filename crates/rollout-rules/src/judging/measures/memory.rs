@@ -2,22 +2,16 @@
 
 use super::comparison::WorkComparison;
 use super::course::MeasureCourse;
-use super::windows::{SHORT_WINDOW, WINDOW, WorkWindows, has_work};
+use super::windows::{WorkWindows, has_work};
 use crate::judging::group_facts::GroupFacts;
+use crate::judging::group_verdict::RuleFinding;
 use crate::observations::RolloutMoment;
-use crate::planted::RolloutFault;
 use crate::survey::{ServiceGroup, names_of};
+use crate::thresholds::measures::{COMPARISON_INTERVAL, DEMANDED_EVENTS, HANG_MEMORY, SHORT_WINDOW, WINDOW};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
 use domain::{Measure, MeasureResult, MeasureVerdict, UntestedRule};
 use std::time::Duration;
-
-/// Without new reports, the measures are compared at this interval.
-const COMPARISON_INTERVAL: Duration = Duration::from_secs(5);
-/// For this long, a hang explains the end of a process.
-const HANG_MEMORY: Duration = Duration::from_mins(2);
-/// The work that a plan demands which refuses untested changes.
-const DEMANDED_EVENTS: u64 = 5;
 
 #[derive(Debug, Default)]
 pub(crate) struct MeasureMemory {
@@ -41,7 +35,17 @@ impl MeasureMemory {
         self.compared_at = None;
     }
 
-    pub(crate) fn count_and_judge(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) {
+    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) -> RuleFinding {
+        let GroupFacts { group, moment, .. } = *facts;
+        if moment.plan.judges_signals() && moment.rules.compares_work() {
+            self.update(facts, bake_end);
+        }
+
+        RuleFinding::of_harm(self.failure(facts), self.suspicion(group, moment), self.earliest_abort(moment))
+    }
+
+    /// Adds the work since the last decision, and judges each measure.
+    fn update(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) {
         let GroupFacts { group, moment, .. } = *facts;
         if self.courses.is_empty() {
             self.courses = Measure::ALL.map(MeasureCourse::new).into();
@@ -63,7 +67,7 @@ impl MeasureMemory {
     }
 
     /// Of several measures that are worse, the first one is the reason.
-    pub(crate) fn failure(&self, facts: &GroupFacts<'_>) -> Option<AbortReason> {
+    fn failure(&self, facts: &GroupFacts<'_>) -> Option<AbortReason> {
         let mut certain = self
             .courses
             .iter()
@@ -74,7 +78,7 @@ impl MeasureMemory {
         certain.next().filter(|_| is_confirmed).map(|course| reason(course, facts))
     }
 
-    pub(crate) fn suspicion(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<Obstacle> {
+    fn suspicion(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<Obstacle> {
         // Measures that take turns must not hold a stage for ever.
         let last_start = self
             .bake_end
@@ -86,7 +90,7 @@ impl MeasureMemory {
         Some(Obstacle::WorseMeasure { group: group.name.clone(), measure: holding.result.measure })
     }
 
-    pub(crate) fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+    fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
         self.courses.iter().filter_map(|course| course.abort_time(self.bake_end, moment)).min()
     }
 
@@ -105,7 +109,7 @@ impl MeasureMemory {
         let is_awaited = self.comparisons.iter().any(|comparison| {
             comparison.awaits_work(time_left) || (has_hung && !has_work(&comparison.cohort))
         });
-        (is_awaited && !facts.bake_time.is_zero() && !RolloutFault::NoWaitForWork.is_planted())
+        (is_awaited && !facts.bake_time.is_zero() && facts.moment.rules.waits_for_work())
             .then(|| Obstacle::AwaitingWork { group: facts.group.name.clone() })
     }
 
@@ -134,7 +138,9 @@ impl MeasureMemory {
 
         for course in &mut self.courses {
             let measure = course.result.measure;
-            let judged = |comparison| (WorkComparison::verdict(comparison, measure, time_left), comparison);
+            let judged = |comparison| {
+                (WorkComparison::verdict(comparison, measure, time_left, moment.rules), comparison)
+            };
             // The median of few requests jumps where some are quick and some slow.
             let newest = if measure == Measure::Duration { &[] } else { newest };
             let sudden = newest.iter().map(judged).filter(|(verdict, _)| *verdict == MeasureVerdict::Worse);

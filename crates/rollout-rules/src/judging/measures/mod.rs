@@ -5,8 +5,6 @@
 //! - `comparison` says in which measures the cohort is worse now.
 //! - `course` follows one measure over time, until it aborts the rollout.
 //! - `memory` joins them for a service group, and says what the stage waits for.
-//!
-//! The thresholds are wide, such as a tenth or three times. Outages exceed them, and uneven workers do not.
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 

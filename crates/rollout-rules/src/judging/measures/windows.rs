@@ -1,24 +1,18 @@
-//! The recent work of the instances of one service group, beside their work before the change.
+//! The recent work of the instances of one service group, and their work before the change.
 
 use super::comparison::WorkComparison;
-use crate::observations::{ABORT_EVENTS, LOST_AFTER, RolloutMoment, VERDICT_EVENTS, WorkHistory, WorkSample};
+use crate::observations::{RolloutMoment, WorkHistory, WorkSample};
 use crate::survey::{ClassifiedInstance, ServiceGroup};
+use crate::thresholds::instances::LOST_AFTER;
+use crate::thresholds::measures::{
+    ABORT_EVENTS, EARLIER_WORK_LEAD, MEASURED_INSTANCES_MAX, RESTART_TIME, SAMPLE_MIN_MS, VERDICT_EVENTS,
+    WINDOW, WINDOW_MAX,
+};
 use crate::time::SteadyTime;
 use domain::CohortTag;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
-
-pub(super) const WINDOW: Duration = Duration::from_secs(30);
-/// It shows harm that has begun only just before the end of the bake.
-pub(super) const SHORT_WINDOW: Duration = Duration::from_secs(6);
-pub(super) const WINDOW_MAX: Duration = Duration::from_mins(10);
-/// Reports that follow each other more quickly are added up.
-const SAMPLE_MIN_MS: u64 = 4_000;
-/// So many instances of the cohort speak for all of it, and so many stable ones for the rest.
-const INSTANCES_MAX: usize = 200;
-/// The id of a recycled worker returns within this time.
-const RESTART_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Default)]
 pub(super) struct WorkWindows {
@@ -63,7 +57,7 @@ impl WorkWindows {
             };
 
             // A new window begins at this report, so the work around the switch belongs to neither side.
-            let has_room = known.len() + kept.len() < INSTANCES_MAX;
+            let has_room = known.len() + kept.len() < MEASURED_INSTANCES_MAX;
             let window =
                 known.remove(&instance.tag()).or_else(|| has_room.then(|| InstanceWindow::new(work, moment)));
             let Some(mut window) = window else { continue };
@@ -94,20 +88,20 @@ impl WorkWindows {
         length: Duration,
         now: SteadyTime,
     ) -> Vec<WorkComparison> {
-        let members: Vec<_> = self.cohort.values().collect();
-        let part_size = if group.has_several_services { 1 } else { INSTANCES_MAX };
+        let windows: Vec<_> = self.cohort.values().collect();
+        let part_size = if group.has_several_services { 1 } else { MEASURED_INSTANCES_MAX };
 
-        let compare = |members: &[&InstanceWindow]| {
+        let compare = |part: &[&InstanceWindow]| {
             let mut length = length;
             loop {
                 let since = now - length;
-                let mut comparison = own_comparison(members, since);
+                let mut comparison = own_comparison(part, since);
                 if !group.has_several_services {
                     self.add_peers(&mut comparison, since);
                 }
 
                 let has_older =
-                    members.iter().any(|window| window.samples.front().is_some_and(|(at, _)| *at <= since));
+                    part.iter().any(|window| window.samples.front().is_some_and(|(at, _)| *at <= since));
                 if comparison.events() >= ABORT_EVENTS || !has_older || !comparison.counts_work {
                     comparison.long_job_ms =
                         self.group_past.as_ref().map_or(0, |past| past.total.long_job_ms());
@@ -116,7 +110,7 @@ impl WorkWindows {
                 length *= 2;
             }
         };
-        members.chunks(part_size).map(compare).collect()
+        windows.chunks(part_size).map(compare).collect()
     }
 
     fn add_peers(&self, comparison: &mut WorkComparison, since: SteadyTime) {
@@ -150,7 +144,9 @@ impl GroupPast {
         let recently_heard = group.representatives().filter(|instance| instance.silent_for() < WINDOW_MAX);
 
         let mut past = Self::default();
-        for work in recently_heard.filter_map(|instance| instance.history.work.as_ref()).take(INSTANCES_MAX) {
+        for work in
+            recently_heard.filter_map(|instance| instance.history.work.as_ref()).take(MEASURED_INSTANCES_MAX)
+        {
             past.total = past.total.plus(work.total());
             if let Some(recent) = work.without(moment.candidate()) {
                 past.recent = past.recent.plus(&recent);
@@ -200,15 +196,15 @@ impl InstanceWindow {
     }
 }
 
-fn own_comparison(members: &[&InstanceWindow], since: SteadyTime) -> WorkComparison {
+fn own_comparison(windows: &[&InstanceWindow], since: SteadyTime) -> WorkComparison {
     let cohort =
-        members.iter().fold(WorkSample::default(), |sum, window| sum.plus(&window.work_since(since)));
-    let pasts = members.iter().filter_map(|window| window.past.as_deref());
+        windows.iter().fold(WorkSample::default(), |sum, window| sum.plus(&window.work_since(since)));
+    let pasts = windows.iter().filter_map(|window| window.past.as_deref());
     let own_past = pasts.fold(WorkSample::default(), WorkSample::plus);
 
     WorkComparison {
-        instances: members.len(),
-        counts_work: members.iter().any(|window| window.reading.work_elapsed_ms > 0),
+        instances: windows.len(),
+        counts_work: windows.iter().any(|window| window.reading.work_elapsed_ms > 0),
         usual: has_work(&own_past).then(|| own_past.clone()),
         cohort,
         own_past,
@@ -229,8 +225,9 @@ fn is_measured(instance: &ClassifiedInstance, moment: &RolloutMoment<'_>) -> boo
         return instance.is_healthy_by_itself();
     }
 
-    let mut trials = instance.history.trials_of(moment.candidate());
-    let has_applied = moment.is_guard() || trials.any(|trial| trial.is_held && trial.applied.is_some());
+    let mut attempts = instance.history.attempts_of(moment.candidate());
+    let has_applied =
+        moment.is_guard() || attempts.any(|attempt| attempt.is_held && attempt.applied.is_some());
     has_applied && instance.is_judged && instance.rejection.is_none()
 }
 
@@ -244,7 +241,8 @@ fn forget_earlier_hang(
 ) {
     let age_ms = sample.work.oldest_open_ms;
     let began = moment.now - Duration::from_millis(age_ms);
-    let is_earlier = instance.membership.admitted.is_some_and(|admitted| began + RESTART_TIME < admitted);
+    let is_earlier =
+        instance.membership.admitted.is_some_and(|admitted| began + EARLIER_WORK_LEAD < admitted);
     if is_earlier && age_ms > group_total.long_job_ms() {
         sample.work.oldest_open_ms = 0;
     }

@@ -1,15 +1,11 @@
 //! The processes of a service group that ended while they had the change.
 
 use crate::observations::{EndKind, RolloutMoment};
-use crate::planted::RolloutFault;
+use crate::rule_set::RuleSet;
 use crate::survey::{CandidateRun, ClassifiedInstance, ServiceGroup, is_left_to_newer_rollout};
+use crate::thresholds::restarts::{COUNTED_BAKES, COUNTED_TIME_MIN, KNOWN_PAST};
 use crate::time::SteadyTime;
 use std::time::Duration;
-
-/// A little less than the hour for which nodes remember instances.
-pub(super) const KNOWN_PAST: Duration = Duration::from_secs(3500);
-const COUNTED_TIME_MIN: Duration = Duration::from_mins(10);
-const COUNTED_BAKES: u32 = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CohortEnd<'a> {
@@ -49,13 +45,9 @@ impl<'a> CohortEnds<'a> {
                     && end.at >= counted_from
                     && !is_left_to_newer_rollout(&instance.history, process, moment)
                 {
-                    ends.add(CohortEnd {
-                        instance,
-                        kind: end.kind,
-                        process_began: process.began,
-                        at: end.at,
-                        run,
-                    });
+                    let end =
+                        CohortEnd { instance, kind: end.kind, process_began: process.began, at: end.at, run };
+                    ends.add(end, moment.rules);
                 }
             }
         }
@@ -67,13 +59,10 @@ impl<'a> CohortEnds<'a> {
         ends
     }
 
-    fn add(&mut self, end: CohortEnd<'a>) {
-        let fault = if end.kind == EndKind::Shutdown {
-            RolloutFault::ShutdownsExcused
-        } else {
-            RolloutFault::CrashesExcused
-        };
-        if fault.is_planted() {
+    fn add(&mut self, end: CohortEnd<'a>, rules: RuleSet) {
+        let counts =
+            if end.kind == EndKind::Shutdown { rules.counts_shutdowns() } else { rules.counts_crashes() };
+        if !counts {
             return;
         }
 

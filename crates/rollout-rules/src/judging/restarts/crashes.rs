@@ -2,8 +2,10 @@
 
 use super::cohort_ends::{CohortEnd, CohortEnds};
 use super::usual_rate::PoissonMean;
-use crate::observations::{EndKind, LOST_AFTER, OVERDUE};
+use crate::judging::group_verdict::RuleFinding;
+use crate::observations::EndKind;
 use crate::survey::{ClassifiedInstance, ServiceGroup, names_of};
+use crate::thresholds::instances::{LOST_AFTER, OVERDUE};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
 
@@ -38,7 +40,12 @@ impl<'a> UnusualCrashes<'a> {
         }
     }
 
-    pub(crate) fn suspicion(&self) -> Option<Obstacle> {
+    /// Unexplained crashes are no failure here, because the stage counts them over all service groups.
+    pub(crate) fn judge(&self) -> RuleFinding {
+        RuleFinding::of_harm(None, self.suspicion(), self.earliest_abort())
+    }
+
+    fn suspicion(&self) -> Option<Obstacle> {
         if self.is_outage {
             return Some(Obstacle::Outage);
         }
@@ -46,7 +53,7 @@ impl<'a> UnusualCrashes<'a> {
     }
 
     /// When the first overdue instance can count as crashed.
-    pub(crate) fn earliest_abort(&self) -> Option<SteadyTime> {
+    fn earliest_abort(&self) -> Option<SteadyTime> {
         let audible =
             self.overdue.iter().filter(|instance| !instance.history.is_node_unheard && !self.is_outage);
         let times = audible.map(|instance| {

@@ -3,16 +3,11 @@
 
 use super::cohort_ends::CohortEnd;
 use crate::judging::group_facts::GroupFacts;
+use crate::judging::group_verdict::{GroupVerdict, RuleFinding};
 use crate::survey::{ClassifiedInstance, CohortRole};
+use crate::thresholds::restarts::{EXITS_MIN, QUIET_TIME, QUIET_WAIT_MAX};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
-use std::time::Duration;
-
-const EXITS_MIN: usize = 2;
-/// A scale-in or a deploy is over once no stable instance has left for this long.
-const QUIET_TIME: Duration = Duration::from_mins(1);
-/// Some fleets are never quiet.
-const QUIET_WAIT_MAX: Duration = Duration::from_mins(10);
 
 /// The shutdowns in the cohort of one service group, in the present stage.
 #[derive(Debug, Default)]
@@ -37,19 +32,37 @@ enum ExitState {
 }
 
 /// How far the cohort may be filled again.
-#[derive(Clone, Debug, Default)]
-pub(crate) enum Refill {
-    #[default]
+#[derive(Debug)]
+enum Refill {
     Freely,
     AtMost(usize),
     Held(Obstacle),
 }
 
 impl ExitMemory {
+    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>) -> RuleFinding {
+        let moment = facts.moment;
+        let leaves_stable = facts.takes_only_a_part() && !moment.is_cohort_open();
+        let applies = moment.rules.bounds_exits()
+            && leaves_stable
+            && !facts.group.is_all_unhealthy
+            && !facts.is_untested();
+        if !applies {
+            return RuleFinding::NOTHING;
+        }
+
+        match self.refill(facts) {
+            Ok(Refill::Freely) => RuleFinding::NOTHING,
+            Ok(Refill::AtMost(admissions_max)) => RuleFinding { admissions_max, ..RuleFinding::NOTHING },
+            Ok(Refill::Held(obstacle)) => RuleFinding::of(GroupVerdict::Suspicious(obstacle)),
+            Err(reason) => RuleFinding::of(GroupVerdict::Failed(reason)),
+        }
+    }
+
     /// Rule `repeated_exits`: after two unexplained shutdowns, nobody is admitted until the stable instances have been
     /// quiet for a minute. If a replacement has ended too, the rollout then aborts, unless stable instances have left
     /// and this is the first time. Otherwise one replacement bakes alone.
-    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>) -> Result<Refill, AbortReason> {
+    fn refill(&mut self, facts: &GroupFacts<'_>) -> Result<Refill, AbortReason> {
         let now = facts.moment.now;
         let shutdowns = &facts.unusual.shutdowns;
         // An id that returns keeps its place, so it takes the change no further. The rule `restart_loop` judges that.

@@ -24,6 +24,6 @@ mod usual_rate;
 
 pub(super) use cohort_ends::CohortEnd;
 pub(super) use crashes::UnusualCrashes;
-pub(super) use exits::{ExitMemory, Refill};
+pub(super) use exits::ExitMemory;
 pub(super) use unusual_ends::UnusualEnds;
 pub(super) use usual_rate::{earlier_ends, is_recycled};

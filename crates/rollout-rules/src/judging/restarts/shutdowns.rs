@@ -10,17 +10,10 @@
 use super::cohort_ends::CohortEnd;
 use super::usual_rate::PoissonMean;
 use crate::survey::ServiceGroup;
+use crate::thresholds::restarts::{
+    LOOP_BAKES, LOOP_GENERATIONS, LOOP_REPETITIONS_MIN, LOOP_SHUTDOWNS_MIN, PROBE_DELAY, SUCCESSOR_OVERLAP,
+};
 use std::time::Duration;
-
-const LOOP_SHUTDOWNS_MIN: usize = 3;
-const LOOP_REPETITIONS_MIN: usize = 2;
-/// Shutdowns that are only unusual are a loop too, once they have replaced the whole service group this often. A guard
-/// needs this, because it cannot bake again.
-const LOOP_GENERATIONS: usize = 5;
-/// A process that began this long before another one ended may be its successor.
-const SUCCESSOR_OVERLAP: Duration = Duration::from_secs(2);
-/// A successor is a part of a loop if it ends within two bakes and this time, which a probe needs to act.
-const PROBE_DELAY: Duration = Duration::from_mins(1);
 
 #[derive(Debug, Default)]
 pub(crate) struct UnusualShutdowns<'a> {
@@ -56,7 +49,7 @@ impl<'a> UnusualShutdowns<'a> {
 
         let stopped_successors = shutdowns.iter().filter(|shutdown| {
             shutdown.process_began >= first_shutdown
-                && shutdown.at.since(shutdown.run.began) < 2 * bake + PROBE_DELAY
+                && shutdown.at.since(shutdown.run.began) < LOOP_BAKES * bake + PROBE_DELAY
         });
         // Each shutdown without a successor may be a scale-in that has hit one of these.
         let unreplaced = total - replaced;

@@ -6,12 +6,10 @@ use super::shutdowns::UnusualShutdowns;
 use super::usual_rate::ExpectedEnds;
 use crate::observations::RolloutMoment;
 use crate::survey::{ServiceGroup, names_of};
+use crate::thresholds::restarts::CONSTANT_TURNOVER_ENDS;
 use crate::verdict::NameSample;
 use domain::{ChurnCounts, InstanceName};
 use std::time::Duration;
-
-/// With so many ends in the cohort, usual or not, its processes come and go all the time.
-const CONSTANT_TURNOVER_ENDS: usize = 3;
 
 #[derive(Debug, Default)]
 pub(crate) struct UnusualEnds<'a> {

@@ -1,22 +1,16 @@
 //! The usual restart rate of a service group, and how many ends it explains. The stored [`ChurnCounts`] call crashes
 //! `deaths`, and shutdowns `goodbyes`.
 
-use super::cohort_ends::{CohortEnds, KNOWN_PAST};
+use super::cohort_ends::CohortEnds;
 use crate::observations::{EndKind, RolloutMoment};
-use crate::planted::RolloutFault;
 use crate::survey::{ServiceGroup, count};
+use crate::thresholds::restarts::{
+    KNOWN_PAST, OBSERVED_PER_INSTANCE_MIN, RATE_MARGIN, UNEXPLAINED_CHANCE, UNUSUAL_CHANCE,
+};
 use crate::time::SteadyTime;
 use domain::ChurnCounts;
 use std::time::Duration;
 
-/// Ends are unusual if the usual rate would cause as many with at most this chance.
-const UNUSUAL_CHANCE: f64 = 0.05;
-const UNEXPLAINED_CHANCE: f64 = 0.001;
-/// The measured rate is multiplied by this, because it is an estimate.
-const RATE_MARGIN: f64 = 2.0;
-/// For the earlier rate of crashes, each instance counts as observed for at least this long. So one crash in a fleet that
-/// has just started excuses little.
-const OBSERVED_PER_INSTANCE_MIN: Duration = Duration::from_mins(5);
 /// Keeps a rate finite.
 const OBSERVED_MIN: Duration = Duration::from_secs(1);
 
@@ -39,6 +33,10 @@ impl ExpectedEnds {
         earlier: ChurnCounts,
         moment: &RolloutMoment<'_>,
     ) -> Self {
+        if !moment.rules.excuses_usual_ends() {
+            return Self { crashes: PoissonMean(0.0), shutdowns: PoissonMean(0.0) };
+        }
+
         // During a guard, the few moments without the change would give a wild rate.
         let outside = if moment.is_guard() {
             ChurnCounts::default()
@@ -70,10 +68,6 @@ impl PoissonMean {
 
     /// The highest number, up to `observed`, that is reached with more than this chance.
     fn explained(self, observed: usize, chance: f64) -> usize {
-        if RolloutFault::NoUsualRate.is_planted() {
-            return 0;
-        }
-
         // A logarithm, because the chance of no event underflows for a large mean.
         let mut log_chance_of_exactly = -self.0;
         let mut chance_of_more = 1.0;
@@ -112,8 +106,8 @@ fn ends_without_candidate(group: &ServiceGroup, from: SteadyTime, now: SteadyTim
     let mut counts = ChurnCounts::default();
     for instance in observed {
         for (process, run) in instance.runs() {
-            let held = process.trials.values().filter(|trial| trial.is_held);
-            let took_candidate = run.map(|run| run.began).or_else(|| held.map(|trial| trial.took).min());
+            let held = process.attempts.values().filter(|attempt| attempt.is_held);
+            let took_candidate = run.map(|run| run.began).or_else(|| held.map(|attempt| attempt.took).min());
 
             let until = took_candidate.or(process.ended_at()).unwrap_or(now);
             let time = until.since(process.began.max(from));

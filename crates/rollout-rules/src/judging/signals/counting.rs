@@ -3,9 +3,11 @@
 use super::rates::{InstanceEvents, error_rate};
 use super::shared::SharedOnset;
 use super::windows::SignalWindows;
-use crate::observations::{InstanceReport, OVERDUE, RolloutMoment};
-use crate::planted::RolloutFault;
+use crate::judging::group_facts::GroupFacts;
+use crate::judging::group_verdict::RuleFinding;
+use crate::observations::{InstanceReport, RolloutMoment};
 use crate::survey::{ClassifiedInstance, ServiceGroup};
+use crate::thresholds::instances::OVERDUE;
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
 use domain::{CohortTag, EventCounts, LabelName, Measure, SignalCounts, SignalResult, SignalVerdict};
@@ -44,13 +46,22 @@ impl SignalMemory {
         self.signals.values_mut().for_each(SignalWindows::begin_stage);
     }
 
-    /// Adds the events since the last decision. `earlier` are the events from before the change.
-    pub(crate) fn count_and_judge(
-        &mut self,
-        group: &ServiceGroup,
-        earlier: &SignalCounts,
-        moment: &RolloutMoment<'_>,
-    ) {
+    /// `earlier` are the events from before the change.
+    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>, earlier: &SignalCounts) -> RuleFinding {
+        let GroupFacts { group, moment, .. } = *facts;
+        if moment.plan.judges_signals() && moment.rules.counts_signals() {
+            self.update(group, earlier, moment);
+        }
+
+        RuleFinding::of_harm(
+            self.failure(group, moment),
+            self.suspicion(group, moment),
+            self.earliest_abort(moment),
+        )
+    }
+
+    /// Adds the events since the last decision, and judges each signal.
+    fn update(&mut self, group: &ServiceGroup, earlier: &SignalCounts, moment: &RolloutMoment<'_>) {
         let mut has_news = false;
         for instance in &group.instances {
             has_news |= self.count(instance, moment);
@@ -67,13 +78,13 @@ impl SignalMemory {
             }
         }
 
-        if moment.request.has_measure_rules() && !RolloutFault::SharedFailureIgnored.is_planted() {
+        if moment.rules.aborts_on_shared_failure() {
             let has_errors = self.suspicious(moment).is_some();
             self.onset.observe(has_errors, group, moment);
         }
     }
 
-    pub(crate) fn failure(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<AbortReason> {
+    fn failure(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<AbortReason> {
         if let Some(failed) = self.judged(moment).find(|signal| signal.has_failed()) {
             return Some(AbortReason::ErrorRate {
                 group: group.name.clone(),
@@ -88,7 +99,7 @@ impl SignalMemory {
         })
     }
 
-    pub(crate) fn suspicion(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<Obstacle> {
+    fn suspicion(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<Obstacle> {
         let result = self.suspicious(moment)?;
         let group = group.name.clone();
         let signal = result.name.clone();
@@ -102,7 +113,7 @@ impl SignalMemory {
         })
     }
 
-    pub(crate) fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+    fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
         self.judged(moment)
             .filter_map(SignalWindows::earliest_abort)
             .chain(self.shared_abort_time(moment))

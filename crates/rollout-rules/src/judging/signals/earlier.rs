@@ -1,19 +1,13 @@
 //! The error rates from before the change. Waves replicate them, because a later leader can no longer measure them.
 
 use super::counting::{SIGNALS_MAX, events_between};
-use super::rates::{EventSum, InstanceEvents, RELIABLE_EVENTS, error_rate};
+use super::rates::{EventSum, InstanceEvents, error_rate};
 use crate::survey::{ClassifiedInstance, ServiceGroup};
+use crate::thresholds::signals::{
+    COUNTERS_OUTDATED_AFTER, NOISY_BAD_EVENTS_MIN, NOISY_FACTOR, NOISY_MARGIN, RELIABLE_EVENTS,
+};
 use domain::{EventCounts, LabelName, SignalCounts};
 use std::collections::BTreeMap;
-use std::time::Duration;
-
-/// The counters of an instance that has been silent for this long are outdated.
-const COUNTERS_OUTDATED_AFTER: Duration = Duration::from_mins(4);
-/// An instance is noisy if its rate exceeds that of its service group times this, plus [`NOISY_MARGIN`].
-const NOISY_FACTOR: f64 = 1.25;
-const NOISY_MARGIN: f64 = 0.005;
-/// Fewer bad events may be chance.
-const NOISY_BAD_EVENTS_MIN: u64 = 5;
 
 /// Fills in the earlier rates of a service group from its stable instances, where they are missing or rest on few events.
 pub(crate) fn add_earlier_rates(earlier: &mut SignalCounts, group: &ServiceGroup) {
@@ -50,7 +44,7 @@ pub(crate) fn own_earlier_rates(instance: &ClassifiedInstance, of_group: &Signal
 fn shows_stable_rate(instance: &ClassifiedInstance) -> bool {
     let has_ended_with_a_candidate = instance.is_gone && !instance.report().changes.is_empty();
     !instance.is_in_cohort()
-        && instance.trial.is_none()
+        && instance.attempt.is_none()
         && instance.silent_for() < COUNTERS_OUTDATED_AFTER
         && !has_ended_with_a_candidate
 }

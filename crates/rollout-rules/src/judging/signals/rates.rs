@@ -1,26 +1,13 @@
 //! The statistics of error rates: how the events of several instances add up, and when a rate is too high.
 
+use crate::thresholds::signals::{
+    ASSUMED_ERROR_RATE, INCIDENT_FACTOR, INCIDENT_MARGIN, LIMIT_FACTOR, LIMIT_MARGIN, OUTLIER_INSTANCES_MIN,
+    REFERENCE_DEVIATIONS, REFERENCE_EVENTS_MIN, RELIABLE_EVENTS, WEIGHT_CAP_MEDIANS, WEIGHT_CAP_MIN,
+};
 use domain::EventCounts;
 
-/// With so many events, a rate is known well.
-pub(super) const RELIABLE_EVENTS: f64 = 500.0;
-/// Fewer events are no reference.
-const REFERENCE_EVENTS_MIN: f64 = 20.0;
-/// The reference of a service group that has none, such as one that could not start before. It gives a limit of 5 %.
-const ASSUMED_REFERENCE: EventSum = EventSum { total: 1.0, bad: 0.02, bad_at_own_rates: 0.0 };
-/// The limit is the reference rate times this, plus [`LIMIT_MARGIN`].
-const LIMIT_FACTOR: f64 = 2.0;
-const LIMIT_MARGIN: f64 = 0.01;
-/// An earlier rate was an incident if it exceeds that of the stable instances times this, plus [`INCIDENT_MARGIN`].
-const INCIDENT_FACTOR: f64 = 2.0;
-const INCIDENT_MARGIN: f64 = 0.04;
-/// The true rate of a reference may be so many standard deviations above its measured one.
-const REFERENCE_DEVIATIONS: f64 = 2.0;
-/// An instance weighs at most so many times the events of the median one, or [`WEIGHT_CAP_MIN`] if that is more.
-const WEIGHT_CAP_MEDIANS: u64 = 4;
-const WEIGHT_CAP_MIN: u64 = 100;
-/// Among fewer instances, none is an outlier.
-const OUTLIER_INSTANCES_MIN: usize = 3;
+/// The reference of a service group that has none.
+const ASSUMED_REFERENCE: EventSum = EventSum { total: 1.0, bad: ASSUMED_ERROR_RATE, bad_at_own_rates: 0.0 };
 /// Keeps the logarithm of the share of good events finite.
 const RATE_MAX: f64 = 0.999_999;
 

@@ -1,16 +1,11 @@
 //! Errors that the stable instances share with the cohort. One instance can break all, as through a database.
 
 use crate::judging::measures::confirmation_time;
-use crate::observations::{RolloutMoment, VERDICT_EVENTS, WorkSample};
+use crate::observations::{RolloutMoment, WorkSample};
 use crate::survey::ServiceGroup;
+use crate::thresholds::measures::VERDICT_EVENTS;
+use crate::thresholds::signals::{ONSET_TIME, RISE_FACTOR, RISE_MARGIN};
 use crate::time::SteadyTime;
-use std::time::Duration;
-
-/// Errors that show this soon after an instance has applied the change began with it.
-const ONSET_TIME: Duration = Duration::from_secs(30);
-/// The errors were rising already if the latest rate exceeded the recent one times this, plus [`RISE_MARGIN`].
-const RISE_FACTOR: f64 = 1.5;
-const RISE_MARGIN: f64 = 0.01;
 
 #[derive(Debug, Default)]
 pub(super) struct SharedOnset {
@@ -26,7 +21,7 @@ impl SharedOnset {
         let was_rising_before = *self.was_rising_before.get_or_insert_with(|| are_errors_rising(group));
         if has_errors && self.since.is_none() {
             let mut applied = group.in_cohort().filter_map(|instance| {
-                instance.history.trials_of(moment.candidate()).find_map(|trial| trial.applied)
+                instance.history.attempts_of(moment.candidate()).find_map(|attempt| attempt.applied)
             });
             self.began_with_change =
                 !was_rising_before && applied.any(|at| moment.now.since(at) <= ONSET_TIME);

@@ -4,22 +4,14 @@ use super::rates::{EventSum, InstanceEvents, ReferenceRates};
 use crate::judging::recent_values::push_recent;
 use crate::observations::RolloutMoment;
 use crate::survey::count;
+use crate::thresholds::signals::{
+    ABORT_LIKELIHOOD_RATIO, BAD_WINDOWS_MIN, BURST_FACTOR, EMPTY_WINDOW_LENGTH_MAX,
+    SUSPICION_LIKELIHOOD_RATIO, WINDOW_EVENTS_MIN, WINDOW_LENGTH_MIN, WINDOWS_KEPT,
+};
 use crate::time::SteadyTime;
 use domain::{CohortTag, EventCounts, LabelName, MetricValue, SignalResult, SignalVerdict, TimedValue};
 use std::collections::{BTreeMap, VecDeque};
-use std::time::Duration;
 
-const WINDOW_LENGTH_MIN: Duration = Duration::from_secs(5);
-const WINDOW_EVENTS_MIN: f64 = 10.0;
-/// A window without a report from the cohort is dropped after this time, so that the stable rate stays recent.
-const EMPTY_WINDOW_LENGTH_MAX: Duration = Duration::from_secs(15);
-const WINDOWS_KEPT: usize = 6;
-/// An abort needs so many of the kept windows above the limit. A burst of ten seconds touches fewer.
-const BAD_WINDOWS_MIN: usize = 4;
-/// Errors are a burst if the worst window has more than so many times the rate of the fourth worst.
-const BURST_FACTOR: f64 = 4.0;
-const ABORT_LIKELIHOOD_RATIO: f64 = 1000.0;
-const SUSPICION_LIKELIHOOD_RATIO: f64 = 20.0;
 /// Rates are shown with five decimal places.
 const SHOWN_RATE_STEPS: f64 = 1e5;
 

@@ -3,7 +3,7 @@
 use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady};
 use super::work::{FakeLoad, FakeWork};
 use crate::{
-    CandidateTrial, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
+    CandidateAttempt, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
     InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan, SteadyTime,
 };
 use domain::{Actor, ChangeRequest, CohortTag, KeyFilter, Revision};
@@ -171,8 +171,9 @@ impl FakeInstance {
             LeavesUnused(key) => report.vitals.unused.extend([name(key)]),
             TakesOtherCandidate => {
                 report.changes.insert(OTHER_CANDIDATE, CandidateVerdict::Applied);
-                let trial = CandidateTrial { took: steady(now), is_held: true, ..CandidateTrial::default() };
-                Arc::make_mut(&mut self.process.trials).insert(OTHER_CANDIDATE, trial);
+                let attempt =
+                    CandidateAttempt { took: steady(now), is_held: true, ..CandidateAttempt::default() };
+                Arc::make_mut(&mut self.process.attempts).insert(OTHER_CANDIDATE, attempt);
             }
             DropsOtherCandidate => self.drop_candidate(OTHER_CANDIDATE),
             Counts(bad, total) => {
@@ -197,7 +198,7 @@ impl FakeInstance {
 
     fn drop_candidate(&mut self, number: u64) {
         Arc::make_mut(&mut self.report).changes.remove(&number);
-        Arc::make_mut(&mut self.process.trials).entry(number).and_modify(|trial| trial.is_held = false);
+        Arc::make_mut(&mut self.process.attempts).entry(number).and_modify(|attempt| attempt.is_held = false);
     }
 
     fn answer_candidate(&mut self, request: &ChangeRequest, now: SteadyTime) {
@@ -208,18 +209,18 @@ impl FakeInstance {
 
         let Some(answer) = self.answer.clone().filter(|_| self.is_in_cohort(request)) else { return };
         let report = Arc::make_mut(&mut self.report);
-        let new_trial = CandidateTrial { took: now, is_held: true, ..CandidateTrial::default() };
-        let trial = Arc::make_mut(&mut self.process.trials).entry(CANDIDATE).or_insert(new_trial);
-        trial.has_rejected |= answer != CandidateVerdict::Applied;
-        trial.was_failing |= report.is_failing();
+        let new_attempt = CandidateAttempt { took: now, is_held: true, ..CandidateAttempt::default() };
+        let attempt = Arc::make_mut(&mut self.process.attempts).entry(CANDIDATE).or_insert(new_attempt);
+        attempt.has_rejected |= answer != CandidateVerdict::Applied;
+        attempt.was_failing |= report.is_failing();
 
-        if trial.has_rejected || report.is_ready() {
+        if attempt.has_rejected || report.is_ready() {
             report.changes.insert(CANDIDATE, answer);
         }
-        if !trial.has_rejected && report.is_ready() && !self.is_check_hanging {
-            let proven_ms = now.since(trial.took).as_secs() * 1000;
-            trial.applied.get_or_insert(now);
-            trial.proven_ms = Some(proven_ms);
+        if !attempt.has_rejected && report.is_ready() && !self.is_check_hanging {
+            let proven_ms = now.since(attempt.took).as_secs() * 1000;
+            attempt.applied.get_or_insert(now);
+            attempt.proven_ms = Some(proven_ms);
             report.vitals.proven_ms.insert(CANDIDATE, proven_ms);
         }
     }
@@ -286,6 +287,6 @@ fn new_process(began: Second) -> ProcessSpan {
         starting_since: None,
         was_never_ready: false,
         end: None,
-        trials: Arc::default(),
+        attempts: Arc::default(),
     }
 }

@@ -4,7 +4,7 @@ use super::instance::FakeInstance;
 use super::request::close;
 use super::scenario::Scenario;
 use super::values::{Second, steady, wall_time};
-use crate::{EnvironmentPace, FleetSurvey, Observations, PacedChanges, RecalledChange, StandingCause};
+use crate::{EnvironmentPace, FleetSurvey, Observations, PacedChanges, RecalledChange, RuleSet, StatusCause};
 use domain::{Ending, Measure, MeasureVerdict, Sickness, SignalResult};
 
 impl Scenario {
@@ -36,8 +36,8 @@ impl Scenario {
     /// Why `web-1` counts as already unhealthy.
     pub(crate) fn symptom(self) -> Option<Sickness> {
         let scenario = self.at(0);
-        match scenario.survey().groups[0].instances[0].standing(&scenario.observations().moment) {
-            Some((_, Some(StandingCause::Symptom(symptom)))) => Some(symptom),
+        match scenario.survey().groups[0].instances[0].status(&scenario.observations().moment) {
+            Some((_, Some(StatusCause::Symptom(symptom)))) => Some(symptom),
             _ => None,
         }
     }
@@ -60,7 +60,9 @@ impl Scenario {
             RecalledChange::of(&self.request).filter(|change| change.is_paced(wall_time(self.now)));
         let changes = PacedChanges { rolling: Vec::new(), recalled: recalled.into_iter().collect() };
         let instances = &self.observations().environments[0].instances;
-        EnvironmentPace::new(instances, &changes, steady(self.now), wall_time(self.now)).waiting.len()
+        EnvironmentPace::new(instances, &changes, RuleSet::newest(), steady(self.now), wall_time(self.now))
+            .waiting
+            .len()
     }
 
     pub(crate) fn survey(&self) -> FleetSurvey {

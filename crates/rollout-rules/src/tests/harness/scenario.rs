@@ -274,13 +274,13 @@ impl Scenario {
 
         let arrived = self.answers.iter().filter(|(arrival, _)| *arrival <= self.now);
         Observations {
-            moment: RolloutMoment::new(&self.request, now, wall_time(self.now)).expect("a rollout"),
+            moment: RolloutMoment::new(&self.request, self.cluster.format_version, now, wall_time(self.now))
+                .expect("a rollout"),
             environments: self.environments.iter().map(reports).collect(),
             leader: self.cluster.leader,
             check_answers: arrived.map(|(_, answer)| answer.clone()).collect(),
             blocker: self.cluster.blocker,
             refused_step: self.cluster.refused_step,
-            format_version: self.cluster.format_version,
         }
     }
 

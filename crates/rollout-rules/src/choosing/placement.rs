@@ -4,20 +4,13 @@
 use crate::judging::{GroupVerdict, StageEvidence};
 use crate::observations::RolloutMoment;
 use crate::survey::{ClassifiedInstance, count};
-use domain::limits::COHORT_FORMAT_VERSION;
+use crate::thresholds::stages::WIDENINGS_MAX;
 use domain::{CohortPlacement, Rollout};
 use std::collections::BTreeSet;
 
-/// How often a stage is widened because all its instances have left.
-const WIDENINGS_MAX: usize = 3;
-
-/// The thresholds that the present stage has had.
+/// The rank thresholds that the present stage has had.
 #[derive(Debug, Default)]
-pub(super) struct ThresholdMemory(BTreeSet<u64>);
-
-pub(crate) fn uses_thresholds(moment: &RolloutMoment<'_>, format_version: u32) -> bool {
-    moment.cohort().is_none() && (!moment.is_before_first_stage() || format_version < COHORT_FORMAT_VERSION)
-}
+pub(super) struct PlacementMemory(BTreeSet<u64>);
 
 /// Rule `threshold_cohort`: the threshold of a stage covers its share of the healthy instances that are present.
 pub(super) fn placement(evidence: &StageEvidence<'_>, stage_index: usize) -> CohortPlacement {
@@ -43,7 +36,7 @@ pub(super) fn placement(evidence: &StageEvidence<'_>, stage_index: usize) -> Coh
     CohortPlacement { after: rollout.stepped, stage: stage_index, threshold, expected: count(cohort.count()) }
 }
 
-impl ThresholdMemory {
+impl PlacementMemory {
     pub(super) fn observe(&mut self, moment: &RolloutMoment<'_>) {
         self.0.extend(moment.rollout.stages.last().map(|begun| begun.threshold));
     }

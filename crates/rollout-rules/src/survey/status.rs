@@ -1,11 +1,12 @@
 //! How an instance is shown in the progress of a rollout. No decision depends on this.
 
 use super::instance::{ClassifiedInstance, CohortRole};
-use crate::observations::{EndKind, OVERDUE, RolloutMoment};
-use domain::{CohortStanding, Sickness};
+use crate::observations::{EndKind, RolloutMoment};
+use crate::thresholds::instances::OVERDUE;
+use domain::{CohortStatus, Sickness};
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum StandingCause<'a> {
+pub enum StatusCause<'a> {
     /// The words of the instance. They may quote a document.
     OwnWords(&'a str),
     Symptom(Sickness),
@@ -13,34 +14,31 @@ pub enum StandingCause<'a> {
 
 impl ClassifiedInstance {
     /// `None` if it has left without a failure.
-    pub fn standing(
-        &self,
-        moment: &RolloutMoment<'_>,
-    ) -> Option<(CohortStanding, Option<StandingCause<'_>>)> {
+    pub fn status(&self, moment: &RolloutMoment<'_>) -> Option<(CohortStatus, Option<StatusCause<'_>>)> {
         let is_running = self.is_in_cohort() && self.silent_for() < OVERDUE && self.is_ready_with_change();
         let lasting_symptom = self.membership.unhealthy.filter(|_| !(self.is_judged && is_running));
 
         Some(if self.role() == CohortRole::Rejecting {
             let words = self.rejection.as_deref().filter(|words| !words.is_empty());
-            (CohortStanding::Rejected, words.map(StandingCause::OwnWords))
+            (CohortStatus::Rejected, words.map(StatusCause::OwnWords))
         } else if self.has_crashed(EndKind::CrashAndRestart, moment) {
-            (CohortStanding::Restarted, self.report().vitals.crash.as_deref().map(StandingCause::OwnWords))
+            (CohortStatus::Restarted, self.report().vitals.crash.as_deref().map(StatusCause::OwnWords))
         } else if self.is_gone {
             return None;
         } else if self.is_lost && self.has_crashed(EndKind::Silence, moment) {
-            (CohortStanding::Lost, None)
+            (CohortStatus::Lost, None)
         } else if let Some(symptom) = lasting_symptom {
-            (CohortStanding::Sick, Some(StandingCause::Symptom(symptom)))
+            (CohortStatus::Sick, Some(StatusCause::Symptom(symptom)))
         } else if !self.is_in_cohort() {
-            (CohortStanding::Stable, None)
+            (CohortStatus::Stable, None)
         } else if self.history.latest.is_duplicate {
-            (CohortStanding::Restarted, Some(StandingCause::Symptom(Sickness::Duplicate)))
+            (CohortStatus::Restarted, Some(StatusCause::Symptom(Sickness::Duplicate)))
         } else if self.is_lost {
-            (CohortStanding::Sick, Some(StandingCause::Symptom(Sickness::Silent)))
+            (CohortStatus::Sick, Some(StatusCause::Symptom(Sickness::Silent)))
         } else if is_running {
-            (CohortStanding::Applied, None)
+            (CohortStatus::Applied, None)
         } else {
-            (CohortStanding::Pending, None)
+            (CohortStatus::Pending, None)
         })
     }
 

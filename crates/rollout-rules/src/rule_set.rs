@@ -1,0 +1,195 @@
+//! Which rules apply to a rollout. Nothing else in this crate asks for a format version or a planted fault.
+
+use crate::planted::RolloutFault;
+use domain::limits::{COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
+use domain::{ChangeRequest, FORMAT_VERSION_MAX, Measure, Rollout};
+
+/// A request keeps the rules of the format version under which it was submitted, so an upgrade does not change how a
+/// running rollout is judged. Outside the simulations no fault is planted, and every `is_free_of` is true.
+#[derive(Clone, Copy, Debug)]
+pub struct RuleSet {
+    /// The format version under which the request was submitted, as far as the request shows it.
+    request_format: u32,
+    admits_by_name: bool,
+    /// Whether the request is an undo or a rollback.
+    is_way_back: bool,
+    fault: Option<RolloutFault>,
+    /// The simulation of the cluster plants its fault in `domain`.
+    needs_proof_of_health: bool,
+}
+
+impl RuleSet {
+    /// The rules for what concerns no single request, such as a dry run or the pace of an environment.
+    pub fn newest() -> Self {
+        Self {
+            request_format: FORMAT_VERSION_MAX,
+            admits_by_name: true,
+            is_way_back: false,
+            fault: RolloutFault::planted(),
+            needs_proof_of_health: !domain::is_silence_success(),
+        }
+    }
+
+    pub(crate) fn of(request: &ChangeRequest, rollout: &Rollout, active_format: u32) -> Self {
+        // The first step decides how a rollout chooses its cohort, whenever the request was submitted.
+        let will_admit_by_name = rollout.stages.is_empty() && active_format >= COHORT_FORMAT_VERSION;
+        Self {
+            request_format: if request.has_measure_rules() {
+                MEASURE_FORMAT_VERSION
+            } else {
+                COHORT_FORMAT_VERSION
+            },
+            admits_by_name: rollout.cohort.is_some() || will_admit_by_name,
+            is_way_back: request.is_way_back(),
+            ..Self::newest()
+        }
+    }
+
+    fn is_since(self, format: u32) -> bool {
+        self.request_format >= format
+    }
+
+    fn is_free_of(self, fault: RolloutFault) -> bool {
+        self.fault != Some(fault)
+    }
+}
+
+/// The rules that came with a format version.
+impl RuleSet {
+    /// If not, a threshold on their rank places instances in the cohort.
+    pub(crate) fn admits_by_name(self) -> bool {
+        self.admits_by_name
+    }
+
+    pub(crate) fn compares_work(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION)
+    }
+
+    pub(crate) fn admits_busy_first(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION)
+    }
+
+    /// Whether the oldest process fills a vacant place, if none has started during the rollout.
+    pub(crate) fn replaces_with_oldest(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION)
+    }
+
+    pub(crate) fn omits_jobs(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION)
+    }
+
+    pub(crate) fn refuses_unused_keys(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION)
+    }
+
+    pub(crate) fn bounds_exits(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION) && self.is_free_of(RolloutFault::ExitsUnbounded)
+    }
+
+    pub(crate) fn aborts_on_shared_failure(self) -> bool {
+        self.is_since(MEASURE_FORMAT_VERSION) && self.is_free_of(RolloutFault::SharedFailureIgnored)
+    }
+
+    /// An undo or a rollback is judged only by errors and hangs, because the earlier configs may well be slower or
+    /// stricter.
+    pub(crate) fn judges(self, measure: Measure) -> bool {
+        let applies = !self.is_way_back || matches!(measure, Measure::Errors | Measure::Hang);
+        applies && self.is_free_of(RolloutFault::ignoring(measure))
+    }
+}
+
+/// The rules that always apply, unless a fault is planted in them. [`RolloutFault`] says what happens then.
+impl RuleSet {
+    pub(crate) fn groups_by_service(self) -> bool {
+        self.is_free_of(RolloutFault::OneGroup)
+    }
+
+    pub(crate) fn keeps_to_share(self) -> bool {
+        self.is_free_of(RolloutFault::DoubleShare)
+    }
+
+    pub(crate) fn limits_late_groups(self) -> bool {
+        self.is_free_of(RolloutFault::LateGroupUnbaked)
+    }
+
+    pub(crate) fn keeps_to_pace(self) -> bool {
+        self.is_free_of(RolloutFault::NoPace)
+    }
+
+    pub(crate) fn shares_pace(self) -> bool {
+        self.is_free_of(RolloutFault::PaceOfOneRollout)
+    }
+
+    pub fn paces_returns(self) -> bool {
+        self.is_free_of(RolloutFault::ReturnUnpaced)
+    }
+
+    pub(crate) fn needs_reports_after_bake(self) -> bool {
+        self.is_free_of(RolloutFault::EarlyEvidence)
+    }
+
+    pub(crate) fn counts_rejections(self) -> bool {
+        self.is_free_of(RolloutFault::RejectionsExcused)
+    }
+
+    pub(crate) fn counts_crashes(self) -> bool {
+        self.is_free_of(RolloutFault::CrashesExcused)
+    }
+
+    pub(crate) fn counts_shutdowns(self) -> bool {
+        self.is_free_of(RolloutFault::ShutdownsExcused)
+    }
+
+    pub(crate) fn needs_whole_bake(self) -> bool {
+        self.is_free_of(RolloutFault::NoWholeBake)
+    }
+
+    pub fn waits_for_unheard_nodes(self) -> bool {
+        self.is_free_of(RolloutFault::UnheardExcused)
+    }
+
+    pub(crate) fn counts_signals(self) -> bool {
+        self.is_free_of(RolloutFault::SignalsIgnored)
+    }
+
+    pub(crate) fn judges_guard(self) -> bool {
+        self.is_free_of(RolloutFault::BlindGuard)
+    }
+
+    pub(crate) fn excuses_already_unhealthy(self) -> bool {
+        self.is_free_of(RolloutFault::EarlierHealthIgnored)
+    }
+
+    pub(crate) fn excuses_usual_ends(self) -> bool {
+        self.is_free_of(RolloutFault::NoUsualRate)
+    }
+
+    pub(crate) fn compares_with_stable(self) -> bool {
+        self.is_free_of(RolloutFault::StableIgnored)
+    }
+
+    pub(crate) fn allows_warm_up(self) -> bool {
+        self.is_free_of(RolloutFault::NoWarmUp)
+    }
+
+    pub(crate) fn excuses_repairs(self) -> bool {
+        self.is_free_of(RolloutFault::RepairUnnoticed)
+    }
+
+    pub(crate) fn waits_for_work(self) -> bool {
+        self.is_free_of(RolloutFault::NoWaitForWork)
+    }
+
+    pub(crate) fn exchanges_idle_cohort(self) -> bool {
+        self.is_free_of(RolloutFault::IdleCohortKept)
+    }
+
+    pub(crate) fn needs_proof_of_health(self) -> bool {
+        self.needs_proof_of_health
+    }
+
+    /// The simulation must show that its own checker finds a planted fault, so the invariants must not stop it first.
+    pub(crate) fn checks_steps(self) -> bool {
+        self.fault.is_none()
+    }
+}

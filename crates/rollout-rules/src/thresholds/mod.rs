@@ -1,0 +1,15 @@
+//! The numbers by which the rules decide, by subject. `docs/rollout-rules.md` states most of them, so change both.
+//!
+//! Each comment says what its threshold is for. Where it gives no figures, the value is a judgement, which only the fleet
+//! simulation checks. Figures of a *model* come from simplified versions of the rules, with which they were designed;
+//! `docs/testing.md` has those of the real controller.
+//!
+//! Bounds that only limit what is shown or kept stand with their code. The *rank threshold* of a cohort from before format
+//! version 4 is no constant, but a stored value: see `choosing/placement.rs`.
+
+pub(crate) mod forecast;
+pub(crate) mod instances;
+pub(crate) mod measures;
+pub(crate) mod restarts;
+pub(crate) mod signals;
+pub(crate) mod stages;
