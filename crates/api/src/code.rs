@@ -180,7 +180,7 @@ codes! {
     WebhookNotFound = 404 "webhook_not_found" "Webhook not found"
         "The project has no webhook with this id.",
     ApprovalRequired = 409 "approval_required" "Approval required"
-        "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `propose=true` (`--propose`) to submit it as a change request, and apply that once it is approved.",
+        "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `propose=true` (`--propose`) to submit it as a change request, and apply that once it is approved. With `automatic`, it needs only stages and no approval, so a client may do both at once.",
     ChangeClosed = 409 "change_closed" "Change request has ended"
         "The request was applied, aborted, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
     ChangeNotDue = 409 "change_not_due" "Window has not begun"

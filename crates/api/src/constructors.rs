@@ -159,6 +159,7 @@ impl PolicyPut {
             min_plan: None,
             exceptions: None,
             weekly_freezes: None,
+            automatic: None,
         }
     }
 }

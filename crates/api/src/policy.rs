@@ -33,6 +33,10 @@ pub struct PolicyPut {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_items = 14))]
     pub weekly_freezes: Option<Vec<WeeklyFreezeBody>>,
+    /// Whether clients start the demanded rollouts by themselves, and kills, rollbacks of the last change and changes
+    /// that no instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub automatic: Option<bool>,
 }
 
 /// A time in which an environment accepts only emergency changes.
@@ -104,6 +108,9 @@ pub struct PolicyBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub weekly_freezes: Vec<WeeklyFreezeBody>,
+    /// Whether clients start the demanded rollouts by themselves, and some changes skip the stages. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub automatic: bool,
     /// The period of a weekly freeze that is in force, or else the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_weekly_freeze: Option<FreezeBody>,
@@ -122,6 +129,10 @@ pub struct ImpactBody {
     pub approvals_needed: u32,
     /// The policies of these environments.
     pub policies: Vec<PolicyDemandBody>,
+    /// Whether a policy demands stages of this change to documents, and every policy that does is `automatic`. Absent
+    /// if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub automatic: bool,
     /// The messages of `warning_details`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,

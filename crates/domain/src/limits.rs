@@ -169,6 +169,8 @@ pub const CREDENTIAL_FORMAT_VERSION: u32 = 5;
 pub const PREVIEW_FORMAT_VERSION: u32 = 5;
 /// The format version from which a copy or a move keeps the seals of pointers that have no value.
 pub const COPIED_SEALS_FORMAT_VERSION: u32 = 6;
+/// The format version that has automatic policies.
+pub const AUTOMATIC_FORMAT_VERSION: u32 = 6;
 /// How long the key of `guardian recover-access` is valid, in milliseconds.
 pub const RECOVERY_API_KEY_LIFETIME_MS: i64 = 60 * 60 * 1000;
 /// Maximum number of approvals that a policy demands.

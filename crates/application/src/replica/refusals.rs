@@ -74,6 +74,7 @@ fn quoted(rejection: &Rejection) -> Option<(Permission, Resource<'_>)> {
             | ReviewRefusal::Frozen { environment, .. }
             | ReviewRefusal::PlanFallsShort { environment, .. }
             | ReviewRefusal::RolloutRequired(environment)
+            | ReviewRefusal::AutomaticRolloutRequired(environment)
             | ReviewRefusal::PlanTooLoose(environment) => {
                 Some((Permission::EnvironmentRead, Resource::Environment(environment)))
             }

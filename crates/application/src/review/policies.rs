@@ -27,7 +27,7 @@ debug_by_name!(Policies);
 impl Policies {
     /// Sets a policy. `expected` is the revision of the present one, or 0 for none. The identity database is needed only
     /// to add approvers. Rules without `exceptions` keep the members of format version 4 that they lack. Rules without
-    /// `weekly_freezes` keep those.
+    /// `weekly_freezes` or `automatic` keep those.
     pub async fn set(
         &self,
         ctx: &RequestContext,
@@ -120,6 +120,14 @@ impl Policies {
             view.state.policy(&id).filter(|old| old.rules.plans().any(|plan| plan.ignore.is_some()));
         rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
+
+        // And for `automatic`. `false` is not stored, so that such rules need no newer format version.
+        if rules.automatic.is_none() {
+            let old = view.state.policy(&id).filter(|old| old.rules.is_automatic());
+            rules.automatic = old.map(|_| true);
+            expected = expected.or(old.map(|old| old.revision));
+        }
+        rules.automatic.take_if(|is_automatic| !*is_automatic);
 
         if let Some(fault) = rules.min_plan.as_ref().and_then(domain::RolloutPlan::fault) {
             return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });

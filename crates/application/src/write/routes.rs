@@ -32,6 +32,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 waive,
                 has_cohort_rules: false,
                 direction: None,
+                rules_version: 0,
                 retries,
             })
         }

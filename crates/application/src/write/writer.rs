@@ -18,7 +18,7 @@ use crate::ports::{Freshness, MetricSource, SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
-use domain::limits::{COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
+use domain::limits::{AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use domain::{
     Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
     ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
@@ -281,6 +281,7 @@ impl Writer {
             let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
             submission.has_cohort_rules = active >= COHORT_FORMAT_VERSION;
             submission.direction = (active >= MEASURE_FORMAT_VERSION).then(|| ctx.route.direction());
+            submission.rules_version = if active >= AUTOMATIC_FORMAT_VERSION { active } else { 0 };
         }
 
         let mut proposal = self.committer.proposal(ctx, command).await?;

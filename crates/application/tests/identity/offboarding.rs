@@ -146,6 +146,7 @@ impl Firm {
             has_cohort_rules: false,
             retries: None,
             direction: None,
+            rules_version: 0,
         };
         self.apply(ctx, Command::Change(ChangeCommand::Submit(submission)));
     }

@@ -45,6 +45,10 @@ impl<'a> ChangeCase<'a> {
             ..Self::default()
         }
     }
+
+    fn is_of_documents(&self) -> bool {
+        self.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Config(_)))
+    }
 }
 
 impl State {
@@ -66,8 +70,19 @@ impl State {
         let demands: Vec<_> = policies.map(|policy| self.demand(policy, case, is_alone, at)).collect();
         // One approval can count in several environments, so the missing approvals are not added up.
         let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
+
+        let is_automatic = case.is_of_documents() && self.are_stages_automatic(&demands);
         let environments = reached.into_iter().map(|id| id.name).collect();
-        Impact { environments, demands, approvals_needed, readers: None }
+        Impact { environments, demands, approvals_needed, is_automatic, readers: None }
+    }
+
+    /// Whether some of these demands have a minimum plan, and all that have one come from automatic policies.
+    fn are_stages_automatic(&self, demands: &[PolicyDemand]) -> bool {
+        let is_automatic = |demand: &PolicyDemand| {
+            self.policy(&demand.environment).is_some_and(|policy| policy.rules.is_automatic())
+        };
+        let mut staged = demands.iter().filter(|demand| demand.min_plan.is_some()).peekable();
+        staged.peek().is_some() && staged.all(is_automatic)
     }
 
     fn demand(&self, policy: &Policy, case: &ChangeCase<'_>, is_alone: bool, at: Timestamp) -> PolicyDemand {
@@ -92,10 +107,15 @@ impl State {
             required = required.max(1);
         }
 
-        let is_of_documents = case.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Config(_)));
         let place = PlanPlace { environment: &id.name, is_alone, has_cohort_rules: case.has_cohort_rules };
         let shortfall_of = |plan: &RolloutPlan| minima.iter().find_map(|min| plan.shortfall(min, place));
-        let shortfall = case.plan.and_then(shortfall_of);
+        let shortfall = match case.plan {
+            // Without approvals, the author alone says which effects are intended.
+            Some(plan) if rules.is_automatic() && required == 0 => {
+                shortfall_of(&RolloutPlan { ignore: None, ..plan.clone() })
+            }
+            plan => plan.and_then(shortfall_of),
+        };
 
         let counts =
             |approval: &&Approval| approval.environments.contains(&id.name) && rules.counts(&approval.user);
@@ -111,7 +131,9 @@ impl State {
             } else {
                 rules.freeze_at(at)
             },
-            lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
+            lacks_plan: case.is_of_documents()
+                && !minima.is_empty()
+                && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
             has_cohort_rules: case.has_cohort_rules,
             // Prefers a minimum plan that also satisfies the others, because a request without a plan gets it.

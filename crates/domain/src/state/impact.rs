@@ -9,6 +9,8 @@ pub struct Impact {
     pub demands: Vec<PolicyDemand>,
     /// The fewest approvals that are missing.
     pub approvals_needed: u32,
+    /// Whether a policy demands stages of this change to documents, and every policy that does is automatic.
+    pub is_automatic: bool,
     pub readers: Option<Readers>,
 }
 
@@ -62,6 +64,9 @@ impl Impact {
             let demand = self.demands.iter().find(lacks)?;
             let environment = demand.environment.clone();
             Some(match demand.shortfall.clone().filter(|_| demand.has_cohort_rules) {
+                _ if !has_request && self.is_automatic => {
+                    ReviewRefusal::AutomaticRolloutRequired(environment)
+                }
                 _ if !has_request => ReviewRefusal::RolloutRequired(environment),
                 Some(shortfall) => ReviewRefusal::PlanFallsShort { environment, shortfall },
                 None => ReviewRefusal::PlanTooLoose(environment),

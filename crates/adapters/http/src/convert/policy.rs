@@ -27,6 +27,7 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
     };
     Ok(PolicyRules {
         approvals: body.approvals,
+        automatic: body.automatic,
         exceptions: body.exceptions.as_ref().map(|all| all.iter().map(exception).collect()).transpose()?,
         approvers: body
             .approvers
@@ -68,6 +69,7 @@ pub(super) fn readable_plan(plan: &RolloutPlan) -> RolloutPlanBody {
 /// The rules as a client would send them.
 pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
+    body.automatic = rules.automatic;
     body.approvers = rules.approvers.as_ref().map(ids);
     body.freezes = rules.freezes.iter().map(freeze_body).collect();
     body.exceptions =
@@ -90,6 +92,7 @@ pub(crate) fn policy_body(policy: &Policy, policies: &application::Policies) -> 
         version: policy.revision.0,
         exceptions: exceptions.unwrap_or_default(),
         weekly_freezes: weekly_freezes.unwrap_or_default(),
+        automatic: policy.rules.is_automatic(),
         next_weekly_freeze: policies.next_weekly_freeze(policy).as_ref().map(freeze_body),
         warnings: Vec::new(),
         updated_at: policy.updated_at.to_string(),
@@ -110,6 +113,7 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
     ImpactBody {
         environments: impact.environments.iter().map(ToString::to_string).collect(),
         approvals_needed: impact.approvals_needed,
+        automatic: impact.is_automatic,
         warnings: Vec::new(),
         warning_details: Vec::new(),
         policies: impact.demands.iter().map(demand).collect(),

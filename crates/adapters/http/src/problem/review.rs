@@ -50,6 +50,9 @@ impl From<ReviewRefusal> for Problem {
                     .with("environment", environment.name.as_str())
                     .with("approvals_needed", 0)
             }
+            R::AutomaticRolloutRequired(environment) => {
+                automatic_rollout(&refusal.to_string()).with("environment", environment.name.as_str())
+            }
             R::PlanTooLoose(environment) | R::PlanFallsShort { environment, .. } => {
                 problem(Code::PlanTooLoose).with("environment", environment.name.as_str())
             }
@@ -74,12 +77,23 @@ impl From<ReviewRefusal> for Problem {
     }
 }
 
+/// A direct write stays refused under an automatic policy, so that no client takes a candidate for a written value.
+fn automatic_rollout(cause: &str) -> Problem {
+    Problem::new(Code::ApprovalRequired, format!("{cause}; {PROPOSE_ROLLOUT}, which needs no approval"))
+        .with("approvals_needed", 0)
+        .with("automatic", true)
+}
+
 /// The refusal by a policy, for a caller who may not read the environment.
 pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
     let (code, what) = match refusal {
         ReviewRefusal::Frozen { .. } => (Code::Frozen, "the change reaches a frozen environment".to_owned()),
         ReviewRefusal::PlanTooLoose(_) | ReviewRefusal::PlanFallsShort { .. } => {
             (Code::PlanTooLoose, "the plan is less careful than a policy demands".to_owned())
+        }
+        // A writer needs no details to go on by itself.
+        ReviewRefusal::AutomaticRolloutRequired(_) => {
+            return automatic_rollout("the change reaches a protected environment");
         }
         ReviewRefusal::RequestRequired { .. } | ReviewRefusal::RolloutRequired(_) => {
             (Code::ApprovalRequired, format!("the change reaches a protected environment; {PROPOSE}"))

@@ -7,9 +7,10 @@ use crate::limits::{
 };
 use crate::planted::planted;
 use crate::{
-    Actor, AlertCause, AlertKind, Authority, ChangeRequestId, ChangeSubject, Command, CommandProperties,
-    CommandWeight, CommentText, Digest, Event, Message, Permission, ProjectName, Reason, Rejection, Resource,
-    ReviewRefusal, State, Timestamp, UserId, UserRights,
+    Actor, Alert, AlertCause, AlertKind, AlertState, Authority, ChangeRequestId, ChangeSubject, Command,
+    CommandProperties, CommandWeight, CommentText, Digest, EnvironmentId, EnvironmentName, Event, Message,
+    Permission, ProjectName, Reason, Rejection, Resource, ReviewRefusal, State, Timestamp, UserId,
+    UserRights,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -100,6 +101,9 @@ pub struct Submission {
     /// The proposer sets it once format version 5 is active. Only a request that has it gets the rules of that version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direction: Option<crate::ChangeDirection>,
+    /// The format version whose rules judge the request. The proposer sets it from version 6 on; earlier it is 0.
+    #[serde(default, skip_serializing_if = "super::is_zero")]
+    pub rules_version: u32,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -122,6 +126,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 } else {
                     REVIEW_FORMAT_VERSION
                 };
+                let own = own.max(submission.rules_version);
                 let own = submission.plan.as_ref().map_or(own, |plan| plan.format_version().max(own));
                 return CommandProperties { weight, format_version: inner.format_version.max(own), ..inner };
             }
@@ -266,6 +271,30 @@ impl Decision<'_> {
         Ok(events)
     }
 
+    /// The users who may not acknowledge the alert about an emergency change: those who made it, even with an API key.
+    /// A policy that suits one person excludes nobody.
+    fn excluded_from_emergency_alert(
+        &self,
+        project: &ProjectName,
+        environment: Option<&EnvironmentName>,
+    ) -> BTreeSet<UserId> {
+        let actor = &self.proposal.actor;
+        let id = environment.map(|name| EnvironmentId { project: project.clone(), name: name.clone() });
+        let policy = id.and_then(|id| self.state.policy(&id));
+
+        // The new cause replaces that of the actor's open alert. That alert may be about the very emergency change that
+        // removed the approvals, so it must keep waiting for another user.
+        let awaits_other_user = |alert: &Alert| {
+            alert.state == AlertState::Open
+                && alert.actor == *actor
+                && alert.cause.environment.as_ref() == environment
+                && !alert.cause.excluded.is_empty()
+        };
+        let is_alone = policy.is_some_and(|policy| policy.rules.suits_one_person())
+            && !self.state.alerts(project).any(awaits_other_user);
+        if is_alone { BTreeSet::new() } else { self.state.users_behind(actor) }
+    }
+
     /// Applies a command in spite of policies and locks. Opens alerts, and aborts the rollouts that it overlaps.
     fn emergency(&self, reason: &Reason, command: &Command) -> Result<Vec<Event>, Rejection> {
         let (project, subjects) = reviewable(command)?;
@@ -302,14 +331,13 @@ impl Decision<'_> {
         if places.is_empty() {
             places.push(impact.environments.first().filter(|_| impact.environments.len() == 1).cloned());
         }
-        let cause = |environment| AlertCause {
+        let cause = |environment: Option<EnvironmentName>| AlertCause {
             kind: AlertKind::EmergencyChange,
+            excluded: self.excluded_from_emergency_alert(&project, environment.as_ref()),
             environment,
             webhook: None,
             change: None,
             message: reason.as_str().to_owned(),
-            // Nobody may acknowledge their own emergency change, even if they made it with an API key.
-            excluded: self.state.users_behind(&self.proposal.actor),
             harm: None,
         };
         let causes = places.into_iter().map(cause).collect();

@@ -78,6 +78,14 @@ pub struct ChangeRequest {
     /// See [`Submission::direction`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direction: Option<ChangeDirection>,
+    /// See [`Submission::rules_version`].
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub rules_version: u32,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 /// Whether a change brings new documents, or returns to earlier ones.
@@ -182,6 +190,11 @@ impl ChangeRequest {
     /// Whether it was submitted under format version 5, whose rules judge the work of its instances.
     pub fn has_measure_rules(&self) -> bool {
         self.direction.is_some()
+    }
+
+    /// Whether the rules that came with this format version, 6 or later, judge it.
+    pub fn has_rules_of(&self, format_version: u32) -> bool {
+        self.rules_version >= format_version
     }
 
     /// Whether it is an undo or a rollback. Requests from before format version 5 do not say so.

@@ -132,6 +132,9 @@ pub enum ReviewRefusal {
     IgnoredStep(u64),
     #[error("the config or its schedule has changed after schedule_revision")]
     Rescheduled,
+    /// As [`Self::RolloutRequired`], under automatic policies: the client may go on by itself.
+    #[error("environment {} is protected by a rollout plan: a change needs a change request", .0.name)]
+    AutomaticRolloutRequired(EnvironmentId),
 }
 
 fn approvals(count: u32) -> String {

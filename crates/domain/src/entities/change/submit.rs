@@ -107,6 +107,7 @@ impl Decision<'_> {
             has_cohort_rules: *has_cohort_rules,
             retries: *retries,
             direction: submission.direction,
+            rules_version: submission.rules_version,
             follows,
         };
 

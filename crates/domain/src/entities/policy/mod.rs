@@ -39,6 +39,9 @@ pub struct PolicyRules {
     /// The only users whose approvals count; `None` for all who have the permission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<BTreeSet<UserId>>,
+    /// See [`Self::is_automatic`]. Stored rules have `Some(true)` or `None`. In a write, `None` keeps the stored value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub automatic: Option<bool>,
     /// `None` in rules from before format version 4, whose minimum plans are compared as they were then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exceptions: Option<Vec<PolicyException>>,
@@ -61,6 +64,17 @@ pub struct Freeze {
 }
 
 impl PolicyRules {
+    /// Whether clients start the demanded rollouts by themselves, and changes that stages cannot make safer skip them.
+    /// No released policy is automatic, so a pipeline that relies on a refusal keeps it.
+    pub fn is_automatic(&self) -> bool {
+        self.automatic == Some(true)
+    }
+
+    /// Whether one person may do all that concerns documents, even acknowledge their own emergency change.
+    pub(crate) fn suits_one_person(&self) -> bool {
+        self.is_automatic() && self.most_approvals() == 0
+    }
+
     pub fn exceptions(&self) -> &[PolicyException] {
         self.exceptions.as_deref().unwrap_or_default()
     }
@@ -156,6 +170,7 @@ impl PolicyRules {
         // Every change to the exceptions counts as a loosening.
         self.approvals >= old.approvals
             && keeps_plan
+            && (old.is_automatic() || !self.is_automatic())
             && self.exceptions() == old.exceptions()
             && has_no_new_approver
             && old.freezes.iter().all(stays_frozen)

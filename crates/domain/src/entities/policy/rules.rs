@@ -4,7 +4,8 @@ use super::{Policy, PolicyCommand, PolicyEvent, PolicyRules};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::limits::{
-    APPROVALS_MAX, APPROVERS_MAX, COHORT_FORMAT_VERSION, FREEZES_MAX, REVIEW_FORMAT_VERSION,
+    APPROVALS_MAX, APPROVERS_MAX, AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, FREEZES_MAX,
+    REVIEW_FORMAT_VERSION,
 };
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, EnvironmentName,
@@ -43,8 +44,13 @@ impl PolicyRules {
     }
 
     fn format_version(&self) -> u32 {
-        let is_newer = self.exceptions.is_some() || self.weekly_freezes.is_some();
-        let own = if is_newer { COHORT_FORMAT_VERSION } else { REVIEW_FORMAT_VERSION };
+        let own = if self.automatic.is_some() {
+            AUTOMATIC_FORMAT_VERSION
+        } else if self.exceptions.is_some() || self.weekly_freezes.is_some() {
+            COHORT_FORMAT_VERSION
+        } else {
+            REVIEW_FORMAT_VERSION
+        };
         self.plans().map(RolloutPlan::format_version).fold(own, u32::max)
     }
 }

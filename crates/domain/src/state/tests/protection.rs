@@ -75,7 +75,7 @@ proptest! {
                 _ => {
                     let message = Message::default();
                     let window = ChangeWindow::default();
-                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, direction: None, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
+                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, direction: None, rules_version: 0, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
 
@@ -122,6 +122,7 @@ fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     let rules = |approvals, approvers: Option<&[&str]>, freezes: &[(i64, i64)]| PolicyRules {
         exceptions: None,
         weekly_freezes: None,
+        automatic: None,
         approvals,
         min_plan: None,
         approvers: approvers.map(|all| all.iter().map(|id| UserId::parse(id).expect("an id")).collect()),
@@ -149,4 +150,5 @@ fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     assert!(!check(rules(2, None, &[(0, 50)])));
     assert!(!check(rules(2, Some(&["a", "b"]), &[(10, 15), (16, 50)])), "a millisecond without a freeze");
     assert!(!check(rules(2, Some(&["a", "b"]), &[(10, 39)])));
+    assert!(!check(PolicyRules { automatic: Some(true), ..old.clone() }));
 }

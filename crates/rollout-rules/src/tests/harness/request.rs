@@ -62,6 +62,7 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
         body_bytes: 0,
         has_cohort_rules: true,
         direction: Some(domain::ChangeDirection::Forward),
+        rules_version: 0,
         retries: None,
         follows: Vec::new(),
     }

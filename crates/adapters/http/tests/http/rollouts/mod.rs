@@ -1,6 +1,7 @@
 //! Guards, undo, retry, and what policies demand of rollouts. No instance takes part: the tests run the leader's jobs on
 //! a fake clock, and report failures as the controller would.
 
+mod automatic;
 mod exceptions;
 mod guard;
 mod held_back;

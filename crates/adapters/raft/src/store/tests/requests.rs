@@ -25,6 +25,7 @@ fn submit(text: &str) -> Command {
     Command::Change(ChangeCommand::Submit(Submission {
         has_cohort_rules: false,
         direction: None,
+        rules_version: 0,
         retries: None,
         command,
         message: Message::default(),
