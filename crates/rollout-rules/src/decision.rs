@@ -84,7 +84,6 @@ fn choose_step(
     verdict: StageVerdict,
     evidence: &StageEvidence<'_>,
     blocker: Option<Blocker>,
-
     memory: &mut RolloutMemory,
 ) -> (StageVerdict, Option<NextStep>) {
     let StageEvidence { moment, leader, survey, .. } = *evidence;

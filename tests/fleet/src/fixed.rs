@@ -41,6 +41,7 @@ const ORDINARY_SEEDS: Range<u64> = 0..100;
 const OUTCOMES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/outcomes.txt");
 const HEADER: &str = "\
 # How each fixed seed of the fleet simulation ends. `scripts/fleet-sim one SEED` shows why.
+# Columns: seed, harm, end. `excused by` names a reason of src/promises.rs to allow an escape; BREAKS is a known failure.
 # `UPDATE=1 scripts/fleet-sim fixed` writes this file. Explain each changed line in the commit.
 ";
 

@@ -175,13 +175,18 @@ fn one(seed: u64) -> bool {
     println!(
         "{layout:?}, changes {changes:?}, disturbances {disturbances:?}, {work_disturbance:?}\nharm: {harm:?}"
     );
+    println!(
+        "times above are milliseconds of the simulation; the trace counts seconds from the first rollout"
+    );
     println!("reports may wait: {allows_delays}");
     let stages: Vec<_> = plan.stages.iter().map(|stage| (stage.percent, &stage.environments)).collect();
     println!(
-        "stages {stages:?}, bake {} ms, pace {} %, guard {:?}",
+        "stages {stages:?}, bake {} ms, pace {} %, guard {:?}, timeout {} s, abort after {} failures",
         scenario.bake(),
         scenario.pace(100),
-        plan.guard_seconds
+        plan.guard_seconds,
+        plan.timeout_seconds,
+        plan.abort_after_failures
     );
     for deployment in &scenario.deployments {
         println!("{deployment:?}");

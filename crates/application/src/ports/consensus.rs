@@ -37,8 +37,8 @@ pub trait Consensus: Send + Sync {
     /// Proposes a command and waits until it is applied, on this node or on the leader.
     ///
     /// - On success, the outcome is durable on a majority of the members.
-    /// - After an error, the command was not accepted and never will be. The exceptions are
-    ///   [`ConsensusError::OutcomeUnknown`], and `Failed` after shutdown began.
+    /// - After an error, the command was not accepted and never will be. The exception is
+    ///   [`ConsensusError::OutcomeUnknown`].
     /// - A command that may have reached a log is never sent again, so one call applies it at most once.
     /// - This node may not have applied the command yet. To read the change, ask for a view with its revision.
     async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError>;

@@ -68,7 +68,7 @@ impl fmt::Debug for View {
 /// Reads the replicated state.
 #[async_trait]
 pub trait StateReader: Send + Sync {
-    /// A view of the required freshness. Waits at most for the node's read time-out.
+    /// A view of the required freshness. Each of its waits ends at the node's read timeout.
     ///
     /// For a linearizable view, a majority must confirm the leader after this call has begun, and this node must apply
     /// all that the leader had committed by then. The view is taken only after both. A write is acknowledged after its

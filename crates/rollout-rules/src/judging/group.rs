@@ -22,18 +22,23 @@ use domain::{GroupBaseline, Measure, MeasureResult, MeasureVerdict, SignalResult
 /// The first column says whether a rule runs after what the rules above it have found. If not, its memory stays as it is.
 const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     (Always, |_, facts| unheard_node::judge(facts)),
+    // `unexplained_crashes` and `outage`, which only hold the stage.
     (Always, |_, facts| facts.unusual.crashes.judge()),
+    // `failed_signal`, `suspicious_signal` and `shared_failure`.
     (Always, |memory, facts| memory.signals.judge(facts, &memory.baseline.signals)),
-    // The measures see the end of the bake before the rules below move it.
+    // `worse_measure` and `confirmed_measure`. They see the end of the bake before the rules below move it.
     (Always, |memory, facts| memory.measures.judge(facts, memory.bake.end())),
+    // `bake_begins_again`, `restart_loop`, `repeated_bakes` and `too_many_replacements`.
     (UnlessFailed, |memory, facts| {
         restart_limits::judge(facts, &mut memory.bake, memory.baseline.replacements)
     }),
+    // `repeated_exits` and `last_stable_instance`.
     (UnlessFailed, |memory, facts| memory.exits.judge(facts)),
-    // The bake goes on during a suspicion.
+    // `untested_group`, `bake_begins`, `most_must_run` and the rules of `passing.rs`. The bake goes on during a suspicion.
     (UnlessFailed, |memory, facts| progress::judge(facts, &mut memory.bake, &memory.signals)),
+    // `too_little_work` and `refused_idleness`.
     (WithoutObjection, |memory, facts| work::judge(facts, &memory.measures, &mut memory.idle)),
-    // A suspicious service group admits nobody, so its idle instances cannot be exchanged.
+    // `idle_cohort`. A suspicious service group admits nobody, so its idle instances cannot be exchanged.
     (UnlessSuspicious, |memory, facts| memory.idle.judge(facts, &mut memory.bake)),
 ];
 

@@ -48,8 +48,9 @@ impl WorkComparison {
         self.events() >= ABORT_EVENTS || !self.counts_work
     }
 
-    /// Rule `too_little_work`: a stage waits for five events, but only if the usual rate gives twenty before the
-    /// timeout. It also waits while all work is open, until that ends or is stuck.
+    /// Rule `too_little_work`: a stage waits for five events, if the usual rate gives twenty before the timeout. Once
+    /// twenty were due and did not come, the traffic has ended: the measure `traffic` judges that, and the stage does not
+    /// wait. It also waits while all work is open, until that ends or is stuck.
     pub(super) fn awaits_work(&self, time_left: Duration) -> bool {
         if has_work(&self.cohort) || time_left.is_zero() {
             return false;

@@ -77,6 +77,8 @@ impl MeasureCourse {
 
     /// Rule `confirmed_measure`: a measure that is worse at the end of the bake holds the stage, and aborts it 120
     /// seconds later. Errors, a hang and 4xx responses hold it at once, and abort after 180 seconds without a break.
+    /// The 120 seconds count from the end of the bake or the start of the harm, whichever is later, so a bake that
+    /// begins again resets them.
     ///
     /// Returns the time of the abort, if the measure holds the stage.
     pub(super) fn abort_time(

@@ -61,7 +61,8 @@ impl ExitMemory {
 
     /// Rule `repeated_exits`: after two unexplained shutdowns, nobody is admitted until the stable instances have been
     /// quiet for a minute. If a replacement has ended too, the rollout then aborts, unless stable instances have left
-    /// and this is the first time. Otherwise one replacement bakes alone.
+    /// and this is the first time. Otherwise one replacement bakes alone. A replacement is a process that got the
+    /// candidate after the first shutdown. An abort also needs as many shutdowns as `abort_after_failures`.
     fn refill(&mut self, facts: &GroupFacts<'_>) -> Result<Refill, AbortReason> {
         let now = facts.moment.now;
         let shutdowns = &facts.unusual.shutdowns;
