@@ -162,12 +162,13 @@ test('harm after a change is undone, and a held-back config gets no blame', asyn
     environment: 'prod',
     message: 'The service web fails.',
     created_at: new Date().toISOString(),
-    harm: { changes, changes_total: 1 },
+    harm: { changes, changes_total: 1, change_requests: [{ id: 7, action: 'abort' }] },
   };
   await page.route(`**${root}/alerts?state=open*`, (route) => route.fulfill({ json: { items: [alert] } }));
   await openAs(page, demo, ADMIN, root);
   await expect(attention(page).getByRole('listitem')).toHaveText([/worse after a change.*limits/, /^other.*Undo/]);
   await expect(button(page, UNDO)).toBeHidden();
+  await expect(link(page, 'Request #7')).toHaveAttribute('href', /changes\/7$/);
   await button(page, `Undo revision ${revision} of limits in default`).click();
   await confirm(page, 'Undo the change');
   expect(await content()).toEqual({ items: 10, seconds: 5 });

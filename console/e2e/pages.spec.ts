@@ -136,11 +136,13 @@ test('a new project gets an environment, a config and an inferred schema', async
   await openAs(page, demo, 'admin@localhost', '/');
   await button(page, 'New project').click();
   await field(page, 'Name').fill('blog');
+  await field(page, 'Protect prod').uncheck();
+  await page.getByRole('checkbox', { name: 'Let them inherit' }).check();
   await button(page, 'Create project').click();
   const pages = page.getByRole('navigation', { name: 'Project' }).getByRole('link');
   await expect(pages).toHaveText(['Get started', 'Configs', 'Flags', 'Access', 'Settings']);
   // The next dialog offers the environments that the console has read.
-  await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'staging', 'prod']);
+  await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'prod']);
   await link(page, 'Configs').click();
   await button(page, 'New environment').click();
   await field(page, 'Name').fill('canary');

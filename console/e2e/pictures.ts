@@ -38,7 +38,7 @@ async function inEveryLook(page: Page, name: string): Promise<void> {
 }
 
 test('a change request', async ({ page, otherPage: ben, own }) => {
-  await own.start(['--demo', '--nodes', '1']);
+  await own.start(['--demo', '--unprotected', '--nodes', '1']);
   const shop = '/projects/shop';
   const [from, until] = [20, 23].map((days) => new Date(Date.now() + days * 86_400_000).toISOString());
   await own.api('PUT', `${shop}/environments/prod/policy`, {
@@ -94,7 +94,7 @@ test('a change request', async ({ page, otherPage: ben, own }) => {
 });
 
 test('a rollout', async ({ page, own }) => {
-  await own.start(['--demo', '--nodes', '1']);
+  await own.start(['--demo', '--unprotected', '--nodes', '1']);
   const shop = '/projects/shop';
   const propose = async (timeout: string, message: string) => {
     await page.goto(`${own.url}/ui${shop}/edit?env=prod&key=checkout.service`);

@@ -82,7 +82,7 @@ test('two users protect production, propose, approve and schedule, and a webhook
 }) => {
   const { root, editor, content } = await createProject(demo, 'tickets');
   await openAs(ana, demo, 'ana', `${root}/policies`);
-  await button(ana, 'Protect prod').click();
+  await button(ana, 'Write a policy for prod').click();
   await ana.getByRole('checkbox', { name: 'ana@example.com' }).check();
   await button(ana, 'Review').click();
   await button(ana, 'Back').click();

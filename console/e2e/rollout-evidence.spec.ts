@@ -104,13 +104,13 @@ test('an exception frees a key from its policy, and a review names an untested k
 
 test('the command that the demo prints is stopped by the error rate of one service', async ({ page, own }) => {
   await own.start(['--demo', '--nodes', '1']);
-  await expect.poll(() => own.output).toContain('--wait');
-  const command = /.* --stages .*/.exec(own.output)?.[0] ?? '';
+  await expect.poll(() => own.output).toContain('--merge');
+  const command = /.* --merge .*/.exec(own.output)?.[0] ?? '';
   const env = { ...own.env, GUARDIAN_CONFIG: join(own.folder, 'config.toml') };
   const [status] = await once(spawn(command, { shell: true, env, stdio: 'ignore' }), 'exit');
   expect(status).toBe(13);
   await openAs(page, own, 'ana', '/projects/shop/changes/1');
-  await expect(rollout(page).locator('header')).toContainText(/Stopped in stage 1 of 3.*http.*retry 1 -p shop/);
+  await expect(rollout(page).locator('header')).toContainText(/Stopped in stage 1 of 2.*http.*retry 1 -p shop/);
   await expect(
     group(page, 'checkout in prod').getByRole('img', { name: /^http over time.* [1-9]\d* out of/ }),
   ).toBeVisible();
@@ -128,5 +128,6 @@ test('the command that the demo prints is stopped by the error rate of one servi
   await link(page, 'Edit and try again').click();
   await button(page, /^Review/).click();
   await expect(page.getByRole('dialog')).toContainText('Guardian stopped the same change of checkout.service');
+  await page.getByText('The plan, and what it can detect').click();
   await expect(group(page, 'What this plan can detect')).toContainText('checkout in prod begins with');
 });

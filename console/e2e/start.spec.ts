@@ -18,12 +18,15 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await expect(dialog.getByRole('alert')).toContainText('lower case');
   await button(dialog, 'Use my-shop').click();
   await expect(field(dialog, 'Display name')).toHaveValue('My Shop');
+  await field(dialog, 'Environments').fill('dev, staging, prod');
+  await dialog.getByRole('checkbox', { name: 'Let them inherit' }).check();
   await page.route('**/my-shop/environments', (route) =>
     route.request().postData()?.includes('staging') ? route.abort() : route.continue(),
   );
   await button(dialog, 'Create project').click();
   await expect(dialog.getByRole('alert')).toContainText(/my-shop is created, but.*staging is not created/);
   await page.unrouteAll();
+  await field(dialog, 'Protect prod').uncheck();
   await button(dialog, 'Create project').click();
   await expect(step).toContainText('Write a first config');
   await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'staging', 'prod']);
@@ -78,7 +81,10 @@ test('a new project leads to an application that reports', async ({ page, demo }
   try {
     app.stdin.end(secret);
     await expect(page.getByText(/has 1 instance/)).toContainText(/staging.*:web-server:/);
-    await expect(step).toHaveCount(0);
+    await expect(step).toContainText('Change a config in stages');
+    await button(page, 'Protect staging').click();
+    await confirm(page, 'Protect staging');
+    await expect(link(page, 'Change web.database in staging')).toBeVisible();
   } finally {
     app.kill();
     await exit;
@@ -96,8 +102,9 @@ test('a project with only its default has a next step, and a secret outlasts Bac
   await expect(card).toContainText('Choose the environments');
   await link(card, 'Continue the setup').click();
   await button(page, 'Add environments').click();
+  await dialog.getByRole('checkbox', { name: 'Let them inherit' }).check();
   await button(dialog, 'Create environments').click();
-  await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'staging', 'prod']);
+  await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'prod']);
 
   await button(page, 'New API key').click();
   await field(dialog, 'Name').fill('deploy');

@@ -167,8 +167,8 @@ export const test = base.extend<Fixtures, { demo: Cluster }>({
   demo: [
     async ({}, use, { project }) => {
       const cluster = new Cluster();
-      // A test that needs several nodes starts its own.
-      await use(await cluster.start(['--demo', '--nodes', isSuite(project) ? '1' : '3']));
+      // A test that needs several nodes starts its own. The demo's policy would lock each changed key for minutes.
+      await use(await cluster.start(['--demo', '--unprotected', '--nodes', isSuite(project) ? '1' : '3']));
       await cluster.remove();
     },
     { scope: 'worker', timeout: 300_000 },

@@ -2,6 +2,9 @@
 import type { ReactNode } from 'react';
 import { pagesOf } from '../api/queries';
 import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
+import { send } from '../api/session';
+import { CHANGE, type ChangeRequest } from '../changes/change';
+import { undoRequest } from '../changes/Sequel';
 import { readLayer, readSource, type ConfigSource } from '../config/source';
 import { threeWay } from '../json/merge';
 import { review } from '../review/Review';
@@ -126,12 +129,28 @@ export async function reviewUndo(place: ConfigPlace, change: Schemas['HistoryIte
   });
 }
 
+/**
+ * The rollout that made a change, if the caller may undo it. The server can let that undo skip the stages, but never a
+ * write of the earlier documents.
+ */
+async function undoableRollout(project: string, change: Schemas['HistoryItem']): Promise<ChangeRequest | undefined> {
+  const id = change.review?.change_request;
+  if (!id) return undefined;
+  const reply = await send(request('get', CHANGE, { path: { project, change: id } })).catch(() => undefined);
+  return reply?.body.plan && reply.body.actions?.includes('undo') ? reply.body : undefined;
+}
+
 /** As `reviewUndo`, and shows a failure itself. */
 export function undo(place: ConfigPlace, change: Schemas['HistoryItem']): void {
-  reviewUndo(place, change).catch((error: Error) => tell('This change cannot be undone', <Failure error={error} />));
+  undoableRollout(place.project, change)
+    .then((rollout) => (rollout?.target_count === 1 ? undoRequest(rollout) : reviewUndo(place, change)))
+    .catch((error: Error) => tell('This change cannot be undone', <Failure error={error} />));
 }
 
 async function reviewUndoAll(project: string, change: Change): Promise<void> {
+  const rollout = await undoableRollout(project, change);
+  if (rollout) return undoRequest(rollout);
+
   const changes = await changesOf(project, change);
   if (changes.length === 0) throw new Error('The history no longer has the change.');
   if (changes.length > TOGETHER_MAX) throw new Error(`It touched more than ${TOGETHER_MAX} configs.`);

@@ -35,6 +35,7 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
   const change = id ? changeHref(project, id) : page('changes', { env, state: 'all' });
   const ended = (title: string): Lead => ({ ...lead(title, change, 'Open the request'), hasSequel: true });
   const emergency = count > 1 ? `${count} emergency changes` : 'Emergency change';
+  const harm = 'A service is worse after a change';
   const leads: Record<string, Lead> = {
     emergency_change: lead(emergency, page('activity', { env }), 'Check or undo'),
     webhook_disabled: lead(`Webhook ${webhook} is disabled`, page('webhooks', { id: webhook }), 'Repair the webhook'),
@@ -42,8 +43,9 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
     change_undone: ended('A change was undone'),
     undo_failed: ended('A failing change could not be undone'),
     schedule_missed: ended('A scheduled change cannot be applied'),
-    harm_after_change: lead('A service is worse after a change', fleet(), 'Show the instances'),
+    harm_after_change: id ? lead(harm, change, 'Open the request') : lead(harm, fleet(), 'Show the instances'),
     shared_failure: lead('Stable instances fail too since a rollout began', change, 'Open the rollout'),
+    untested_guard: lead('The readers of a change have no work any more', change, 'Open the rollout'),
     rollout_paused: lead('A rollout has been paused for a day', change, 'Resume or abort'),
     contract_suspended: lead('A contract is suspended', page('activity', { env }), 'Find and undo the change'),
     join_token_reused: lead('A join token was used again', page('access', { tab: 'enrolment' }), 'Check the token'),

@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { Suspense, lazy, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
-import { reload, useRefusals } from '../api/queries';
+import { reload, useAutomaticEnvironments, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send, useActor } from '../api/session';
 import { Button, EnvironmentBadge } from '../ui/controls';
@@ -49,13 +49,15 @@ export function Acknowledge({ project, alert }: AlertProps): ReactElement {
     onError: (error) => tell('The alert is not acknowledged', <Failure error={error} />),
     onSettled: reload,
   });
-  const isOwn = alert.kind === 'emergency_change' && alert.actor === actor;
+  const isAutomatic = useAutomaticEnvironments(project).includes(alert.environment ?? '');
+  const needsOther = alert.kind === 'emergency_change' && alert.actor === actor && !isAutomatic;
   return (
     <Button
       aria-label={`Acknowledge alert ${alert.id}`}
       aria-busy={sending.isPending}
       refusal={
-        refusals('project:alert:acknowledge') ?? (isOwn && 'Another user has to acknowledge your emergency change.')
+        refusals('project:alert:acknowledge') ??
+        (needsOther && 'Another user has to acknowledge your emergency change.')
       }
       onClick={() => sending.isPending || sending.mutate()}
     >

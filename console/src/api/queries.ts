@@ -145,6 +145,14 @@ export function usePolicies(project: string | undefined): UseQueryResult<Schemas
   return useAll(project ? request('get', '/projects/{project}/policies', { path: { project } }) : undefined, POLL_MS);
 }
 
+/** The environments whose policy is automatic and demands no approval. It is a hint: the server judges each change. */
+export function useAutomaticEnvironments(project: string): string[] {
+  const policies = usePolicies(project).data ?? [];
+  return policies
+    .filter(({ automatic, approvals }) => automatic && approvals === 0)
+    .map(({ environment }) => environment);
+}
+
 /** The open change requests of all projects that wait for the user's approval. */
 export function useInbox(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
   return useRead(useActor().startsWith('user:') ? request('get', '/changes') : undefined, POLL_MS);

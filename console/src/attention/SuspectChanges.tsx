@@ -1,10 +1,10 @@
-// The changes without stages after which a service has become worse, each with its undo.
+// The changes and the requests after which a service has become worse, each with its way back.
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { AlertProps } from '../alerts/parts';
 import { useReviewRefusals } from '../api/queries';
 import type { Schemas } from '../api/request';
-import { configHref, href } from '../shell/links';
+import { changeHref, configHref, href } from '../shell/links';
 import { Button, EnvironmentBadge } from '../ui/controls';
 import { counted } from '../ui/format';
 import { openLazily } from './openLazily';
@@ -47,13 +47,30 @@ function Suspect({ project, change }: { project: string; change: Schemas['Suspec
   );
 }
 
+/** The page of the request has its abort and its undo, and says who may use them. */
+function SuspectRequest({ project, suspect }: { project: string; suspect: Schemas['SuspectRequest'] }): ReactElement {
+  const { id, action } = suspect;
+  return (
+    <div className="row suspect">
+      <Link href={changeHref(project, id)}>Request #{id}</Link>
+      {action && (
+        <small>{action === 'abort' ? 'still rolling out: open it to abort it' : 'open it to undo all of it'}</small>
+      )}
+    </div>
+  );
+}
+
 export function SuspectChanges({ project, alert: { harm, environment } }: AlertProps): ReactNode {
   if (!harm) return null;
+  const requests = harm.change_requests ?? [];
   const rows = harm.changes.map((change) => (
     <Suspect key={`${change.revision} ${change.environment} ${change.key}`} project={project} change={change} />
   ));
   return (
     <div role="group" aria-label="Changes that may be the cause">
+      {requests.map((suspect) => (
+        <SuspectRequest key={suspect.id} project={project} suspect={suspect} />
+      ))}
       {rows.slice(0, NAMED_MAX)}
       {rows.length > NAMED_MAX && (
         <details>

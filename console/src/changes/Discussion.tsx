@@ -28,6 +28,7 @@ const ENDS: Record<string, Pick<Step, 'verb' | 'icon' | 'tone'>> = {
 
 const GUARD_ENDS: typeof ENDS = {
   passed: { verb: 'The guard ended', icon: 'shield', tone: 'passed' },
+  untested: { verb: 'The guard ended untested', icon: 'shield' },
   undone: { verb: 'The change was undone', icon: 'restart', tone: 'failed' },
   failed: { verb: 'The guard could not undo the change', icon: 'alert', tone: 'failed' },
 };
@@ -63,7 +64,7 @@ function stepsOf(change: ChangeRequest): Step[] {
       text: reason,
       ...(end ? { ...end, actor: closed_by } : { verb: `The request is ${state}`, icon: 'clock' }),
     });
-  const guardEnd = guard && GUARD_ENDS[guard.state];
+  const guardEnd = guard && GUARD_ENDS[guard.untested ? 'untested' : guard.state];
   if (guardEnd) steps.push({ at: guard.ends_at, text: guard.reason, ...guardEnd });
   return steps.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }

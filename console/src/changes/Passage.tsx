@@ -9,7 +9,7 @@ import { counted } from '../ui/format';
 export function Passage({ review }: { review?: Schemas['Review'] | null }): ReactNode {
   const project = useProjectName();
   if (!review || !project) return null;
-  const { change_request: id, approved_by, emergency } = review;
+  const { change_request: id, approved_by, emergency, without_stages } = review;
   return (
     <>
       {id && (
@@ -19,6 +19,7 @@ export function Passage({ review }: { review?: Schemas['Review'] | null }): Reac
           {approved_by.length > 0 && ` with ${counted(approved_by.length, 'approval')}`}
         </>
       )}
+      {without_stages && ` · ${without_stages}, without stages`}
       {emergency && (
         <>
           {' · '}

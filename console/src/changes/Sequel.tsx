@@ -1,17 +1,19 @@
 // The buttons of a change request that has ended: undo and retry. The server says which are allowed.
 import type { ReactElement, ReactNode } from 'react';
 import { useLocation } from 'wouter';
+import { useAutomaticEnvironments } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { send } from '../api/session';
+import { startOrWithdraw } from '../review/commit';
 import { review } from '../review/Review';
 import { keptTerms } from '../review/terms';
 import { changeHref } from '../shell/links';
 import { At, Button, Field } from '../ui/controls';
-import { ask } from '../ui/dialogs';
+import { ask, conclude } from '../ui/dialogs';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
-function undo(change: ChangeRequest): void {
+export function undoRequest(change: ChangeRequest): void {
   const { id, guard } = change;
   const call = request('post', `${CHANGE}/undo`, { path: pathOf(change) });
   const texts = { title: `Undo #${id}?`, submit: 'Undo', done: `#${id} is undone.` };
@@ -31,18 +33,23 @@ function undo(change: ChangeRequest): void {
 
 export function Retry({ change }: { change: ChangeRequest }): ReactElement {
   const [, navigate] = useLocation();
+  const automatic = useAutomaticEnvironments(change.project);
   const retry = (): void => {
     const { not_before } = keptTerms(change, Date.now());
+    const mayStart = !change.not_before && change.impact.environments.some((name) => automatic.includes(name));
     ask({
       title: `Retry #${change.id}?`,
       submit: 'Retry',
-      done: `The change of #${change.id} is proposed again.`,
       content: (
         <>
-          <p>
-            This proposes the same change as a new request{!not_before && ', and does not start it'}. Approvals can
-            carry over only after an automatic abort.
-          </p>
+          {mayStart ? (
+            <p>This rolls the same change out again as a new request, at once unless that needs an approval.</p>
+          ) : (
+            <p>
+              This proposes the same change as a new request{!not_before && ', and does not start it'}. Approvals can
+              carry over only after an automatic abort.
+            </p>
+          )}
           {change.not_before && (
             <p>
               It was scheduled for <At time={change.not_before} />
@@ -53,6 +60,8 @@ export function Retry({ change }: { change: ChangeRequest }): ReactElement {
       ),
       action: async () => {
         const { body } = await send(request('post', `${CHANGE}/retry`, { path: pathOf(change) }));
+        const starts = mayStart && body.impact.automatic && body.ready;
+        await conclude(starts ? await startOrWithdraw(body) : `The change of #${change.id} is proposed again.`);
         navigate(changeHref(body.project, body.id));
       },
     });
@@ -71,7 +80,7 @@ export function Sequel({ change }: { change: ChangeRequest }): ReactNode {
   if (change.state !== 'applied' || change.targets.some(({ kind }) => kind !== 'config')) return null;
   const refusal = 'An undo needs the right to change these configs, and they must not have changed since.';
   return (
-    <Button tone="danger" refusal={!change.actions?.includes('undo') && refusal} onClick={() => undo(change)}>
+    <Button tone="danger" refusal={!change.actions?.includes('undo') && refusal} onClick={() => undoRequest(change)}>
       Undo
     </Button>
   );

@@ -7,7 +7,7 @@ import { ApiError, hasCode } from '../api/transport';
 import { draftId } from '../editor/configDraft';
 import { useDraft } from '../editor/draft';
 import { Unbinding } from '../editor/notices';
-import { dryRun, mustPropose } from '../review/dryRun';
+import { dryRun, waitsAsRequest } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Badge, Button, Checkbox, EnvironmentBadge } from '../ui/controls';
 import { announce, ask } from '../ui/dialogs';
@@ -143,7 +143,7 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
     <>
       <PageHead title="Drafts" summary="Save the edits of several configs as one change: all of them, or none.">
         <Button tone="primary" refusal={refusal} onClick={startReview}>
-          {verdict.data && mustPropose(verdict.data) ? 'Review and propose' : 'Review'}
+          {verdict.data && waitsAsRequest(verdict.data) ? 'Review and propose' : 'Review'}
           {chosen.length > 0 && ` ${configs}`}
         </Button>
       </PageHead>

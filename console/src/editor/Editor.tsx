@@ -2,13 +2,13 @@
 import { useQuery } from '@tanstack/react-query';
 import { Suspense, lazy, use, useEffect, useEffectEvent, useMemo, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { reload } from '../api/queries';
+import { reload, useAutomaticEnvironments } from '../api/queries';
 import { CONFIG, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
 import { ANY } from '../json/shape';
 import { parse, pretty, rangeFault } from '../json/text';
-import { dryRun, mustPropose, type Verdict } from '../review/dryRun';
+import { dryRun, waitsAsRequest, type Verdict } from '../review/dryRun';
 import { review } from '../review/Review';
 import { writeCommands } from '../secrets/commands';
 import { sealedBy } from '../secrets/secrecy';
@@ -101,8 +101,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   }, [verdict.data, state.isUnstored]);
   // The button keeps its word while the next verdict is on its way.
   const [isGated, setGated] = useState<boolean>();
-  if (verdict.data && mustPropose(verdict.data) !== isGated) setGated(mustPropose(verdict.data));
+  if (verdict.data && waitsAsRequest(verdict.data) !== isGated) setGated(waitsAsRequest(verdict.data));
   const isProtected = use(ProtectedEnvironments).includes(place.environment);
+  const isAutomatic = useAutomaticEnvironments(place.project).includes(place.environment);
   const violations = (verdict.error instanceof ApiError && verdict.error.problem?.body.errors) || undefined;
 
   const blocker =
@@ -189,7 +190,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
             </Button>
           ) : (
             <Button tone="primary" refusal={blocker} onClick={startReview}>
-              {(isGated ?? isProtected) || isProposal || replaces ? 'Review and propose' : 'Review'}
+              {(isGated ?? (isProtected && !isAutomatic)) || isProposal || replaces ? 'Review and propose' : 'Review'}
             </Button>
           )}
         </div>

@@ -1,6 +1,7 @@
 // What a policy that demands rollouts does to the change of a flag. Most readers of flags do not report.
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
+import { skipsBakes } from '../rollout/expectation';
 import { Notice } from '../ui/states';
 
 type Props = { impact?: Schemas['Impact'] };
@@ -29,7 +30,9 @@ export function StagedSteps(props: Props): ReactNode {
   const demands = demandsOf(props);
   const { instances, untested = [] } = props.impact?.readers ?? {};
   if (demands.length === 0) return null;
-  const outcomes = demands.map(({ min_plan }) => min_plan?.untested);
+  const outcomes = demands.map(({ min_plan }) =>
+    min_plan && skipsBakes(min_plan, props.impact) ? 'allow' : min_plan?.untested,
+  );
   const aborts =
     untested.length > 0 && outcomes.some((outcome) => outcome === 'refuse' || (outcome !== 'allow' && instances === 0));
   return (

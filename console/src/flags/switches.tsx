@@ -13,6 +13,7 @@ import { editsOf, isOn, targetingOf } from './definition';
 import { draftedIn, haveSameForm, type FlagDraft } from './draft';
 import { killOf, killRule, offVariantOf } from './kill';
 import { edited, switched, type Edit } from './layer';
+import { usePending } from './pending';
 import { OFF_MEANS } from './words';
 import { flagOf, readBelow } from './writes';
 
@@ -143,9 +144,10 @@ interface Switching {
   opening: UseMutationResult<void, Error, void>;
 }
 
-function useSwitching(props: Props): Switching {
+/** With `isComingOn`, the flag counts as on, whatever its stable document says. */
+function useSwitching(props: Props, isComingOn = false): Switching {
   const { place, shown, draft, refusal } = props;
-  const on = useMemo(() => isOn(shown), [shown]);
+  const on = useMemo(() => isOn(shown), [shown]) || isComingOn;
   const opening = useMutation({
     mutationFn: () => (on ? reviewKill(place) : reviewOn(props)),
     onError: (error) => tell(`${place.key} is not changed`, <Failure error={error} />),
@@ -171,9 +173,12 @@ export function Switch(props: Props): ReactElement {
   );
 }
 
-/** The switch as a button that says what it does. */
+/** The switch as a button that says what it does. During a rollout that a kill would abort, it is the kill switch. */
 export function SwitchButton(props: Props): ReactElement {
-  const { on, refusal, opening } = useSwitching(props);
+  const { project, environment, key } = props.place;
+  const pending = usePending(project).of(environment, key);
+  const isRolling = pending.some(({ state, impact }) => state === 'rolling' && impact.automatic);
+  const { on, refusal, opening } = useSwitching(props, isRolling);
   return (
     <Button
       tone={on ? 'danger' : undefined}

@@ -8,8 +8,9 @@ import { CopyAs } from '../ui/CopyAs';
 import { actorName, counted, sentence } from '../ui/format';
 import { PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
-import { POLICY, askForPolicy, removePolicy } from './edit';
+import { askForPolicy, protect, removePolicy } from './edit';
 import { demandText, matchText } from './exceptions';
+import { POLICY } from './protection';
 import { SecretAge } from './SecretAge';
 import { weeklyText } from './weekly';
 import './policies.css';
@@ -76,6 +77,7 @@ function MinPlan({ policy }: Row): ReactNode {
   return (
     <>
       {stages.map(cohortText).join(' → ')}
+      {policy.automatic && <small>automatic</small>}
       {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
       {!!guard_seconds && <small>guard {duration(guard_seconds)}</small>}
       {!!ignore?.length && <small>ignores {ignore.join(', ')}</small>}
@@ -109,12 +111,17 @@ function Actions({ project, name, policy }: Row & { project: string }): ReactEle
   const refusal = useRefusals({ project, environment: name })('project:policy:write');
   return (
     <>
+      {!policy && (
+        <Button aria-label={`Protect ${name}`} refusal={refusal} onClick={() => protect(project, name)}>
+          Protect
+        </Button>
+      )}
       <Button
-        aria-label={policy ? `Change the policy of ${name}` : `Protect ${name}`}
+        aria-label={policy ? `Change the policy of ${name}` : `Write a policy for ${name}`}
         refusal={refusal}
         onClick={() => askForPolicy(project, name, policy)}
       >
-        {policy ? 'Change' : 'Protect'}
+        {policy ? 'Change' : 'Write a policy'}
       </Button>
       {policy && (
         <Button

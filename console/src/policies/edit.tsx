@@ -1,4 +1,4 @@
-// The dialogs that set and remove a policy. Both end in the review, because the old policy judges the change.
+// The dialogs that set and remove a policy. All end in the review, because the old policy judges the change.
 import { diffArrays } from 'diff';
 import { useState, type ReactElement } from 'react';
 import { subjectOf } from '../access/fields';
@@ -10,11 +10,11 @@ import { PlanFields } from '../rollout/PlanFields';
 import { Button, Checkbox, Field } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
+import { Notice } from '../ui/states';
 import { ExceptionFields, exceptionLines, matchText, type Exception } from './exceptions';
 import { NoSpare, lacksApprovers } from './NoSpare';
+import { POLICY, PROTECTION, PROTECTION_TEXT, protectionOf } from './protection';
 import { WeeklyFields, weeklyOf, weeklyText } from './weekly';
-
-export const POLICY = '/projects/{project}/environments/{environment}/policy';
 
 type Policy = Schemas['Policy'];
 type Rules = Schemas['PolicyPut'];
@@ -78,7 +78,8 @@ function FreezeFields({ freezes }: { freezes: Schemas['Freeze'][] }): ReactEleme
   );
 }
 
-function MinPlanFields({ first }: { first?: Plan | null }): ReactElement {
+function MinPlanFields({ policy }: { policy?: Policy }): ReactElement {
+  const first = policy?.min_plan;
   const [plan, setPlan] = useState(first ?? FIRST_PLAN);
   const [isDemanded, setDemanded] = useState(!!first);
   return (
@@ -92,6 +93,13 @@ function MinPlanFields({ first }: { first?: Plan | null }): ReactElement {
         label="Changes to documents need a rollout that is at least this careful"
       />
       {isDemanded && <PlanFields value={plan} onChange={setPlan} />}
+      <div>
+        <Checkbox name="automatic" defaultChecked={policy?.automatic} label="Automatic" />
+        <small>
+          A change that needs no approval starts its rollout by itself. Kills, and rollbacks of the last change, skip
+          the stages.
+        </small>
+      </div>
     </fieldset>
   );
 }
@@ -118,6 +126,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
             ({ from, until, reason }) => `freeze: ${absolute(from)} to ${absolute(until)}: ${reason}`,
           ),
           ...(rules.weekly_freezes ?? []).map((freeze) => `weekly freeze: ${weeklyText(freeze)}: ${freeze.reason}`),
+          ...(rules.automatic ? ['automatic'] : []),
           ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
           ...exceptionLines(rules.exceptions ?? []),
         ];
@@ -128,8 +137,20 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
     .join('\n');
 }
 
+export function protect(project: string, environment: string): void {
+  review({
+    title: `Protect ${environment}`,
+    submit: `Protect ${environment}`,
+    done: `${environment} is protected.`,
+    message: `Protect ${environment}`,
+    note: <Notice>{PROTECTION_TEXT}</Notice>,
+    diff: diffOf(undefined, PROTECTION, String),
+    call: () => protectionOf(project, environment),
+  });
+}
+
 export function askForPolicy(project: string, environment: string, policy?: Policy): void {
-  const title = policy ? `Change the policy of ${environment}` : `Protect ${environment}`;
+  const title = policy ? `Change the policy of ${environment}` : `Write a policy for ${environment}`;
   ask({
     title,
     submit: 'Review',
@@ -146,7 +167,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
           hint="How many users must approve a change. With 0, only rollouts and freezes apply."
         />
         <ApproverFields project={project} policy={policy} />
-        <MinPlanFields first={policy?.min_plan} />
+        <MinPlanFields policy={policy} />
         <ExceptionFields exceptions={policy?.exceptions ?? []} />
         <FreezeFields freezes={policy?.freezes ?? []} />
         <WeeklyFields freezes={policy?.weekly_freezes ?? []} />
@@ -162,7 +183,8 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         freezes: freezesOf(values),
         weekly_freezes: weeklyOf(values, policy?.weekly_freezes),
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
-        // Without this field, the server would keep what was removed from the plan.
+        // Without these fields, the server would keep what was removed in the form.
+        automatic: values.text('automatic') !== '',
         exceptions: values.all('exceptions').map((text) => JSON.parse(text) as Exception),
       };
       // The review would show these refusals too, but the form would be gone.
@@ -176,7 +198,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         title,
         submit: 'Save the policy',
         done: `The policy of ${environment} is saved.`,
-        message: policy ? undefined : title,
+        message: policy ? undefined : `Protect ${environment}`,
         diff: diffOf(policy, body, (id) => values.text(`name of ${id}`) || (typed[others.indexOf(id)] ?? id)),
         describe: (result) => ({
           note: body.approvals > 0 && !lacksApprovers(result) && (

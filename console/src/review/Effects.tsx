@@ -15,6 +15,7 @@ import { changedFields } from './fields';
 import { environmentsOf, gapsOf, grouped, isUnreadable, named, type Group } from './gaps';
 import { InWords } from './InWords';
 import { meaningOfEffect } from './meaning';
+import { abortsRollout } from './stops';
 import './review.css';
 
 /** More effects than this start closed. */
@@ -171,10 +172,22 @@ export function Effects({
 }): ReactElement {
   const { effects = [], unbound, warnings = [], failures, failing_documents, impact } = result;
   const shown = useMemo(
-    () => (result.effects ?? []).map((effect) => ({ ...effect, text: effect.text ?? diff })),
+    // The end of a rollout has no differences to show.
+    () =>
+      (result.effects ?? [])
+        .filter(({ kind }) => kind !== 'change_request')
+        .map((effect) => ({ ...effect, text: effect.text ?? diff })),
     [result, diff],
   );
-  if (isNothing(result)) return <Notice>Nothing would change.</Notice>;
+  if (isNothing(result)) {
+    if (!abortsRollout(impact)) return <Notice>Nothing would change.</Notice>;
+    return (
+      <>
+        <Notice tone="good">The server accepts this change. It changes no stable document.</Notice>
+        {children}
+      </>
+    );
+  }
   // The review shows the warnings of the impact itself.
   const own = warnings.filter((warning) => typeof warning !== 'string' || !impact?.warnings?.includes(warning));
   const listed = environmentsOf(effects);

@@ -1,13 +1,12 @@
 // The review of a change: the server's dry run with its differences and verdict, a message, and the change itself.
-// Where a policy demands it, the change is proposed instead.
+// Where a policy demands it, the change is proposed instead. Under an automatic policy, its rollout starts too.
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
-import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
-import { send, useActor } from '../api/session';
-import { ApiError, hasCode, pause, type Reply } from '../api/transport';
-import { CHANGE, pathOf } from '../changes/change';
+import { withQuery, type ApiRequest, type Schemas } from '../api/request';
+import { useActor } from '../api/session';
+import { ApiError, hasCode } from '../api/transport';
 import { offerStoppedSteps } from '../flags/offers';
 import type { Plan } from '../rollout/plan';
 import { LeftOut } from '../secrets/notices';
@@ -15,13 +14,15 @@ import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, closeDialog, conclude, goBack, showStep } from '../ui/dialogs';
-import { sentence } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
 import { FIRST_CHOICE, type Choice } from './choice';
-import { dryRun, type Bypass, type DryRun } from './dryRun';
+import { StartRefusal, commit, randomKey, start, startOrWithdraw } from './commit';
+import { dryRun, startsByItself, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
 import { OriginTerms, useOrigin } from './origin';
 import { Bypasses, Planning, Readers } from './readers';
+import { Staging } from './Staging';
+import { abortsRollout } from './stops';
 import { firstChoice } from './terms';
 import { Unread } from './Unread';
 import { Demands, WayFields, useWay } from './ways';
@@ -52,37 +53,12 @@ export interface Change {
   replaces?: number;
   /** The ended request that this change tries again. The review starts with its terms too. */
   from?: { id: number; plan?: Plan };
+  /** Whether the page stays after an automatic policy has started the rollout, because it shows that rollout itself. */
+  showsRollout?: boolean;
   /** Runs after the change is made or proposed. */
   onDone?: () => void;
   /** Takes over if a precondition fails. */
   onConflict?: () => void;
-}
-
-/** The pauses before a change is sent again. Together they outlast an election. */
-const RETRY_PAUSES_MS = [500, 1000, 2000, 4000];
-
-const randomKey = (): string => crypto.getRandomValues(new BigUint64Array(2)).join('-');
-
-/** Sends a change until there is an answer. The idempotency key makes sure that it happens at most once. */
-async function commit(call: ApiRequest, key: string): Promise<Reply<unknown>> {
-  const keyed = { ...call, headers: { ...call.headers, 'Idempotency-Key': key } };
-  for (const ms of RETRY_PAUSES_MS) {
-    try {
-      return await send(keyed);
-    } catch (error) {
-      if (!(error instanceof ApiError && error.isTransient)) throw error;
-      await pause(ms);
-    }
-  }
-  return send(keyed);
-}
-
-/** Starts the rollout of a new request, and says how that went. The request stays either way. */
-function start(proposed: Schemas['ChangeRequest'], key: string): Promise<string> {
-  return commit(request('post', `${CHANGE}/apply`, { path: pathOf(proposed) }), `${key}-start`).then(
-    () => `The rollout of #${proposed.id} has started.`,
-    (error: Error) => `The change is proposed as #${proposed.id}, but starting it failed. ${sentence(error.message)}`,
-  );
 }
 
 interface Entered {
@@ -114,6 +90,8 @@ function useEntered(
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
   const { title, submit, done, call, note, replaces, from, onDone, onConflict } = change;
   const [key] = useState(randomKey);
+  // With the same idempotency key, the server would answer with the request that was withdrawn.
+  const [withdrawals, setWithdrawals] = useState(0);
   const [, navigate] = useLocation();
   const origin = useOrigin(replaces ?? from?.id);
   const kept = { plan: from?.plan, ...(origin.change && origin.kept) };
@@ -143,31 +121,39 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   const way = useWay(dryRunQuery.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, kept });
   const described = dryRunQuery.data && change.describe?.(dryRunQuery.data.result);
   const isPlain = way.isPlain && !hasAllWays;
+  const isEmpty = !!dryRunQuery.data && isNothing(dryRunQuery.data.result);
+  const aborts = abortsRollout(dryRunQuery.data?.result.impact);
   const exact = withQuery(call(dryRunQuery.data?.revision, dryRunQuery.data?.result), {
     message: message.trim(),
     ...way.query,
   });
   const saving = useMutation({
     mutationFn: async () => {
-      const { status, body } = await commit(exact, key).catch(handOver);
+      const { status, body } = await commit(exact, `${key}-${withdrawals}`).catch(handOver);
       const proposed = status === 202 ? (body as Schemas['ChangeRequest']) : undefined;
-      if (!proposed) return { text: described?.done ?? done };
-      const isStarting = way.choice.name === 'start';
-      return { proposed, text: isStarting ? await start(proposed, key) : `The change is proposed as #${proposed.id}.` };
+      if (!proposed) {
+        const written = isEmpty ? 'The stable documents stay as they are.' : (described?.done ?? done);
+        return { text: aborts ? `The rollout is aborted. ${written}` : written };
+      }
+      if (way.choice.name !== 'start') return { proposed, text: `The change is proposed as #${proposed.id}.` };
+      return { proposed, text: await (way.isAutomatic ? startOrWithdraw : start)(proposed) };
     },
     onSuccess: async ({ proposed, text }) => {
       last = undefined;
       await conclude(text);
       const here = location.href;
       onDone?.();
+      if (change.showsRollout && way.isAutomatic && way.choice.name === 'start') return;
       // The request's page takes the place of a page that `onDone` has opened.
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
       else if (dryRunQuery.data) offerStoppedSteps(dryRunQuery.data.result);
     },
-    // A policy, a freeze, a contract or a rollout has begun since the dry run.
-    onError: (error) =>
-      hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress') &&
-      dryRunQuery.refetch(),
+    onError: async (error) => {
+      if (error instanceof StartRefusal) setWithdrawals(withdrawals + 1);
+      // A policy, a freeze, a contract or a rollout has begun since the dry run.
+      if (hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress'))
+        await dryRunQuery.refetch();
+    },
   });
   const showAllWays = ({ currentTarget: { form } }: MouseEvent<HTMLButtonElement>): void => {
     flushSync(() => setAllWays(true));
@@ -179,7 +165,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     ? 'The server refuses this change.'
     : !dryRunQuery.data
       ? 'The server is checking the change.'
-      : isNothing(dryRunQuery.data.result) && 'There is nothing to change.';
+      : isEmpty && !aborts && 'There is nothing to change.';
   return (
     <Dialog title={title} kind="wide">
       <form
@@ -209,6 +195,9 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           <Effects result={dryRunQuery.data.result} diff={change.diff} purpose={change.purpose}>
             <Unread impact={dryRunQuery.data.result.impact} way={way} />
             <Demands verdict={dryRunQuery.data} bypass={bypass} />
+            {way.plan && startsByItself(dryRunQuery.data) && (
+              <Staging impact={dryRunQuery.data.result.impact} plan={way.plan} />
+            )}
             <WayWarnings way={way} call={call(undefined, dryRunQuery.data.result)} result={dryRunQuery.data.result} />
             <Readers readers={dryRunQuery.data.result.impact?.readers} />
           </Effects>
@@ -231,7 +220,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           </div>
         </details>
         <footer className="row saving">
-          {saving.error && <Failure error={saving.error} />}
+          {saving.error && !dryRunQuery.error && <Failure error={saving.error} />}
           {isUnknown && <Notice tone="warn">The change may have been made. Try again: it is never made twice.</Notice>}
           {!refusal && !isPlain && <WayFields way={way} isLocked={isLocked} />}
           {!dryRunQuery.error && (
@@ -253,7 +242,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             refusal={refusal}
             aria-busy={saving.isPending}
           >
-            {way.submit ?? submit}
+            {way.submit ?? (isEmpty && aborts ? 'Abort the rollout' : submit)}
           </Button>
         </footer>
       </form>

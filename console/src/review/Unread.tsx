@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
+import { skipsBakes } from '../rollout/expectation';
 import { TIMEOUT_SECONDS, duration } from '../rollout/plan';
 import { fleetHref, useProjectName } from '../shell/links';
 import { Notice } from '../ui/states';
@@ -12,6 +13,7 @@ export function Unread({ impact, way }: { impact?: Schemas['Impact']; way: Way }
   const { plan, demanding, offered } = way;
   const readers = impact?.readers;
   if (!project || !plan || !readers || demanding.length === 0 || plan.untested === 'allow') return null;
+  if (skipsBakes(plan, impact)) return null;
   const isRefused = plan.untested === 'refuse' && !!readers.untested?.length;
   if (readers.instances > 0 && !isRefused) return null;
   const mayAllow = impact?.policies.every(({ min_plan }) => !min_plan || min_plan.untested === 'allow');

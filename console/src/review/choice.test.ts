@@ -23,6 +23,12 @@ test.each<[Partial<Situation>, WayName, string, WayName]>([
   expect([offered.join(' '), heldWay(offered, chosen)]).toEqual([names, held]);
 });
 
+test('an automatic policy starts the rollout, unless the user has chosen another way', () => {
+  const offered = offeredWays({ ...FREE, needsRequest: true, isStaged: true, mayUseEmergency: true }, 'now');
+  const chosen: WayName[] = ['now', 'propose', 'schedule', 'emergency'];
+  expect(chosen.map((name) => heldWay(offered, name, true))).toEqual(['start', 'propose', 'schedule', 'emergency']);
+});
+
 test('a change that is made now stays so with and without stages, and so does a request', () => {
   expect([withStages('now', true), withStages('start', false)]).toEqual(['start', 'now']);
   expect([withStages('propose', true), withStages('schedule', false)]).toEqual(['propose', 'schedule']);

@@ -36,9 +36,14 @@ export function offeredWays(situation: Situation, chosen: WayName): WayName[] {
   return mayUseEmergency ? [...offered, 'emergency'] : offered;
 }
 
-/** A way that is no longer offered becomes a request, which changes nothing by itself. */
-export const heldWay = (offered: WayName[], chosen: WayName): WayName =>
-  offered.includes(chosen) ? chosen : 'propose';
+/**
+ * A way that is no longer offered becomes a request, which changes nothing by itself. Under an automatic policy, "now"
+ * means that the rollout starts now.
+ */
+export function heldWay(offered: WayName[], chosen: WayName, isAutomatic = false): WayName {
+  const wanted = isAutomatic && chosen === 'now' ? 'start' : chosen;
+  return offered.includes(wanted) ? wanted : 'propose';
+}
 
 /** The way after the stages are turned on or off. */
 export function withStages(name: WayName, isStaged: boolean): WayName {

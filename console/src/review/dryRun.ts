@@ -38,6 +38,16 @@ export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verd
   }
 }
 
+/** Whether an automatic policy demands stages, and nothing else: saving then proposes the change, and starts it. */
+export function startsByItself({ result: { impact }, isProposal }: Verdict): boolean {
+  return (
+    !isProposal && !!impact?.automatic && impact.approvals_needed === 0 && !impact.policies.some(({ freeze }) => freeze)
+  );
+}
+
+/** Whether the user has to ask for a change request. */
+export const waitsAsRequest = (verdict: Verdict): boolean => mustPropose(verdict) && !startsByItself(verdict);
+
 export function mustPropose({ result: { impact }, isProposal }: Verdict): boolean {
   return (
     isProposal ||

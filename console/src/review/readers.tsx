@@ -57,7 +57,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
     placeholderData: keepPreviousData,
     gcTime: 0,
   });
-  return (
+  const fields = (
     <fieldset className="panel planning" disabled={isLocked}>
       <legend className="unseen">Rollout</legend>
       <Checkbox
@@ -83,11 +83,19 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
             onChange={(next) => choose({ plan: next })}
           />
           <Detection readers={dryRunQuery.data?.result.impact?.readers} />
-          <Untested plan={plan} readers={dryRunQuery.data?.result.impact?.readers} />
+          <Untested plan={plan} impact={dryRunQuery.data?.result.impact} />
           {dryRunQuery.error && <Failure error={dryRunQuery.error} />}
         </>
       )}
     </fieldset>
+  );
+  if (!way.isAutomatic) return fields;
+
+  return (
+    <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
+      <summary>The plan, and what it can detect</summary>
+      {fields}
+    </details>
   );
 }
 

@@ -8,6 +8,10 @@ export function warningsOf({ warnings = [], warning_details }: Warned = {}): Non
   return warning_details ?? warnings.map((message) => ({ code: '', message }));
 }
 
+/** Whether the change is a kill or a rollback that ends a rollout. It then does something, even if no document changes. */
+export const abortsRollout = (impact?: Warned): boolean =>
+  warningsOf(impact).some(({ code }) => code === 'rollout_aborted');
+
 export interface Stop {
   id: number;
   /** Absent if the caller may not read the request. */

@@ -8,7 +8,7 @@ import { At, Field } from '../ui/controls';
 import { counted, localTime } from '../ui/format';
 import { Notice } from '../ui/states';
 import { heldWay, offeredWays, type Choice, type WayName } from './choice';
-import { mustPropose, type Bypass, type Verdict } from './dryRun';
+import { mustPropose, startsByItself, waitsAsRequest, type Bypass, type Verdict } from './dryRun';
 import { exactTime, type Terms } from './terms';
 
 const WAYS = {
@@ -33,8 +33,10 @@ export interface Way {
   demanding: string[];
   /** The parameters for the plan and the waivers. */
   terms: object;
-  /** The text of the button, unless the change is made now. */
+  /** The text of the button, unless the change is made or started now. */
   submit?: string;
+  /** Whether an automatic policy lets the change start without a further choice. */
+  isAutomatic: boolean;
   /** Whether the user wants stages, which no policy demands. */
   isStagedByChoice: boolean;
   /** What an emergency change gives up of that which was chosen or demanded. */
@@ -66,6 +68,8 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
   const project = useProjectName();
   const refusals = useRefusals({ project, environment, key: key.join('/') });
   const isGated = verdict !== undefined && mustPropose(verdict);
+  // The edit of a request stays a request, because its author has chosen that.
+  const isAutomatic = verdict !== undefined && startsByItself(verdict) && !replaces;
   const demands = impact?.policies.filter(({ min_plan }) => min_plan) ?? [];
   const wantsStages = !!impact?.readers && ((chosen.isStaged ?? !!kept.plan) || demands.length > 0);
   const situation = {
@@ -76,7 +80,8 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     isStaged: wantsStages,
   };
   const offered: WayName[] = bypass.isEmergency ? ['emergency'] : offeredWays(situation, chosen.name);
-  const choice = { ...chosen, name: bypass.isEmergency ? ('emergency' as const) : heldWay(offered, chosen.name) };
+  const name = bypass.isEmergency ? 'emergency' : heldWay(offered, chosen.name, isAutomatic);
+  const choice: Choice = { ...chosen, name };
   const isPlannable = !!impact?.readers && offered.includes('propose') && choice.name !== 'emergency';
   const isStaged = isPlannable && wantsStages;
   // Without a plan of its own, a request gets that of the policy.
@@ -105,7 +110,8 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     plan,
     demanding: demands.map(({ environment }) => environment),
     terms,
-    submit: WAYS[choice.name].submit,
+    submit: isAutomatic && name === 'start' ? undefined : WAYS[name].submit,
+    isAutomatic,
     isStagedByChoice: isStaged && demands.length === 0,
     skipped: [...(wantsStages ? ['the stages'] : []), ...(chosen.from ? ['the time that you chose'] : [])],
     isPlain: !!verdict && choice.name === 'now' && isUnreadCreation(verdict),
@@ -114,7 +120,7 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
 
 /** What keeps the caller from making the change now. */
 export function Demands({ verdict, bypass: { waive } }: { verdict: Verdict; bypass: Bypass }): ReactNode {
-  if (!mustPropose(verdict)) return null;
+  if (!waitsAsRequest(verdict)) return null;
   return (
     <Notice tone="warn">
       {waive.length > 0 ? (
@@ -200,7 +206,7 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
             pattern=".*\S.*"
             maxLength={1000}
             spellCheck
-            hint="The change skips approvals, freezes, plans and contracts, and aborts a rollout of its keys. It opens an alert that another user must acknowledge."
+            hint={`The change skips approvals, freezes, plans and contracts, and aborts a rollout of its keys. It opens an alert that ${way.isAutomatic ? 'you may' : 'another user must'} acknowledge.`}
             value={choice.reason}
             onChange={(event) => choose({ reason: event.target.value })}
           />

@@ -7,6 +7,7 @@ import { actorName, counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Cohort, reach } from './Cohort';
 import { Detection } from './Detection';
+import { expectation, skipsBakes } from './expectation';
 import { Caveats } from './Measures';
 import { Metrics } from './Metrics';
 import { NextSteps, Quote } from './NextSteps';
@@ -36,6 +37,7 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
   if (!rollout) {
     const title = `Planned as a rollout in ${counted(plan.stages.length, 'stage')}`;
     if (state !== 'open') return { icon: 'rollout', title, text: 'It never started.' };
+    if (skipsBakes(plan, impact)) return { tone: 'warn', icon: 'alert', title, text: expectation(plan, impact) };
     const readers = impact.readers?.instances;
     return readers === 0 && plan.untested !== 'allow'
       ? { tone: 'warn', icon: 'alert', title, text: 'No live instance reads this change, so no stage could pass now.' }
@@ -45,6 +47,8 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
           text: `Applying it starts the first stage${readers ? ` of a rollout to ${counted(readers, 'live instance')}` : ''}.`,
         };
   }
+  if (rollout.skipped_bakes) return { tone: 'warn', icon: 'alert', title: 'Applied without a test' };
+  if (guard?.untested) return { tone: 'warn', icon: 'alert', title: 'Applied, with an untested guard' };
   const guarded = guard && GUARDED[guard.state];
   if (guarded) return guarded;
   const [cohort, all] = reach(rollout);
@@ -100,7 +104,7 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
       </header>
       {isTakenBack(change) && <NextSteps change={change} />}
       <Stages plan={plan} rollout={rollout} guard={guard} cohorts={impact.readers?.stages} />
-      <Untested plan={plan} readers={impact.readers} rollout={rollout} />
+      <Untested plan={plan} impact={impact} rollout={rollout} />
       {state === 'open' && <Detection readers={impact.readers} />}
       {!hasStopped && <Caveats groups={rollout?.groups} />}
       {rollout && <Cohort project={project} rollout={rollout} hasStopped={hasStopped} />}

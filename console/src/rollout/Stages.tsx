@@ -63,6 +63,7 @@ function guarding(
   seconds: number,
   now: number,
 ): Pick<LegProps, 'state' | 'share' | 'text'> {
+  if (guard.untested) return { state: 'pending', share: 1, text: 'Untested' };
   if (guard.state === 'passed') return { state: 'passed', share: 1, text: guard.reason ? 'Ended early' : 'Passed' };
   if (guard.state !== 'watching')
     return { state: 'stopped', share: 1, text: guard.state === 'undone' ? 'Undone here' : 'Failed' };
@@ -82,11 +83,12 @@ interface Props {
 
 export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
   const now = useNow(!!rollout && rollout.phase !== 'ended');
-  const notBegun = rollout && (rollout.phase === 'ended' ? 'Never began' : 'Not begun');
+  const notBegun =
+    rollout && (rollout.skipped_bakes ? 'Skipped' : rollout.phase === 'ended' ? 'Never began' : 'Not begun');
   return (
     <ol className="stages" aria-label="Stages">
       {plan.stages.map((stage, at) => {
-        const { state = 'pending', expected = cohorts?.[at] } = rollout?.stages[at] ?? {};
+        const { state = 'pending', expected = cohorts?.[at] } = (!rollout?.skipped_bakes && rollout?.stages[at]) || {};
         const [text, share] =
           rollout && state === 'running'
             ? activity(stage, rollout, now)
@@ -108,7 +110,7 @@ export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
             ? guarding(guard, rollout, plan.guard_seconds, now)
             : { state: 'pending', share: 0, text: notBegun })}
         >
-          a failure within {duration(plan.guard_seconds)} undoes the change
+          {!rollout?.skipped_bakes && `a failure within ${duration(plan.guard_seconds)} undoes the change`}
         </Leg>
       )}
     </ol>

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { counted, protocolName } from '../ui/format';
 import { Notice } from '../ui/states';
+import { skipsBakes } from './expectation';
 import type { Plan } from './plan';
 
 /** More keys than this are folded away. */
@@ -27,11 +28,13 @@ export function otherReaders(readers?: Schemas['Readers'] | null): string {
 
 interface Props {
   plan: Plan;
-  readers?: Schemas['Readers'] | null;
+  impact?: Schemas['Impact'];
   rollout?: Schemas['Rollout'] | null;
 }
 
-export function Untested({ plan, readers, rollout }: Props): ReactNode {
+export function Untested({ plan, impact, rollout }: Props): ReactNode {
+  const readers = impact?.readers;
+  const outcome = !rollout && !skipsBakes(plan, impact) && OUTCOMES[plan.untested ?? 'wait'];
   const keys = ((rollout ?? readers)?.untested ?? []).map(({ environment, key }) => `${key} in ${environment}`);
   const others = otherReaders(readers);
   if (keys.length === 0 && !others) return null;
@@ -41,7 +44,7 @@ export function Untested({ plan, readers, rollout }: Props): ReactNode {
         {keys.length > 0 && (
           <p>
             No instance {rollout?.phase === 'ended' ? 'tested' : 'tests'}{' '}
-            <strong>{keys.slice(0, NAMED_MAX).join(', ')}</strong>. {!rollout && OUTCOMES[plan.untested ?? 'wait']}
+            <strong>{keys.slice(0, NAMED_MAX).join(', ')}</strong>. {outcome}
           </p>
         )}
         {keys.length > NAMED_MAX && (

@@ -1,10 +1,11 @@
 // The ready lines for an application, with the choice of its tool, its environment and its config.
-import { useId, useState, type ReactElement, type ReactNode } from 'react';
+import { use, useId, useState, type ReactElement, type ReactNode } from 'react';
 import { useEnvironmentList, useEnvironments, useRead } from '../api/queries';
 import { CONFIG, request, type Schemas } from '../api/request';
 import { SERVER } from '../api/transport';
-import { Copyable, Select } from '../ui/controls';
+import { Copyable, ProtectedEnvironments, Select } from '../ui/controls';
 import { Failure, Loaded, Loading, Notice } from '../ui/states';
+import { protectedFirst } from './layout';
 import { suggestedName } from './names';
 import { SNIPPETS, settings, toolsFor, type Target, type Tool } from './snippets';
 import './start.css';
@@ -101,7 +102,7 @@ export function Connect({ project, apiKey }: Props): ReactNode {
   const list = useEnvironmentList(project);
   const scope = apiKey?.environments;
   // A key reads a base only if its scope names it, and an application rarely wants one.
-  const environments = useEnvironments(project)
+  const environments = protectedFirst(useEnvironments(project), use(ProtectedEnvironments))
     .filter(({ name, abstract }) => scope?.includes(name) ?? !abstract)
     .toSorted((a, b) => Number(!!a.abstract) - Number(!!b.abstract))
     .map(({ name }) => name);

@@ -13,7 +13,8 @@ function Card({ name: project, usage, mark }: Schemas['Project'] & { mark: strin
   const mayConnect = !refusals(STEPS.connect.needs);
   const hasConfig = !!usage?.documents;
   const reporting = useReporting(project, !isOver && hasConfig && mayConnect && environments ? 'once' : 'off').data;
-  const step = nextStep(doneSteps(environments ?? [], usage, reporting ?? []));
+  // A project with a running application is set up, so the card never asks for a rollout.
+  const step = nextStep(doneSteps(environments ?? [], usage, reporting ?? [], true));
   useEffect(() => {
     if (isOver || !step) localStorage.setItem(mark, 'over');
   }, [isOver, step, mark]);

@@ -1,22 +1,32 @@
-// The steps from an empty project to a running application.
-import type { ReactElement, ReactNode } from 'react';
+// The steps from an empty project to a running application, and its first change in stages.
+import { use, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { createApiKey } from '../access/createApiKey';
 import { FOR_SERVICES } from '../access/permissions';
-import { useAll, useEnvironmentList, useEnvironments, useRead, useRefusals, useWriteRefusal } from '../api/queries';
+import {
+  POLL_MS,
+  useAll,
+  useEnvironmentList,
+  useEnvironments,
+  useRead,
+  useRefusals,
+  useWriteRefusal,
+} from '../api/queries';
 import { request, type Schemas } from '../api/request';
+import { CHANGES } from '../changes/change';
 import { fleetHref, href } from '../shell/links';
-import { Button, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
+import { Button, EnvironmentBadge, EnvironmentBadges, ProtectedEnvironments } from '../ui/controls';
 import { ask } from '../ui/dialogs';
-import { counted } from '../ui/format';
+import { counted, isProduction } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { PageHead } from '../ui/layout';
 import { Failure, Loaded, Notice } from '../ui/states';
 import { Connect } from './Connect';
 import { EnvironmentFields, createEnvironments } from './environments';
+import { ChangeConfig, Protect, RequestLine } from './FirstChange';
 import { askForFirstConfig } from './firstConfig';
-import { DEFAULT } from './layout';
-import { STEPS, doneSteps, nextStep, useReporting, type Reporting, type Step } from './progress';
+import { DEFAULT, protectedFirst } from './layout';
+import { STEPS, doneSteps, nextStep, useReporting, wasTested, type Reporting, type Step } from './progress';
 import './start.css';
 
 function askForEnvironments(project: string, hasEmptyDefault: boolean): void {
@@ -49,6 +59,7 @@ function Instances({ project, environment, counts, first }: Reporting & { projec
 
 function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
   const environments = useEnvironments(project);
+  const protectedNames = use(ProtectedEnvironments);
   const refusals = useRefusals({ project });
   const reporting = useReporting(project, 'poll');
   const noWriter = useWriteRefusal(project);
@@ -57,7 +68,18 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
       refusals('project:key:read') ? undefined : request('get', '/projects/{project}/api-keys', { path: { project } }),
     ).data ?? [];
   const fit = keys.filter(isFit);
-  const done = doneSteps(environments, usage, reporting.data ?? []);
+  const changes = useRead(request('get', CHANGES, { path: { project } }), POLL_MS).data?.body.items ?? [];
+  const tested = changes.find(wasTested);
+  const unfinished = changes.find(({ state }) => state === 'open' || state === 'rolling');
+
+  const offered = protectedFirst(environments, protectedNames);
+  const concrete = offered.flatMap(({ name, abstract }) => (abstract ? [] : [name]));
+  const unprotected = concrete.filter((name) => isProduction(name) && !protectedNames.includes(name));
+  // Only instances can test a change, so the first one goes where they run.
+  const staged =
+    concrete.find((name) => reporting.data?.some(({ environment }) => environment === name)) ?? concrete[0];
+
+  const done = doneSteps(environments, usage, reporting.data ?? [], !!tested);
   const next = nextStep(done);
   const root = `/projects/${project}`;
   const tone = (step: Step): 'primary' | undefined => (step === next ? 'primary' : undefined);
@@ -66,7 +88,8 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
     environments: (
       <>
         <p className="muted">
-          Each environment has its own values for the same configs. If one is enough, go on with the next step.
+          Each environment has its own values for the same configs. A protected one, which has a shield, takes changes
+          in stages.
         </p>
         <div className="row">
           <Button
@@ -76,6 +99,9 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
           >
             Add environments
           </Button>
+          {unprotected.map((name) => (
+            <Protect key={name} project={project} environment={name} />
+          ))}
           <EnvironmentBadges names={environments.map(({ name }) => name)} />
         </div>
       </>
@@ -84,7 +110,7 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
       <>
         <p className="muted">A config is a JSON document with a key. Your application gets each change as it runs.</p>
         <div className="row">
-          <Button tone={tone('config')} refusal={noWriter} onClick={() => askForFirstConfig(project, environments)}>
+          <Button tone={tone('config')} refusal={noWriter} onClick={() => askForFirstConfig(project, offered)}>
             Write a config
           </Button>
           <Button refusal={noWriter} to={`${root}/import`}>
@@ -92,6 +118,7 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
           </Button>
           {done.config && <Link href={root}>Show the configs</Link>}
         </div>
+        {!done.config && unfinished && <RequestLine change={unfinished} />}
       </>
     ),
     key: (
@@ -128,6 +155,24 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
         )}
       </>
     ),
+    change: (
+      <>
+        <p className="muted">
+          In a protected environment, a change reaches a few instances first. If they refuse it or fail, Guardian stops
+          it there, and undoes it.
+        </p>
+        {staged && (
+          <div className="row">
+            {protectedNames.includes(staged) ? (
+              <ChangeConfig project={project} environment={staged} tone={tone('change')} />
+            ) : (
+              <Protect project={project} environment={staged} tone={tone('change')} />
+            )}
+          </div>
+        )}
+        {tested && <RequestLine change={tested} />}
+      </>
+    ),
   };
   return (
     <ol className="steps">
@@ -154,7 +199,7 @@ export default function StartPage({ project }: { project: string }): ReactElemen
     <>
       <PageHead
         title="Get started"
-        summary={`Four steps lead to an application that reads its configs from ${project}.`}
+        summary={`Five steps lead to an application that reads its configs from ${project}, and to a first change in stages.`}
       />
       <Loaded query={read}>{({ body }) => <Loaded query={environments}>{() => <Steps {...body} />}</Loaded>}</Loaded>
     </>

@@ -1,17 +1,18 @@
-// The proposal of a project's first environments, and their creation one by one.
+// The proposal of a project's first environments, and their creation and protection one by one.
 import { useState, type ReactElement } from 'react';
-import { pagesOf, reload } from '../api/queries';
+import { allOf, pagesOf, reload } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
+import { PROTECTION_TEXT, protectionOf } from '../policies/protection';
 import { Checkbox, Field } from '../ui/controls';
 import type { FormValues } from '../ui/dialogs';
-import { sentence } from '../ui/format';
+import { isProduction, sentence } from '../ui/format';
 import { BASE, DEFAULT, missingEnvironments, wantedEnvironments } from './layout';
 
 const ALL = '/projects/{project}/environments';
 
 export function EnvironmentFields({ hasEmptyDefault }: { hasEmptyDefault: boolean }): ReactElement {
-  const [list, setList] = useState('dev, staging, prod');
+  const [list, setList] = useState('dev, prod');
   const names = list.split(/[\s,]+/).filter(Boolean);
   return (
     <>
@@ -23,9 +24,15 @@ export function EnvironmentFields({ hasEmptyDefault }: { hasEmptyDefault: boolea
         onChange={(event) => setList(event.target.value)}
         hint={`Separated by commas.${hasEmptyDefault ? ` Leave it empty to have only one, named "${DEFAULT}".` : ''}`}
       />
+      {[...new Set(names)].filter(isProduction).map((name) => (
+        <div key={name}>
+          <Checkbox name="protected" value={name} defaultChecked label={`Protect ${name}`} />
+          <small>{PROTECTION_TEXT}</small>
+        </div>
+      ))}
       {names.length > 0 && (
         <div>
-          <Checkbox name="base" defaultChecked label={`Let them inherit from a shared environment named "${BASE}"`} />
+          <Checkbox name="base" label={`Let them inherit from a shared environment named "${BASE}"`} />
           <small>You write a config once in the base. Each environment holds only what differs.</small>
         </div>
       )}
@@ -51,11 +58,19 @@ export async function createEnvironments(project: string, values: FormValues): P
     void reload();
     throw new Error(`${what}: ${sentence(error.message)} What was created before stays. Try again to continue.`);
   };
+
   for (const body of missingEnvironments(wantedOf(values), existing)) {
     await send(request('post', ALL, { path: { project }, body })).catch(
       stop(`The environment ${body.name} is not created`),
     );
   }
+
+  const policies = await allOf(request('get', '/projects/{project}/policies', { path: { project } })).queryFn();
+  for (const name of values.all('protected')) {
+    if (policies.some(({ environment }) => environment === name)) continue;
+    await send(protectionOf(project, name)).catch(stop(`The environment ${name} is not protected`));
+  }
+
   if (values.text('tidy') && existing.some(({ name }) => name === DEFAULT)) {
     // The server refuses this if the environment has got a config meanwhile.
     await send(request('delete', `${ALL}/{environment}`, { path: { project, environment: DEFAULT } })).catch(

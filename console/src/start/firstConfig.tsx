@@ -37,6 +37,7 @@ function Fields({ project, options }: { project: string; options: [string, strin
   );
 }
 
+/** The first of the environments is chosen at first. */
 export function askForFirstConfig(project: string, environments: Schemas['Environment'][]): void {
   const options = environments.map(({ name }): [string, string] => {
     const heirs = environments.filter(({ base }) => base === name).map((heir) => heir.name);
@@ -60,6 +61,7 @@ export function askForFirstConfig(project: string, environments: Schemas['Enviro
         done: `${path.key} is saved.`,
         message: `Create ${path.key}`,
         call: () => request('put', CONFIG, { path, body, headers: CREATE_ONLY }),
+        showsRollout: true,
         onDone: () => removeDraft(draftId(project)),
       });
     },

@@ -17,6 +17,12 @@ export function wantedEnvironments(list: string, hasBase: boolean): Environment[
   return [{ name: BASE, abstract: true }, ...names.map((name) => ({ name, base: BASE }))];
 }
 
+/** The order in which to offer environments: a shared base, which reaches all others, and then the protected ones. */
+export function protectedFirst<T extends Environment>(environments: T[], protectedNames: string[]): T[] {
+  const rank = ({ name, abstract }: T): number => (abstract ? 0 : protectedNames.includes(name) ? 1 : 2);
+  return environments.toSorted((a, b) => rank(a) - rank(b));
+}
+
 /** Those that do not exist yet. One that exists in another form is refused, because it would not be what was asked for. */
 export function missingEnvironments(wanted: Environment[], existing: Environment[]): Environment[] {
   return wanted.filter(({ name, base, abstract }) => {

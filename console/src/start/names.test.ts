@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missingEnvironments, wantedEnvironments } from './layout';
+import { missingEnvironments, protectedFirst, wantedEnvironments } from './layout';
 import { checkLabels, nameFault, suggestedName } from './names';
 
 const SERVER_RULE = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -32,6 +32,11 @@ test('a list of environments continues where it stopped, and accepts no other fo
   expect(() => wantedEnvironments('dev, EU West', false)).toThrow('Try eu-west.');
   expect(() => wantedEnvironments('base, dev', true)).toThrow('Remove that name');
   expect(wantedEnvironments(' ', true)).toEqual([]);
+});
+
+test('a protected environment is offered after a base, and before the others', () => {
+  const ordered = protectedFirst(wantedEnvironments('dev, staging, prod', true), ['prod']);
+  expect(ordered.map(({ name }) => name)).toEqual(['base', 'prod', 'dev', 'staging']);
 });
 
 test('labels are refused in words', () => {

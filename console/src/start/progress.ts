@@ -1,4 +1,4 @@
-// How far a project is on its way to a running application, as the server knows it.
+// How far a project is on its way to a running application and a first rollout, as the server knows it.
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useEnvironments, type Permission } from '../api/queries';
 import { request, type Schemas } from '../api/request';
@@ -10,6 +10,7 @@ export const STEPS = {
   config: { title: 'Write a first config', needs: 'config:document:write' },
   key: { title: 'Create an API key', needs: 'project:key:write' },
   connect: { title: 'Connect your application', needs: 'project:key:write' },
+  change: { title: 'Change a config in stages', needs: 'config:document:write' },
 } satisfies Record<string, { title: string; needs: Permission }>;
 
 export type Step = keyof typeof STEPS;
@@ -21,11 +22,15 @@ export interface Reporting {
   first: string;
 }
 
+/** Whether instances have tested the request. A rollout that skips its bakes has no guard. */
+export const wasTested = ({ state, guard }: Schemas['ChangeRequest']): boolean => state === 'aborted' || !!guard;
+
 /** One environment is enough once there is a config, and an instance may have enrolled without an API key. */
 export function doneSteps(
   environments: Schemas['Environment'][],
   usage: Schemas['Project']['usage'],
   reporting: Reporting[],
+  hasRolledOut: boolean,
 ): Record<Step, boolean> {
   const config = !!usage?.documents;
   const connect = reporting.length > 0;
@@ -34,6 +39,7 @@ export function doneSteps(
     config,
     key: connect || !!usage?.api_keys,
     connect,
+    change: hasRolledOut,
   };
 }
 

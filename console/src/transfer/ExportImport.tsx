@@ -7,7 +7,9 @@ import { reload, useWriteRefusal } from '../api/queries';
 import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { open } from '../api/session';
 import { ApiError, read } from '../api/transport';
-import { dryRun, mustPropose } from '../review/dryRun';
+import { StartRefusal, startOrWithdraw } from '../review/commit';
+import { dryRun, mustPropose, startsByItself } from '../review/dryRun';
+import { Staging } from '../review/Staging';
 import { Warnings } from '../review/Warnings';
 import { Demands } from '../review/ways';
 import { changeHref } from '../shell/links';
@@ -97,18 +99,26 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const effects = verdict?.result.effects ?? [];
   const deletes = !!report && [report.environments, report.schemas, report.configs].some(({ deleted }) => deleted > 0);
   const isGated = !!verdict && mustPropose(verdict);
+  const isAutomatic = !!verdict && startsByItself(verdict);
   const importing = useMutation({
     mutationFn: async (propose: boolean) => {
       // An import has no precondition, and the page may have been open for long.
       const fresh = await dryRun(call);
       if (JSON.stringify(fresh.result.effects) !== JSON.stringify(effects)) throw OVERTAKEN;
       const exact = withQuery(call, { message: message.trim(), propose: propose || undefined });
-      return read<Schemas['ChangeRequest']>(await open(exact, AbortSignal.timeout(IMPORT_MS_MAX)));
+      const { status, body } = await read<Schemas['ChangeRequest']>(
+        await open(exact, AbortSignal.timeout(IMPORT_MS_MAX)),
+      );
+      if (status !== 202) return { text: `${name} is imported.` };
+      return {
+        proposed: body,
+        text: isAutomatic ? await startOrWithdraw(body) : `The import is proposed as #${body.id}.`,
+      };
     },
-    onSuccess: ({ status, body }) => {
-      announce(status === 202 ? `The import is proposed as #${body.id}.` : `${name} is imported.`);
+    onSuccess: ({ proposed, text }) => {
+      announce(text);
       onClose();
-      if (status === 202) navigate(changeHref(project, body.id));
+      if (proposed) navigate(changeHref(project, proposed.id));
     },
     // The dry run then shows what is left to do.
     onError: () => void dryRunQuery.refetch(),
@@ -159,10 +169,11 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
         </>
       )}
       {verdict && <Demands verdict={verdict} bypass={{ waive: [] }} />}
+      {isAutomatic && <Staging impact={verdict.result.impact} />}
       {importing.error && (
         <>
           <Refusal error={importing.error} />
-          {importing.error !== OVERTAKEN && (
+          {importing.error !== OVERTAKEN && !(importing.error instanceof StartRefusal) && (
             <Notice tone="warn">
               {importing.variables
                 ? 'The proposal may have been made. Look at the change requests before you try again.'
@@ -186,7 +197,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           aria-busy={importing.isPending}
           onClick={() => importing.isPending || importing.mutate(isGated)}
         >
-          {isGated ? 'Propose' : 'Import'}
+          {isGated && !isAutomatic ? 'Propose' : 'Import'}
         </Button>
       </footer>
     </Section>

@@ -4,7 +4,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
-import { changeHref, useProjectName } from '../shell/links';
+import { changeHref, href, useProjectName } from '../shell/links';
 import { Button, EnvironmentBadge } from './controls';
 import { counted, sentence } from './format';
 import { Icon } from './Icon';
@@ -105,6 +105,11 @@ export function Failure({ error, retry }: { error: Error; retry?: () => unknown 
         {project && rolling && (
           <p>
             <Link href={changeHref(project, rolling)}>Open the rollout of #{rolling}</Link>
+          </p>
+        )}
+        {project && problem?.limit === 'rollouts' && (
+          <p>
+            <Link href={href(`/projects/${project}/changes`, { state: 'rolling' })}>Show the rollouts in progress</Link>
           </p>
         )}
         {problem?.errors && <Violations errors={problem.errors} />}

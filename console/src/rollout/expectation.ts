@@ -1,0 +1,21 @@
+// How long a rollout should take, in words.
+import type { Schemas } from '../api/request';
+import { duration, type Plan } from './plan';
+
+type Impact = Pick<Schemas['Impact'], 'automatic' | 'readers'>;
+
+/** A hint from the readers of this moment. The server decides when the rollout runs. */
+export function skipsBakes({ stages, checks = [], untested }: Plan, { automatic, readers }: Impact = {}): boolean {
+  const needsStages = checks.length > 0 || stages.some(({ manual }) => manual) || untested === 'refuse';
+  return !!automatic && readers?.instances === 0 && !needsStages;
+}
+
+export function expectation(plan: Plan, impact: Impact): string {
+  const { stages, untested } = plan;
+  if (skipsBakes(plan, impact)) return 'No instance reads the change, so it skips the bakes, and nothing tests it.';
+  if (impact.readers?.instances === 0 && untested !== 'allow') return 'It needs an instance that reads the change.';
+  if (stages.some(({ manual }) => manual)) return 'A manual stage will wait for Advance.';
+
+  const seconds = stages.reduce((sum, { bake_seconds }) => sum + bake_seconds, 0);
+  return `It should take ${seconds > 0 ? `about ${duration(seconds)}` : 'a few seconds'}.`;
+}
