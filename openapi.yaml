@@ -4698,7 +4698,7 @@ components:
         change_request:
           type: integer
           format: int64
-          description: The id of the change request that it concerns.
+          description: 'The id of the change request that it concerns. For `harm_after_change`: the request that is the only suspect.'
           minimum: 0
         count: {type: integer, format: int64, description: How often it was caused while it was open., minimum: 0}
         created_at: {type: string, format: date-time, description: When it opened.}
@@ -4713,7 +4713,7 @@ components:
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
             `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
             `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
-            `harm_after_change`, `shared_failure` or `audit_stopped`. Later releases may add kinds.
+            `harm_after_change`, `shared_failure`, `audit_stopped` or `untested_guard`. Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
           type: object
@@ -6412,16 +6412,29 @@ components:
           type: string
           format: date-time
           description: The earliest time at which it passes; after its end, the time of the end.
-        reason: {type: string, description: 'Why it undid the change, failed, or ended early.'}
+        reason: {type: string, description: 'Why it undid the change, failed, ended early, or is untested.'}
         state:
           type: string
-          description: '`watching`, `passed`, `undone`, or `failed` if the undo was refused. Later releases may add states.'
+          description: |-
+            `watching`, `passed`, `undone`, `failed` if the undo was refused, or, under automatic policies, `untested`. Later
+            releases may add states.
         undone_revision: {type: integer, format: int64, description: The revision that undid the change., minimum: 0}
+        untested:
+          type: boolean
+          description: |-
+            Whether it has ended without an instance or without work. Unless the policies are automatic, its state is still
+            `passed`.
     Harm:
       type: object
-      description: Harm that began within five minutes of a change without stages.
+      description: Harm that began within five minutes of a change, or within a minute of a wave of its rollout.
       required: [symptoms, revisions, changes, changes_total, truncated]
       properties:
+        change_requests:
+          type: array
+          items: {$ref: '#/components/schemas/SuspectRequest'}
+          description: |-
+            The change requests that may be the cause, the newest first. One that is still rolling out has no entry in
+            `changes`. Absent if there are none.
         changes:
           type: array
           items: {$ref: '#/components/schemas/SuspectChange'}
@@ -6575,6 +6588,11 @@ components:
           format: int32
           description: The fewest approvals that are still missing.
           minimum: 0
+        automatic:
+          type: boolean
+          description: |-
+            Whether a policy demands stages of this change to documents, and every policy that does is `automatic`. Absent
+            if not.
         environments:
           type: array
           items: {type: string}
@@ -8683,6 +8701,9 @@ components:
           type: array
           items: {type: string}
           description: The ids of the only users whose approvals count; absent if every user with the permission counts.
+        automatic:
+          type: boolean
+          description: Whether clients start the demanded rollouts by themselves, and some changes skip the stages. Absent if not.
         environment: {type: string, description: The protected environment.}
         exceptions:
           type: array
@@ -8799,6 +8820,12 @@ components:
           items: {type: string}
           description: 'The ids of the only users whose approvals count. Default: every user with the permission to approve.'
           maxItems: 100
+          x-omitempty: true
+        automatic:
+          type: [boolean, 'null']
+          description: |-
+            Whether clients start the demanded rollouts by themselves, and kills, rollbacks of the last change and changes
+            that no instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has.
           x-omitempty: true
         exceptions:
           type: [array, 'null']
@@ -9518,12 +9545,15 @@ components:
       additionalProperties: false
     Review:
       type: object
-      description: 'How a version passed the policies: by a change request, or as an emergency change.'
+      description: 'How a version passed the policies: by a change request, as an emergency change, or without stages.'
       required: [approved_by]
       properties:
         approved_by: {type: array, items: {type: string}, description: 'The users who approved it, as `user:<id>`.'}
         change_request: {type: integer, format: int64, description: The id of the change request., minimum: 0}
         emergency: {type: string, description: The reason of the emergency change.}
+        without_stages:
+          type: string
+          description: '`kill` or `rollback`, if an automatic policy has let the change pass without its stages for that reason.'
     RevokedSessions:
       type: object
       description: The number of revoked sessions.
@@ -9634,6 +9664,11 @@ components:
           format: int64
           description: The revision of the start. Its candidates have this revision.
           minimum: 0
+        skipped_bakes:
+          type: boolean
+          description: |-
+            Whether no instance read the change, so that it was applied without bakes and without a guard. Nothing has
+            tested it. That happens only under automatic policies.
         stage: {type: integer, format: int32, description: 'The present or last stage, from 1.', minimum: 0}
         stages: {type: array, items: {$ref: '#/components/schemas/StageProgress'}, description: All stages of the plan.}
         started_at: {type: string, format: date-time, description: When it started.}
@@ -10315,12 +10350,19 @@ components:
           description: The instances in its cohort when it began; for a pending stage, an estimate.
           minimum: 0
         started_at: {type: string, format: date-time, description: When it began.}
-        state: {type: string, description: '`pending`, `running`, `passed`, or `stopped` if the rollout ended in it.'}
+        state:
+          type: string
+          description: '`pending`, `running`, `passed`, `stopped` if the rollout ended in it, or `skipped` with `skipped_bakes`.'
     SuspectChange:
       type: object
-      description: A change to a config that the harmed instances read.
+      description: A change to a config that the harmed instances read, or that another service of their environment reads.
       required: [environment, key, revision, version, changed_again]
       properties:
+        change_request:
+          type: integer
+          format: int64
+          description: The id of the change request that made it.
+          minimum: 0
         changed_again: {type: boolean, description: 'Whether a later change, such as a rollback, has replaced it.'}
         environment:
           type: string
@@ -10331,6 +10373,18 @@ components:
           $ref: '#/components/schemas/SuspectUndo'
           description: Absent if it was changed again, the earlier version was pruned, or the alert is resolved.
         version: {type: integer, format: int64, description: The version that it made., minimum: 0}
+    SuspectRequest:
+      type: object
+      description: A change request that may have caused a harm.
+      required: [id]
+      properties:
+        action:
+          type: string
+          description: |-
+            How to take it back: `abort` while it rolls out, or `undo`. Absent if neither would restore the configs that ran
+            well, the caller may not read the request, or the alert is resolved.
+        command: {type: string, description: The command for that action.}
+        id: {type: integer, format: int64, description: The id of the change request., minimum: 0}
     SuspectUndo:
       type: object
       description: How to take a change back.
