@@ -64,6 +64,12 @@ resource "guardian_policy" "prod" {
   project     = guardian_project.team.name
   environment = guardian_environment.prod.name
   approvals   = 1
+  automatic   = true
+  min_plan = jsonencode({
+    stages        = [{ percent = 5, bake_seconds = 60 }, { percent = 100, bake_seconds = 60 }]
+    guard_seconds = 300
+    untested      = "allow"
+  })
 
   depends_on = [
     guardian_api_key.application,

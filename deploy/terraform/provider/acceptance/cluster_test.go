@@ -115,8 +115,9 @@ func (c *cluster) stop() {
 
 // reply is a response of the server.
 type reply struct {
-	status int
-	body   string
+	status   int
+	body     string
+	revision string
 }
 
 // at returns the value at a path such as items.0.id: a string as it is, and anything else as the server's JSON.
@@ -153,7 +154,7 @@ func (c *cluster) request(token, method, path, body string, header http.Header) 
 
 	response := must((&http.Client{Timeout: eventually}).Do(request))
 	defer response.Body.Close()
-	return reply{response.StatusCode, string(must(io.ReadAll(response.Body)))}
+	return reply{response.StatusCode, string(must(io.ReadAll(response.Body))), response.Header.Get("Guardian-Revision")}
 }
 
 // approver returns the access token of a user who may approve in all projects of the shared cluster.

@@ -28,7 +28,7 @@ func TestExample(t *testing.T) {
 	w.apply().exits(1, "change request 1 needs 1 approval")
 	w.has("environments/prod/configs/database", "content.host", "checkout.db.example.org")
 	w.approve("1")
-	w.converge()
+	w.converge(waiting)
 	w.has("environments/prod/configs/database", "content.host", "new.example.org")
 
 	w.apply("-destroy").exits(1, "change request 2 needs 1 approval")

@@ -154,6 +154,7 @@ func TestAnAbortedRolloutIsAnError(t *testing.T) {
 	running := w.applyUntilWaiting()
 	w.send("POST changes/1/abort?message=errors+rise", "")
 	running.exits(1, "change request 1 was aborted: errors rise")
+	w.has("changes/2", "code", "change_not_found")
 	w.has(db, "content.host", "one")
 	w.equal(w.state().at("resources.0.instances.0.attributes.content"), `{"host":"one"}`)
 }

@@ -238,9 +238,12 @@ func (w *workspace) intercept(inspect func(*http.Response) error) {
 // applyUntilWaiting returns once the provider polls a change request.
 func (w *workspace) applyUntilWaiting() *run {
 	w.Helper()
-	var isPolling atomic.Bool
+	var isPolling, hasMetLock atomic.Bool
 	w.intercept(func(response *http.Response) error {
-		isPolling.CompareAndSwap(false, response.Request.URL.Query().Has("brief"))
+		// A dry run that meets a lock is followed by one read of that request, which is no wait.
+		query := response.Request.URL.Query()
+		followsLock := hasMetLock.Swap(query.Has("dry_run") && response.StatusCode == http.StatusConflict)
+		isPolling.CompareAndSwap(false, query.Has("brief") && !followsLock)
 		return nil
 	})
 	running := w.apply(waiting)

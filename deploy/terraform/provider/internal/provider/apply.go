@@ -83,7 +83,7 @@ func (l *lifecycle[M]) updateOrResume(o *operation, plan, state values, wanted M
 	isAsWanted := l.revision != nil && conflict == nil && len(l.differences(plan, state)) == 0
 	if isAsWanted {
 		// The resource may have been reverted since an earlier apply, whose request must then not take effect.
-		if _, err := o.findOpenRequest(); err != nil {
+		if _, err := o.findOpenRequest(false); err != nil {
 			return err
 		}
 	}

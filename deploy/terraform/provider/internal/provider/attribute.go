@@ -24,7 +24,9 @@ type attribute struct {
 	isUnreadable bool
 	// isVolatile: the server gives it a new value with each write.
 	isVolatile bool
-	spelling   spelling
+	// isAdded: earlier releases lack it, so while it is null it has no part in a fingerprint, and their markers still match.
+	isAdded  bool
+	spelling spelling
 	// rule refuses a configured text, or an element of a set. Unlike a spelling, it has no part in a fingerprint.
 	rule func(string) error
 }

@@ -2,24 +2,29 @@ package provider
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
 
 // changeRequest is a change request as the server reports it.
 type changeRequest struct {
-	ID              int64  `json:"id"`
-	State           string `json:"state"`
-	Stale           bool   `json:"stale"`
-	Ready           bool   `json:"ready"`
-	Message         string `json:"message"`
-	Reason          string `json:"reason"`
-	CreatedBy       string `json:"created_by"`
-	ConsolePath     string `json:"console_path"`
-	AppliedRevision int64  `json:"applied_revision"`
-	LockedBy        int64  `json:"locked_by"`
+	ID              int64      `json:"id"`
+	State           string     `json:"state"`
+	Stale           bool       `json:"stale"`
+	Ready           bool       `json:"ready"`
+	Message         string     `json:"message"`
+	Reason          string     `json:"reason"`
+	CreatedBy       string     `json:"created_by"`
+	ConsolePath     string     `json:"console_path"`
+	AppliedRevision int64      `json:"applied_revision"`
+	LockedBy        int64      `json:"locked_by"`
+	Approvals       []struct{} `json:"approvals"`
 	Impact          struct {
-		ApprovalsNeeded int `json:"approvals_needed"`
+		// The server reports Automatic only until the request ends.
+		Automatic       bool     `json:"automatic"`
+		Environments    []string `json:"environments"`
+		ApprovalsNeeded int      `json:"approvals_needed"`
 		Policies        []struct {
 			Freeze struct {
 				Until string `json:"until"`
@@ -27,13 +32,17 @@ type changeRequest struct {
 		} `json:"policies"`
 	} `json:"impact"`
 	Rollout struct {
-		Detail string `json:"detail"`
+		Detail       string `json:"detail"`
+		SkippedBakes bool   `json:"skipped_bakes"`
 	} `json:"rollout"`
 	Guard struct {
 		State  string `json:"state"`
 		Reason string `json:"reason"`
 		EndsAt string `json:"ends_at"`
 	} `json:"guard"`
+
+	// rolloutsMax is set if the request could not start because an environment has that many rollouts.
+	rolloutsMax int64
 }
 
 func (r changeRequest) number() string  { return strconv.FormatInt(r.ID, 10) }
@@ -48,7 +57,15 @@ func (r changeRequest) isPending() bool {
 
 // hasSucceeded is false for the states that later releases may add.
 func (r changeRequest) hasSucceeded() bool {
-	return r.isApplied() && (r.Guard.State == "" || r.Guard.State == "passed")
+	if r.isGuarded() {
+		return r.Impact.Automatic
+	}
+	return r.isApplied() && slices.Contains([]string{"", "passed", "untested"}, r.Guard.State)
+}
+
+// isReplaceable reports whether the request is stale, and a new one would need nobody's consent.
+func (r changeRequest) isReplaceable() bool {
+	return r.isOpen() && r.Stale && r.Impact.Automatic && r.Impact.ApprovalsNeeded == 0 && len(r.Approvals) == 0
 }
 
 // String says what a request that has not succeeded waits for, or how it has ended.
@@ -78,6 +95,8 @@ func (r changeRequest) status() string {
 		return fmt.Sprintf("needs %d approvals", r.Impact.ApprovalsNeeded)
 	case r.LockedBy != 0:
 		return fmt.Sprintf("waits for the rollout of change request %d", r.LockedBy)
+	case r.rolloutsMax != 0:
+		return fmt.Sprintf("waits for a free place among the %d rollouts of its environment", r.rolloutsMax)
 	}
 
 	for _, demand := range r.Impact.Policies {

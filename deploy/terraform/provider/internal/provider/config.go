@@ -76,7 +76,7 @@ var configKind = kind[config]{
 			Computed: true, Description: "A digest of their ciphertext, which shows when somebody has changed one.",
 		}},
 		"pending_request": {isVolatile: true, Attribute: schema.Int64Attribute{
-			Computed: true, Description: "The change request of an earlier apply that has not ended, or has not passed its guard.",
+			Computed: true, Description: "The change request of an earlier apply that has not ended, or has not passed a guard that the apply waits for.",
 		}},
 		"version": versionAttribute,
 	},
@@ -157,9 +157,18 @@ func refreshConfig(o *operation, known config) (config, error) {
 	if err != nil {
 		return current, err
 	}
+	// An apply saves a version that is still guarded only if it need not wait for the guard.
+	isSettled := known.Version == current.Version && known.PendingRequest == nil
 	for _, request := range requests {
+		if !o.concerns(request) || isSettled && request.isGuarded() {
+			continue
+		}
+		if err := o.recoverAutomatic(&request); err != nil {
+			return current, err
+		}
+
 		switch {
-		case request.hasSucceeded() || !o.concerns(request):
+		case request.hasSucceeded():
 		case isDeleted && request.isGuarded():
 			// The guard may bring the config back.
 			known.PendingRequest = &request.ID

@@ -120,7 +120,7 @@ func (k kind[M]) keepSpelling(target, state values) {
 func (k kind[M]) fingerprint(object values) string {
 	content := map[string]string{}
 	for name, attribute := range k.attributes {
-		if attribute.isContent() {
+		if attribute.isContent() && !(attribute.isAdded && object[name].IsNull()) {
 			content[name], _ = attribute.canonical(object[name])
 		}
 	}

@@ -76,7 +76,7 @@ func (o *operation) resume(list func() ([]changeRequest, error), fits func(chang
 			return false, err
 		}
 		if isOwn {
-			return true, o.await(request)
+			return true, o.await(request, o.deadline())
 		}
 	}
 	return false, nil
@@ -87,7 +87,7 @@ func (o *operation) awaitGuard(fits func(changeRequest) bool) error {
 	requests, err := o.listRequests()
 	for _, request := range requests {
 		if o.concerns(request) && fits(request) {
-			return o.await(request)
+			return o.await(request, o.deadline())
 		}
 	}
 	return err

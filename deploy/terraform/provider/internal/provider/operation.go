@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-log/tflog"
 
 	"guardian.example/terraform-provider-guardian/internal/api"
 	"guardian.example/terraform-provider-guardian/internal/client"
@@ -25,9 +26,10 @@ type cluster struct {
 
 // projectMemory is what the provider remembers of a project during one plan or one apply.
 type projectMemory struct {
-	requests cached[[]changeRequest]
-	reminder sync.Once
-	steps    plannedSteps
+	requests     cached[[]changeRequest]
+	reminder     sync.Once
+	untestedNote sync.Once
+	steps        plannedSteps
 }
 
 // operation is one call of OpenTofu for one resource.
@@ -77,10 +79,13 @@ func (o *operation) preview(request api.Request) error {
 	return err
 }
 
-// sendDryRun also works for a credential that may only propose the write.
+// sendDryRun also works for a credential that may only propose the write. A lock for which the apply waits is no refusal.
 func (o *operation) sendDryRun(request api.Request, result any) (client.Response, error) {
 	request = request.WithQuery("dry_run", "true")
 	response, err := o.client.Do(o.ctx, request, result)
+	if o.awaitableLock(err) != nil {
+		return response, nil
+	}
 	if client.HasCode(err, client.Forbidden) {
 		// Not every operation can be proposed.
 		proposed, other := o.client.Do(o.ctx, request.WithQuery("propose", "true"), result)
@@ -100,6 +105,11 @@ func (o *operation) passWarningsOn(response client.Response) {
 // warn puts the whole text into the summary, because OpenTofu folds warnings with equal summaries into one.
 func (o *operation) warn(format string, arguments ...any) {
 	o.diagnostics.AddWarning(o.subject+": "+fmt.Sprintf(format, arguments...), "")
+}
+
+// log is the only way in which the protocol can tell the user something before the end of the apply.
+func (o *operation) log(format string, arguments ...any) {
+	tflog.Warn(o.ctx, o.subject+": "+fmt.Sprintf(format, arguments...))
 }
 
 // report adds the error, if there is one, to the diagnostics.

@@ -3,11 +3,13 @@ package provider
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
 	"guardian.example/terraform-provider-guardian/internal/api"
 	"guardian.example/terraform-provider-guardian/internal/client"
+	"guardian.example/terraform-provider-guardian/internal/exactjson"
 )
 
 type policy struct {
@@ -15,6 +17,7 @@ type policy struct {
 	Environment   string   `tfsdk:"environment"`
 	Approvals     int64    `tfsdk:"approvals"`
 	Approvers     []string `tfsdk:"approvers"`
+	Automatic     *bool    `tfsdk:"automatic"`
 	MinPlan       *string  `tfsdk:"min_plan"`
 	Exceptions    string   `tfsdk:"exceptions"`
 	WeeklyFreezes string   `tfsdk:"weekly_freezes"`
@@ -26,12 +29,22 @@ type policy struct {
 type policyBody struct {
 	Approvals     int64           `json:"approvals"`
 	Approvers     []string        `json:"approvers,omitzero"`
+	Automatic     *bool           `json:"automatic,omitzero"`
 	MinPlan       json.RawMessage `json:"min_plan,omitzero"`
 	Exceptions    json.RawMessage `json:"exceptions"`
 	WeeklyFreezes json.RawMessage `json:"weekly_freezes"`
 	Freezes       json.RawMessage `json:"freezes,omitzero"`
 	Version       int64           `json:"version,omitzero"`
 	Warnings      []string        `json:"warnings,omitzero"`
+}
+
+func (b policyBody) isAutomatic() bool { return b.Automatic != nil && *b.Automatic }
+
+// hasMinPlan also looks at the exceptions.
+func (b policyBody) hasMinPlan() bool {
+	exceptions, _ := exactjson.Parse(string(b.Exceptions))
+	hasPlan := func(exception api.Object) bool { return exception["min_plan"] != nil }
+	return b.MinPlan != nil || slices.ContainsFunc(objectsIn(exceptions), hasPlan)
 }
 
 var policyKind = kind[policy]{
@@ -44,6 +57,11 @@ var policyKind = kind[policy]{
 		"environment": environmentAttribute,
 		"approvals":   {Attribute: schema.Int64Attribute{Required: true, Description: "How many users must approve a change."}},
 		"approvers":   optionalSet("The ids of the only users whose approvals count. Default: all who may approve.").limited(refuseEmail),
+		"automatic": {isAdded: true, Attribute: schema.BoolAttribute{
+			Optional: true,
+			Description: "Whether the policy is [automatic](protection.md#automatic-policies). Switching it on loosens the policy. " +
+				"Default: the server keeps what it has, and a new policy is not automatic.",
+		}},
 		"min_plan": optionalText("The minimum plan of a rollout as JSON, such as " +
 			"`jsonencode({ stages = [{ percent = 10, bake_seconds = 60 }], guard_seconds = 300 })`.").spelled(canonicalPlan),
 		"exceptions": defaultText("[]", "A JSON list of other rules for some configs. Each can have `keys`, `prefixes`, "+
@@ -104,6 +122,10 @@ func readPolicy(o *operation, known policy) (policy, error) {
 		Version:       body.Version,
 		Freezes:       body.Freezes,
 	}
+	// A resource that does not name the attribute leaves it to others.
+	if known.Automatic != nil {
+		current.Automatic = new(body.isAutomatic())
+	}
 	if body.MinPlan != nil {
 		current.MinPlan = new(string(body.MinPlan))
 	}
@@ -128,6 +150,7 @@ func (p policy) put() (api.Request, error) {
 	body := policyBody{
 		Approvals:     p.Approvals,
 		Approvers:     p.Approvers,
+		Automatic:     p.Automatic,
 		WeeklyFreezes: json.RawMessage(p.WeeklyFreezes),
 		Freezes:       p.Freezes,
 	}

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-log/tflog"
-
 	"guardian.example/terraform-provider-guardian/internal/api"
 	"guardian.example/terraform-provider-guardian/internal/client"
 )
@@ -30,12 +28,38 @@ type outcome struct {
 // change makes a write that a policy may cover: directly if it can, and else through a change request, which it awaits.
 // Only the response to a direct write is decoded into result.
 func (o *operation) change(write api.Request, result any) error {
-	open, err := o.findOpenRequest()
+	deadline := o.deadline()
+	for {
+		err := o.attempt(write, result, deadline)
+		if lock := o.awaitableLock(err); lock != nil {
+			if err := o.outlast(*lock, deadline); err != nil {
+				return err
+			}
+			continue
+		}
+
+		// A request goes stale when the rollout for which it waits is applied. The precondition of the write still holds.
+		stale, isStale := errors.AsType[*replaceableError](err)
+		if !isStale || !time.Now().Before(deadline) {
+			return err
+		}
+		if err := o.withdraw(stale.request, "stale, so the apply proposes it again"); err != nil {
+			return err
+		}
+	}
+}
+
+func (o *operation) deadline() time.Time {
+	return time.Now().Add(o.waitTimeout)
+}
+
+func (o *operation) attempt(write api.Request, result any, deadline time.Time) error {
+	open, err := o.findOpenRequest(true)
 	if err != nil {
 		return err
 	}
 	if open != nil {
-		return o.await(*open)
+		return o.await(*open, deadline)
 	}
 
 	var written struct {
@@ -43,7 +67,7 @@ func (o *operation) change(write api.Request, result any) error {
 	}
 	response, err := o.send(write.WithQuery("message", o.intent.verb+" "+o.subject), &written)
 	if client.HasCode(err, client.ApprovalRequired, client.Frozen, client.Forbidden) {
-		return o.propose(write, err)
+		return o.propose(write, err, deadline)
 	}
 	o.outcome = outcome{revision: written.Revision}
 	if err != nil || result == nil {
@@ -53,7 +77,7 @@ func (o *operation) change(write api.Request, result any) error {
 }
 
 // findOpenRequest returns the own request with this intent, if there is one, and withdraws those that it supersedes.
-func (o *operation) findOpenRequest() (*changeRequest, error) {
+func (o *operation) findOpenRequest(willWrite bool) (*changeRequest, error) {
 	requests, err := o.markedRequests(api.ListChanges(o.project).WithQuery("state", "open"))
 	if err != nil {
 		return nil, err
@@ -72,12 +96,13 @@ func (o *operation) findOpenRequest() (*changeRequest, error) {
 			o.warn("change request %d stays open, because its author is %s", request.ID, request.CreatedBy)
 		case request.Message == o.markedMessage() && !request.Stale:
 			found = &request
+		case request.isRolling() && request.Impact.Automatic && willWrite:
+			// The write waits for this lock, or is a kill that aborts the rollout.
 		case request.isRolling():
 			return nil, fmt.Errorf("change request %d is rolling out other content; wait for its end, or abort it", request.ID)
 		default:
-			withdrawal := api.WithdrawChange(o.project, request.number()).WithQuery("message", "superseded by a later apply")
-			if err := o.call(withdrawal, nil); err != nil {
-				return nil, fmt.Errorf("cannot withdraw change request %d: %w", request.ID, err)
+			if err := o.withdraw(request, "superseded by a later apply"); err != nil {
+				return nil, err
 			}
 			o.warn("withdrew change request %d, which was stale or had other content", request.ID)
 		}
@@ -85,7 +110,14 @@ func (o *operation) findOpenRequest() (*changeRequest, error) {
 	return found, nil
 }
 
-func (o *operation) propose(write api.Request, refusal error) error {
+func (o *operation) withdraw(request changeRequest, reason string) error {
+	if err := o.call(api.WithdrawChange(o.project, request.number()).WithQuery("message", reason), nil); err != nil {
+		return fmt.Errorf("cannot withdraw change request %d: %w", request.ID, err)
+	}
+	return nil
+}
+
+func (o *operation) propose(write api.Request, refusal error, deadline time.Time) error {
 	earlier, err := o.earlierRequests()
 	if err != nil {
 		return err
@@ -105,26 +137,32 @@ func (o *operation) propose(write api.Request, refusal error) error {
 	if err != nil || response.Status != http.StatusAccepted {
 		return err
 	}
-	return o.await(request)
+	return o.await(request, deadline)
 }
 
-// await applies the request once it is ready, and follows it through its rollout and its guard. It outlasts outages.
-func (o *operation) await(request changeRequest) error {
+// await applies the request once it is ready, and follows it until it has succeeded. It outlasts outages.
+func (o *operation) await(request changeRequest, deadline time.Time) error {
+	if err := o.recoverAutomatic(&request); err != nil {
+		return err
+	}
+
 	link := o.client.Server() + request.ConsolePath
 	pending := func(cause string) error {
 		return fmt.Errorf("%s. %s, and the next apply continues with this request.\n  %s", request, cause, link)
 	}
-	// The protocol has no other way to tell the user something before the end of the apply.
-	tflog.Warn(o.ctx, fmt.Sprintf("%s: waiting for change request %d: %s", o.subject, request.ID, link))
+	o.log("waiting for change request %d: %s", request.ID, link)
 
-	deadline := time.Now().Add(o.waitTimeout)
+	logged := ""
 	for pause := pollPauseMin; ; pause = min(2*pause, pollPauseMax) {
 		err := o.advance(&request)
 		isOverdue := !time.Now().Before(deadline)
 		switch {
 		case request.hasSucceeded():
 			o.outcome = outcome{request: request.ID, revision: request.AppliedRevision}
+			o.noteSkippedBakes(request)
 			return nil
+		case request.isReplaceable():
+			return &replaceableError{request: request, link: link}
 		case !request.isPending():
 			return fmt.Errorf("%s\n  %s", request, link)
 		case o.ctx.Err() != nil:
@@ -135,6 +173,10 @@ func (o *operation) await(request changeRequest) error {
 			return pending(fmt.Sprintf("The wait_timeout of %s is over", o.waitTimeout))
 		}
 
+		if status := request.String(); request.isOpen() && status != logged {
+			logged = status
+			o.log("%s", status)
+		}
 		if client.Sleep(o.ctx, min(pause, time.Until(deadline))) != nil {
 			return pending("The wait was interrupted")
 		}
@@ -146,10 +188,14 @@ func (o *operation) advance(request *changeRequest) error {
 	replace := func(call api.Request) error {
 		var next changeRequest
 		err := o.call(call, &next)
-		if err == nil {
-			*request = next
+		if err != nil {
+			return err
 		}
-		return err
+		if next.isGuarded() {
+			next.Impact.Automatic = request.Impact.Automatic
+		}
+		*request = next
+		return nil
 	}
 
 	err := replace(api.GetChange(o.project, request.number()).WithQuery("brief", "true"))
@@ -158,6 +204,10 @@ func (o *operation) advance(request *changeRequest) error {
 	}
 
 	err = replace(api.ApplyChange(o.project, request.number()))
+	if problem, is := errors.AsType[*client.Problem](err); is && problem.Limit == "rollouts" && request.Impact.Automatic {
+		request.rolloutsMax = problem.Max
+		return nil
+	}
 	// Something has changed since the read, or holds the request. The next read says what.
 	if client.HasCode(err, client.ChangeStale, client.ChangeClosed, client.RolloutState, client.RolloutInProgress,
 		client.ApprovalRequired, client.Frozen) {

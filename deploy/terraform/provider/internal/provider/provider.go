@@ -35,7 +35,8 @@ func (guardianProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 	attributes := connectionAttributes()
 	attributes["wait_timeout"] = schema.StringAttribute{
 		Optional: true,
-		Description: "How long to wait for each change request, with its rollout and guard, such as `0s` or `2h`. " +
+		Description: "How long to wait for each change request, with its rollout, such as `0s` or `2h`. " +
+			"That includes the guard, unless the policy is automatic. " +
 			"Default: `" + defaultWaitTimeout + "`.",
 	}
 	response.Schema = schema.Schema{

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 	"testing"
@@ -30,6 +31,42 @@ func TestSecretValuesHaveNoPartInAMarker(t *testing.T) {
 	if fingerprint("one", 1) != fingerprint("other", 1) || fingerprint("one", 1) == fingerprint("one", 2) {
 		t.Error("the fingerprint must depend on the version alone")
 	}
+}
+
+// The marker of an open request from 0.4.0 must still match.
+func TestAPolicyWithoutAutomaticKeepsItsFingerprintAndItsBody(t *testing.T) {
+	model := policy{Project: "shop", Environment: "prod", Approvals: 1, Exceptions: "[]", WeeklyFreezes: "[]"}
+	fingerprint := func() string { return policyKind.fingerprint(policyKind.values(t.Context(), model)) }
+	const released = "7b33b051d053c2ac52f34d68c63dd38a"
+	if fingerprint() != released {
+		t.Error(fingerprint())
+	}
+	write, err := model.put()
+	if body, _ := json.Marshal(write.Body); err != nil || string(body) != `{"approvals":1,"exceptions":[],"weekly_freezes":[]}` {
+		t.Error(string(body), err)
+	}
+
+	model.Automatic = new(false)
+	if fingerprint() == released {
+		t.Error("a named value has no part in the fingerprint")
+	}
+}
+
+func TestWhichGuardsAreASuccess(t *testing.T) {
+	check := func(guard string, isAutomatic, wanted bool) {
+		t.Helper()
+		request := changeRequest{State: "applied"}
+		request.Guard.State = guard
+		request.Impact.Automatic = isAutomatic
+		if request.hasSucceeded() != wanted {
+			t.Error(request)
+		}
+	}
+	check("untested", false, true)
+	check("watching", true, true)
+	check("watching", false, false)
+	check("undone", true, false)
+	check("failed", true, false)
 }
 
 // A refresh by 0.4.0 put every secret into secret_pointers, and cleared the version if that changed the digest.
