@@ -15,6 +15,7 @@ mod dev_start;
 mod documentation;
 mod downloads;
 mod enrolment;
+mod first_hour;
 mod flags;
 mod folder;
 mod folder_accidents;

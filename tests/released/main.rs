@@ -10,6 +10,7 @@ mod keys;
 mod migrated;
 mod node;
 mod opening;
+mod protection;
 mod receiver;
 mod thresholds;
 mod users;

@@ -1,5 +1,6 @@
 //! The command line.
 
+use crate::tips;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Args, CommandFactory as _, Parser, Subcommand};
 use guardian_admin::args::SettingsArgs;
@@ -190,10 +191,7 @@ pub fn matches() -> ArgMatches {
         {
             error.insert(ContextKind::Usage, ContextValue::StyledStr(command.clone().render_usage()));
         }
-        if error.kind() == ErrorKind::InvalidSubcommand && words.get(1).is_some_and(|word| word == "backup") {
-            let tip = "`guardian cluster backup` makes a backup, and `guardian restore` restores one";
-            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
-        }
+        tips::add(&mut error, command);
         error.exit()
     })
 }

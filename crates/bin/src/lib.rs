@@ -12,5 +12,6 @@ mod http_server;
 mod identity;
 pub mod lifecycle;
 pub mod server;
+mod tips;
 
 pub use exit_codes::{EXIT_FATAL, EXIT_INTERRUPTED, EXIT_SETTINGS};

@@ -2,10 +2,13 @@
 //! processes, and everything else that the API offers. They depend on `guardian-client` and
 //! `guardian-toolkit`, not on the crates of the server.
 
+mod assumed_environment;
+mod automatic;
 mod batches;
 mod built_in;
 mod bundle;
 mod change;
+mod change_call;
 mod command;
 mod complete;
 mod config;
@@ -14,8 +17,9 @@ mod flag;
 mod folder;
 mod hints;
 mod inference;
+mod interruption;
 mod invocation;
-mod lock_check;
+mod key_rollout;
 mod locks;
 mod migration;
 mod misspelt;
@@ -30,6 +34,7 @@ mod secret;
 mod segment;
 mod staging;
 mod typed_document;
+mod verdict;
 
 pub use command::{ClientCommand, GROUPS, command_names};
 pub use complete::complete;

@@ -1,5 +1,6 @@
 //! Suggests a similar name when a command's project or environment does not exist, and other environments for a config.
 
+use crate::assumed_environment;
 use crate::invocation::Invocation;
 use guardian_client::api::{Code, EnvironmentBody, MatrixBody, ProjectBody};
 use guardian_client::{Call, Method, PAGE_SIZE_MAX};
@@ -9,9 +10,15 @@ use serde::de::DeserializeOwned;
 
 /// Adds the most similar name to the failure, if there is one.
 pub async fn suggest(invocation: &Invocation, failure: Failure) -> Failure {
+    // The searches below assume an environment themselves.
+    let has_assumed_environment = invocation.target.has_assumed_environment();
     if let Some(others) = environments_with(invocation, &failure).await {
         return failure.detail(format!("it exists in {others}; choose an environment with --env"));
     }
+    if has_assumed_environment && failure.code != Some(Code::ProjectNotFound) {
+        return assumed_environment::explain(invocation, failure).await;
+    }
+
     let found = match failure.code {
         Some(Code::ProjectNotFound | Code::EnvironmentNotFound) => find(invocation, failure.code).await,
         _ => None,

@@ -71,13 +71,18 @@ pub fn confirm(question: &str, yes: bool) -> Result {
         let missing = Failure::usage("cannot ask for confirmation without a terminal");
         return Err(missing.advise("check what the command does, then add --yes"));
     }
+    if ask(question)? {
+        return Ok(());
+    }
+    Err(Failure::new(guardian_toolkit::exit::FAILED, "nothing was changed"))
+}
+
+/// Asks a question whose default answer is no. Needs a terminal.
+pub fn ask(question: &str) -> Result<bool> {
     // `dialoguer` is not used here: its prompt hides the cursor, and Ctrl-C would leave the cursor hidden.
     let unanswered = |error| Failure::io("the question was not answered", &error);
     write!(io::stderr(), "{} [y/N] ", inert_output(question, false)).map_err(unanswered)?;
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).map_err(unanswered)?;
-    if matches!(answer.trim().to_lowercase().as_str(), "y" | "yes") {
-        return Ok(());
-    }
-    Err(Failure::new(guardian_toolkit::exit::FAILED, "nothing was changed"))
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }

@@ -21,10 +21,13 @@ pub struct DevArgs {
     /// can be turned on only when the folder is created.
     #[arg(long)]
     pub tls: bool,
-    /// Adds the project `shop` of a small company, with services, schemas, users and a history. Runs 36 simulated
-    /// instances, for trying rollouts.
+    /// Adds the project `shop` of a small company, with services, schemas, users, a history and a protected `prod`.
+    /// Runs 36 simulated instances there, for trying rollouts.
     #[arg(long)]
     pub demo: bool,
+    /// Gives a new demo no policy, for tests that write to its `prod` directly.
+    #[arg(long, hide = true, requires = "demo")]
+    pub unprotected: bool,
     /// A Prometheus server that the checks of all rollouts may query, such as `main=http://127.0.0.1:9090`. May be
     /// repeated.
     #[arg(long, value_name = "NAME=URL", value_parser = PrometheusEntry::of_flag)]

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 pub(super) const PROJECT: &str = "shop";
+pub(super) const PRODUCTION: &str = "prod";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -17,6 +18,8 @@ struct Company {
     users: Vec<DemoUser>,
     api_keys: Vec<Value>,
     history: Vec<DemoChange>,
+    /// That of [`PRODUCTION`], as `guardian env protect` makes it.
+    policy: Value,
 }
 
 #[derive(Deserialize)]
@@ -60,7 +63,12 @@ impl DemoChange {
 }
 
 /// Creates the project unless it exists. Its users are `NAME@example.com`, and get `password`.
-pub(super) async fn create(client: &AdminClient, url: &str, password: &str) -> anyhow::Result<()> {
+pub(super) async fn create(
+    client: &AdminClient,
+    url: &str,
+    password: &str,
+    protects: bool,
+) -> anyhow::Result<()> {
     if client.has_project(url, PROJECT).await? {
         return Ok(());
     }
@@ -91,5 +99,21 @@ pub(super) async fn create(client: &AdminClient, url: &str, password: &str) -> a
         }
         client.call(url, Some(&tokens[&by]), &change.call()?).await?;
     }
+
+    // The policy comes last, because it would refuse the direct writes of the history.
+    if protects {
+        as_admin("PUT", policy_path(), company.policy).await?;
+    }
     Ok(())
+}
+
+/// Whether a plain change to production rolls out in stages. The demo of an earlier release has no policy, and the user
+/// may have changed it.
+pub(super) async fn is_protected(client: &AdminClient, url: &str) -> bool {
+    let policy = client.call(url, Some(client.key()), &ApiCall::new("GET", policy_path(), Value::Null)).await;
+    policy.is_ok_and(|policy| policy["automatic"] == true && policy["min_plan"].is_object())
+}
+
+fn policy_path() -> String {
+    format!("/projects/{PROJECT}/environments/{PRODUCTION}/policy")
 }

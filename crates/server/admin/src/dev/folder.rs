@@ -269,6 +269,7 @@ mod tests {
             port,
             tls: false,
             demo: false,
+            unprotected: false,
             prometheus: Vec::new(),
             die_with_parent: None,
         }

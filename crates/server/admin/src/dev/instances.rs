@@ -2,7 +2,7 @@
 //! in the process of `guardian dev`.
 
 use super::client::{AdminClient, ApiCall};
-use super::company::PROJECT;
+use super::company::{PRODUCTION, PROJECT};
 use super::folder::DevFolder;
 use super::process::{DemoProcess, DemoService, KEY, LIFETIME};
 use guardian_client::Client;
@@ -15,7 +15,6 @@ use tokio_util::sync::CancellationToken;
 const CHECKOUT: DemoService = DemoService { name: "checkout", instances: 24, checks_cards: true };
 const CART: DemoService = DemoService { name: "cart", instances: 12, checks_cards: false };
 pub(super) const COUNT: u32 = CHECKOUT.instances + CART.instances;
-const ENVIRONMENT: &str = "prod";
 /// Maximum wait until every node lists the instances.
 const LISTED_WITHIN: Duration = Duration::from_secs(10);
 /// Time limit of a call with all its attempts, which leaves room for an overloaded machine.
@@ -24,18 +23,15 @@ const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// Maximum wait for the goodbyes, which no node may be left to take.
 const GOODBYE_WITHIN: Duration = Duration::from_secs(1);
 
-/// The arguments of a command that rolls out a change which only raises an error rate.
-pub(super) fn bad_change() -> String {
-    staged_change(r#"{"timeout_ms": 400}"#)
-}
+/// A patch that only raises an error rate.
+pub(super) const BAD_PATCH: &str = r#"{"timeout_ms": 400}"#;
+/// A patch that only makes checkouts slow.
+pub(super) const SLOW_PATCH: &str = r#"{"log_level": "debug"}"#;
 
-/// The same for a change that only makes checkouts slow.
-pub(super) fn slow_change() -> String {
-    staged_change(r#"{"log_level": "debug"}"#)
-}
-
-fn staged_change(patch: &str) -> String {
-    format!("set {KEY} --merge '{patch}' -p {PROJECT} -e {ENVIRONMENT} --stages 5%,25% --bake 1m --wait")
+/// The arguments of a command that rolls a patch out to the instances.
+pub(super) fn staged_change(patch: &str, is_protected: bool) -> String {
+    let stages = if is_protected { "" } else { " --stages 5%,25% --bake 1m --wait" };
+    format!("set {KEY} --merge '{patch}' -p {PROJECT} -e {PRODUCTION}{stages}")
 }
 
 /// The running instances.
@@ -53,14 +49,14 @@ impl DemoInstances {
         if let Some(file) = &folder.ca_file {
             client = client.ca(user_files::fs::read_pem(file)?);
         }
-        let environment = client.build()?.environment(PROJECT, ENVIRONMENT);
+        let environment = client.build()?.environment(PROJECT, PRODUCTION);
         for service in [CHECKOUT, CART] {
             for number in 1..=service.instances {
                 let process = DemoProcess::start(environment.clone(), service, number).await?;
                 self.tasks.spawn(process.run(LIFETIME * number / service.instances, self.stop.clone()));
             }
         }
-        let path = format!("/projects/{PROJECT}/environments/{ENVIRONMENT}/instances");
+        let path = format!("/projects/{PROJECT}/environments/{PRODUCTION}/instances");
         let list = ApiCall::new("GET", path, Value::Null);
         let listed =
             |list: Value| list["items"].as_array().is_some_and(|items| items.len() >= COUNT as usize);

@@ -19,7 +19,7 @@ use crate::terminal;
 use anyhow::Context as _;
 use banner::DemoState;
 use client::{AdminClient, ApiCall};
-use demo::{ENVIRONMENT, PROJECT};
+use demo::PROJECT;
 use folder::{ADMIN_KEY_FILE, DevFolder};
 use instances::DemoInstances;
 use nodes::{NodeProcesses, Pids};
@@ -31,7 +31,7 @@ pub use args::DevArgs;
 /// Timeout of the start of the cluster. It leaves room for an overloaded machine.
 const READY_TIMEOUT: Duration = Duration::from_mins(10);
 
-/// The file in the cluster's folder that holds the client context (servers, project, environment and credential).
+/// The file in the cluster's folder that holds the client context (servers, project and credential).
 const CONTEXT_FILE: &str = "config.toml";
 
 /// Runs until a stop signal arrives. The runtime is single-threaded, so that the main thread starts the nodes. This
@@ -53,9 +53,8 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     let mut nodes = NodeProcesses::start(&folder)?;
     let pids = nodes.pids().clone();
     let mut instances = DemoInstances::default();
-    let demo = args.demo.then_some(&mut instances);
     let started = tokio::select! {
-        started = tokio::time::timeout(READY_TIMEOUT, Box::pin(make_ready(&folder, &pids, demo))) => {
+        started = tokio::time::timeout(READY_TIMEOUT, Box::pin(make_ready(args, &folder, &pids, &mut instances))) => {
             started.unwrap_or_else(|_| Err(anyhow::anyhow!("the cluster was not ready within {READY_TIMEOUT:?}")))
         }
         ended = nodes.next_exit() => Err(anyhow::anyhow!("{ended}\n{}", folder.last_lines(&ended.name))),
@@ -100,7 +99,6 @@ fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
     let context = guardian_toolkit::context::Context {
         servers: folder.nodes.iter().map(|node| node.url.clone()).collect(),
         project: Some(PROJECT.to_owned()),
-        environment: Some(ENVIRONMENT.to_owned()),
         api_key_file: Some(ADMIN_KEY_FILE.into()),
         ca_file: folder.ca_file.clone(),
         ..guardian_toolkit::context::Context::default()
@@ -111,9 +109,10 @@ fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
 
 /// Waits for every node, creates the first project, and writes the context and `dev.json`. Returns the banner.
 async fn make_ready(
+    args: &DevArgs,
     folder: &DevFolder,
     pids: &Pids,
-    demo: Option<&mut DemoInstances>,
+    instances: &mut DemoInstances,
 ) -> anyhow::Result<String> {
     let client = AdminClient::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {
@@ -128,15 +127,18 @@ async fn make_ready(
         }
     }
     let mut shown = DemoState::Absent;
-    if let Some(instances) = demo {
+    if args.demo {
         let admin =
             folder.admin.as_ref().context("--demo needs a cluster with users: use another --data-dir")?;
-        company::create(&client, url, &admin.password).await.context("cannot create the demo")?;
+        company::create(&client, url, &admin.password, !args.unprotected)
+            .await
+            .context("cannot create the demo")?;
+        let is_protected = company::is_protected(&client, url).await;
         // The user may have deleted their environment in an earlier run.
         shown = instances
             .start(folder, &client)
             .await
-            .map_or_else(DemoState::WithoutInstances, |()| DemoState::Running);
+            .map_or_else(DemoState::WithoutInstances, |()| DemoState::Running { is_protected });
     }
     let leader = client.leader_id(url).await?;
     store_context(folder)?;

@@ -8,29 +8,37 @@ use crate::noun::{
     session, transfer, user, webhook,
 };
 use crate::output::Output;
-use crate::{complete, config, flag, folder, misspelt, process, segment};
+use crate::{assumed_environment, complete, config, flag, folder, misspelt, process, segment};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
 use guardian_toolkit::context::{Options, with_options};
-use guardian_toolkit::exit;
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::runtime::run_to_end;
+use guardian_toolkit::{exit, warnings};
+use operating_system::signals::SignalDeferral;
+use std::io::{self, IsTerminal as _};
 use std::process::ExitCode;
 
 /// The commands in groups, as the help of the program lists them.
 pub const GROUPS: &[(&str, &[&str])] = &[
     (
-        "Configs",
+        "Daily work",
         &[
-            "get", "set", "edit", "patch", "delete", "undelete", "list", "matrix", "search", "history",
-            "log", "blame", "diff", "rollback", "promote", "copy", "move",
+            "get", "set", "edit", "list", "log", "diff", "rollback", "flag", "rollout", "change", "project",
+            "api-key",
         ],
     ),
-    ("Feature flags", &["flag", "segment"]),
+    (
+        "Configs and flags",
+        &[
+            "patch", "delete", "undelete", "matrix", "search", "history", "blame", "promote", "copy", "move",
+            "segment",
+        ],
+    ),
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
-    ("Protected environments", &["policy", "change", "rollout", "alert", "webhook"]),
+    ("Protected environments", &["policy", "alert", "webhook"]),
     ("Readers", &["instance", "contract", "join-token", "trust-rule", "enrolment"]),
-    ("Projects", &["project", "env", "schema", "api-key", "member", "export", "import"]),
+    ("Projects", &["env", "schema", "member", "export", "import"]),
     ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "access", "audit"]),
     ("This computer", &["login", "logout", "whoami", "can", "account", "context", "completion"]),
     ("Operators", &["cluster", "api"]),
@@ -173,7 +181,7 @@ enum CommandTree {
     /// Enrolled hosts, and the enrolment of this one
     #[command(subcommand)]
     Enrolment(host::EnrolmentVerb),
-    /// Projects and their quotas
+    /// Projects: begin with `guardian project init NAME`
     #[command(subcommand)]
     Project(project::ProjectCommand),
     /// Environments of the project
@@ -255,6 +263,22 @@ enum CommandTree {
     Api(api::ApiArgs),
 }
 
+impl CommandTree {
+    /// Whether the command takes its environments from its arguments, a file or a change request.
+    fn names_environments(&self) -> bool {
+        matches!(
+            self,
+            Self::Plan(_)
+                | Self::Apply(_)
+                | Self::Promote(_)
+                | Self::Copy(_)
+                | Self::Move(_)
+                | Self::Change(_)
+                | Self::Api(_)
+        )
+    }
+}
+
 /// The full name of every client command, such as `schema get`.
 pub fn command_names() -> Vec<String> {
     fn collect(command: &clap::Command, path: &str, names: &mut Vec<String>) {
@@ -292,7 +316,9 @@ impl ClientCommand {
 
     /// Runs the command and prints its failure.
     pub fn run(self) -> ExitCode {
-        run_to_end(run(self.options, *self.command))
+        let status = run_to_end(run(self.options, *self.command));
+        SignalDeferral::conclude();
+        status
     }
 }
 
@@ -314,6 +340,27 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         failure
     })?;
     let invocation = &invocation;
+    if invocation.target.chosen_environment().is_some() || command.names_environments() {
+        warnings::omit("empty_default");
+    }
+
+    // Scripts call `get` often, and should not pay for a request whose note nobody reads.
+    let may_have_reader = !matches!(command, CommandTree::Get(_)) || io::stderr().is_terminal();
+    let is_process = matches!(command, CommandTree::Watch(_) | CommandTree::Run(_));
+    match Box::pin(execute(invocation, &options, command)).await {
+        Ok(status) => {
+            if may_have_reader && !is_process {
+                assumed_environment::remark(invocation).await;
+            }
+            Ok(status)
+        }
+        Err(failure) => Err(misspelt::suggest(invocation, failure)
+            .await
+            .map_advice(|advice| invocation.hints.complete(advice))),
+    }
+}
+
+async fn execute(invocation: &Invocation, options: &Options, command: CommandTree) -> Result<u8> {
     let done = match command {
         CommandTree::Watch(args) => return process::watch(invocation, args).await,
         CommandTree::Run(args) => return process::run(invocation, args).await,
@@ -366,17 +413,16 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Session(command) => session::run(invocation, command).await,
         CommandTree::Access(command) => access::run(invocation, command).await,
         CommandTree::Audit(command) => audit::run(invocation, command).await,
-        CommandTree::Login(args) => login::login(invocation, args, &options).await,
+        CommandTree::Login(args) => login::login(invocation, args, options).await,
         CommandTree::Logout => login::logout(invocation).await,
         CommandTree::Whoami => login::whoami(invocation).await,
         CommandTree::Account(command) => account::run(invocation, command).await,
         CommandTree::Cluster(command) => cluster::run(invocation, command).await,
         CommandTree::Api(args) => api::run(invocation, args).await,
-        // Handled above, because these commands need no context.
+        // Handled by `run`, because these commands need no context.
         CommandTree::Context(_) | CommandTree::Completion { .. } => Ok(()),
     };
-    let Err(failure) = done else { return Ok(0) };
-    Err(misspelt::suggest(invocation, failure).await.map_advice(|advice| invocation.hints.complete(advice)))
+    done.map(|()| 0)
 }
 
 impl FromArgMatches for ClientCommand {

@@ -1,7 +1,7 @@
 //! `guardian api-key`.
 
 use super::shown_once::{ShownOnce, if_lost};
-use super::{scope, whole};
+use super::{instance_variables, scope, whole};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -230,7 +230,7 @@ pub fn with_limits(table: ListTable<ApiKeyBody>, keys: &[ApiKeyBody]) -> ListTab
 
 async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
     let owner = KeyOwnerArg { platform: args.platform };
-    scope::warn_of_ignored_option(invocation, &args.environments);
+    scope::offer_limit(invocation, &mut args.environments)?;
     if owner.platform {
         scope::warn_of_ignored_project(invocation, None, ALL_PROJECTS);
     } else {
@@ -265,7 +265,11 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
     let Some(answer) = made else { return Ok(()) };
     let key: CreatedApiKeyBody = answer.json()?;
     ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
-        .print(&invocation.out, &key)
+        .print(&invocation.out, &key)?;
+    if args.for_instance && !owner.platform && invocation.out.is_text() {
+        instance_variables::print(invocation, &key).await?;
+    }
+    Ok(())
 }
 
 async fn rotate(invocation: &Invocation, args: RotateArgs) -> Result {

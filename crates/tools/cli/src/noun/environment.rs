@@ -1,5 +1,6 @@
 //! `guardian env`.
 
+use super::protection::{self, ProtectArgs};
 use super::whole;
 use crate::change::ChangeArgs;
 use crate::invocation::{Confirmation, Invocation};
@@ -23,6 +24,12 @@ pub enum EnvironmentCommand {
     /// Create an environment
     #[command(after_help = "Example: guardian env create staging --base common")]
     Create(CreateArgs),
+    /// Let every change to an environment's configs roll out in stages
+    ///
+    /// The policy is automatic, and demands no approval. A change goes to 5% of the instances and then to all, for a
+    /// minute each, and has a guard of five minutes. If the environment has a policy, the command only shows it.
+    #[command(after_help = "Example: guardian env protect prod")]
+    Protect(ProtectArgs),
     /// Change the base of an environment
     #[command(after_help = "Example: guardian env update staging --base common")]
     Update(UpdateArgs),
@@ -112,6 +119,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
                 |_: &EnvironmentBody| Confirmation::new(&name, format!("Created the environment {name}."));
             invocation.change(call, &change, done).await
         }
+        EnvironmentCommand::Protect(args) => protection::protect(invocation, args).await,
         EnvironmentCommand::Update(UpdateArgs { base, no_base, is_abstract, environment }) => {
             let EnvironmentArgs { name, change } = environment;
             let removed = if no_base { BaseField::Null } else { BaseField::Missing };

@@ -90,8 +90,8 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
 }
 
 async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
-    let GrantArgs { subject: SubjectArgs { subject, scope }, role, environments, key_prefixes } = args;
-    scope::warn_of_ignored_option(invocation, &environments);
+    let GrantArgs { subject: SubjectArgs { subject, scope }, role, mut environments, key_prefixes } = args;
+    scope::offer_limit(invocation, &mut environments)?;
     if let Some(organisation) = &scope.org {
         let reach =
             format!("this gives access to all projects of {organisation}; for one project, leave out --org");

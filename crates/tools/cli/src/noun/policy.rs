@@ -5,11 +5,12 @@
 
 use super::policy_exception::{self, ExceptionVerb};
 use super::policy_weekly::{self, WeeklyFreezeVerb};
-use super::whole;
+use super::{protection, whole};
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time, plan_facts, stages_text};
+use crate::prompt;
 use crate::staging::MinPlanArgs;
 use clap::{Args, Subcommand};
 use guardian_client::api::{
@@ -34,7 +35,7 @@ pub enum PolicyVerb {
     ///
     /// Omitted settings are unchanged. A change that loosens the policy must itself pass the policy.
     #[command(
-        after_help = "Examples:\n  guardian policy set prod --approvals 1 --approver ann@example.org\n  guardian policy set prod --approvals 0 --min-stages 5% --min-bake 5m"
+        after_help = "Examples:\n  guardian policy set prod --approvals 1 --approver ann@example.org\n  guardian policy set prod --approvals 0 --min-stages 5% --min-bake 5m --automatic"
     )]
     Set(SetArgs),
     /// Other approvals and another minimum plan for some configs
@@ -78,6 +79,13 @@ pub struct SetArgs {
     /// Count every user with the permission to approve
     #[arg(long, conflicts_with = "approvers")]
     any_approver: bool,
+    /// Let commands start the rollout of a change that needs no approval, and let kills and rollbacks skip the stages.
+    /// This loosens an existing policy
+    #[arg(long)]
+    automatic: bool,
+    /// Take back --automatic
+    #[arg(long, conflicts_with = "automatic")]
+    no_automatic: bool,
     #[command(flatten)]
     plan: MinPlanArgs,
     #[command(flatten)]
@@ -171,6 +179,8 @@ impl ProtectedArg {
                 version = policy.version;
                 body.freezes = policy.freezes;
                 body.min_plan = policy.min_plan;
+                // An older server refuses this field, even if it is false.
+                body.automatic = policy.automatic.then_some(true);
                 // An older server refuses `exceptions`. Without them, a newer one keeps the members that are left out.
                 let is_newer =
                     !policy.exceptions.is_empty() || body.min_plan.as_ref().is_some_and(has_format_4);
@@ -190,13 +200,16 @@ impl ProtectedArg {
             print_warnings(&tried.json()?);
             warnings = tried.impact()?.map(|impact| impact.warning_details).unwrap_or_default();
         }
-        Ok(PolicyDraft { call, warnings })
+        Ok(PolicyDraft { call, body, is_new: version == 0, warnings })
     }
 }
 
 /// A changed policy that is not sent yet.
 pub(super) struct PolicyDraft {
     call: Call,
+    body: PolicyPut,
+    /// Whether the environment has no policy yet.
+    is_new: bool,
     /// Those of its dry run.
     warnings: Vec<WarningBody>,
 }
@@ -229,6 +242,9 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             .column("FREEZE", next_freeze)
             .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()))
             .minor_column("EXCEPTIONS", |policy| policy.exceptions.len().to_string())
+            .column_if_used(&policies, "AUTOMATIC", |policy| {
+                if policy.automatic { "yes" } else { "" }.to_owned()
+            })
             .column("MINIMUM PLAN", |policy| policy.min_plan.as_ref().map(stages_text).unwrap_or_default());
             invocation.out.list(&policies, &table)
         }
@@ -280,16 +296,39 @@ fn with_review_advice(failure: Failure) -> Failure {
 
 async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     let ids = user_ids(invocation, &args.approvers).await?;
-    let mut needs_approvers = false;
+    let names_approvals = args.approvals.is_some() || args.any_approver || !ids.is_empty();
     let edit = |policy: &mut PolicyPut| {
         policy.approvals = args.approvals.unwrap_or(policy.approvals);
-        needs_approvers = policy.approvals > 0;
         if args.any_approver || !ids.is_empty() {
             policy.approvers = (!ids.is_empty()).then_some(ids);
         }
+        if args.automatic {
+            policy.automatic = Some(true);
+        } else if args.no_automatic {
+            policy.automatic = policy.automatic.map(|_| false);
+        }
         args.plan.edit(&mut policy.min_plan)
     };
-    args.protected.rewrite(invocation, &args.change, Some(1), edit).await?;
+    let draft = args.protected.draft(invocation, &args.change, Some(1), edit).await?;
+    let needs_approvers = draft.body.approvals > 0;
+    let has_plan = draft.body.min_plan.is_some();
+    let is_automatic = draft.body.automatic == Some(true);
+
+    // Someone who works alone could take the approval back only with an emergency change. A script cannot answer.
+    if draft.is_new && has_plan && !names_approvals {
+        note(
+            "warning: a new policy also demands another user's approval, even for loosening it; for stages alone, give \
+             --approvals 0",
+        );
+        if prompt::is_terminal() && !args.change.dry_run {
+            prompt::confirm("Demand an approval too?", false)?;
+        }
+    }
+    draft.submit(invocation, &args.change).await?;
+
+    if has_plan && !is_automatic && !args.no_automatic {
+        protection::advise_automatic(invocation, args.protected.name(invocation)?);
+    }
     if needs_approvers {
         note(
             "note: approvers need the permission change:request:approve (role admin), and the author never counts",
@@ -413,7 +452,7 @@ pub(super) fn plan_lines(plan: &RolloutPlanBody) -> Vec<String> {
     plan_facts(plan).iter().map(|(label, value)| format!("  {label:<7} {value}")).collect()
 }
 
-fn describe(policy: &PolicyBody) -> String {
+pub(super) fn describe(policy: &PolicyBody) -> String {
     let approvals = approvals_text(policy.approvals);
     let from = approvers(policy).map(|names| format!(" from {names}")).unwrap_or_default();
     let freezes = policy.freezes.iter().map(|freeze| {
@@ -425,10 +464,13 @@ fn describe(policy: &PolicyBody) -> String {
         policy.exceptions.iter().map(|exception| policy_exception::describe(exception, policy.approvals));
     let plan =
         policy.min_plan.as_ref().map(|_| "Documents need a rollout, at least as careful as this:".to_owned());
+    let automatic = "The policy is automatic: a change that needs no approval rolls out without --propose, and a kill \
+                     or the rollback of the last change needs no stages.";
     [rule]
         .into_iter()
         .chain(plan)
         .chain(facts)
+        .chain(policy.automatic.then(|| automatic.to_owned()))
         .chain(exceptions)
         .chain(freezes)
         .chain(policy_weekly::describe(policy))

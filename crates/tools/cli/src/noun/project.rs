@@ -1,6 +1,6 @@
 //! `guardian project`.
 
-use super::{NameArg, keeping, purge, secret_policy, whole};
+use super::{NameArg, keeping, project_init, purge, secret_policy, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
@@ -16,13 +16,19 @@ use serde_json::{Value, json};
 /// `guardian project`.
 #[derive(Debug, Subcommand)]
 pub enum ProjectCommand {
+    /// Create a project with the environments dev and prod, and protect prod
+    ///
+    /// In a project that exists, the command adds what is missing, and changes no config and no policy. It protects
+    /// prod only while that has no configs, and deletes the environment `default` only if nothing has used it.
+    #[command(after_help = "Example: guardian project init shop")]
+    Init(CreateArgs),
     /// List the projects that you may read
     #[command(after_help = "Example: guardian project list")]
     List,
     /// Show a project with its quotas and usage
     #[command(after_help = "Example: guardian project get shop")]
     Get(NameArg),
-    /// Create a project. It has the environment `default`
+    /// Create a project that has only the unprotected environment `default`
     #[command(after_help = "Example: guardian project create shop --display-name 'Web shop'")]
     Create(CreateArgs),
     /// Change the display name, the quotas or the retention of the history
@@ -61,16 +67,16 @@ pub enum ProjectCommand {
     Delete(DeleteArgs),
 }
 
-/// `guardian project create`.
+/// `guardian project init` and `guardian project create`.
 #[derive(Args, Debug)]
 pub struct CreateArgs {
     /// Name: a-z, 0-9 and -
-    name: String,
-    /// Display name
+    pub(super) name: String,
+    /// Display name of a new project
     #[arg(long, value_name = "TEXT")]
-    display_name: Option<String>,
+    pub(super) display_name: Option<String>,
     #[command(flatten)]
-    change: DirectChangeArgs,
+    pub(super) change: DirectChangeArgs,
 }
 
 /// `guardian project delete`.
@@ -129,6 +135,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         invocation.target.require_project(name, "the command")?;
     }
     match command {
+        ProjectCommand::Init(args) => Box::pin(project_init::run(invocation, args)).await,
         ProjectCommand::List => {
             let projects =
                 whole(invocation.call(Method::GET, &["projects"])?).pages::<ProjectBody>().all().await?;

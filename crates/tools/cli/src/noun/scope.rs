@@ -2,14 +2,25 @@
 
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
+use crate::prompt;
 use guardian_client::api::Code;
 use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::failure::Result;
 
-/// Warns if `--env` is given but the access is not limited as it suggests. This is no refusal, because scripts may pass
-/// `--env` to every command.
-pub fn warn_of_ignored_option(invocation: &Invocation, environments: &[String]) {
-    let Some(name) = invocation.target.explicit_environment() else { return };
-    if environments != [name] {
+/// Handles an `--env` that seems to limit an access to which `--only-env` gives other `environments`. At a terminal, the
+/// user may choose that limit. Otherwise this only warns, because scripts may pass `--env` to every command.
+pub fn offer_limit(invocation: &Invocation, environments: &mut Vec<String>) -> Result {
+    let Some(name) = invocation.target.explicit_environment() else { return Ok(()) };
+    if environments.is_empty()
+        && prompt::is_terminal()
+        && prompt::ask(&format!(
+            "This gives access to all environments. Limit it to {name}, as --only-env does?"
+        ))?
+    {
+        environments.push(name.to_owned());
+    }
+
+    if *environments != [name] {
         let reached =
             if environments.is_empty() { "all environments".to_owned() } else { environments.join(", ") };
         note(&format!(
@@ -18,6 +29,7 @@ pub fn warn_of_ignored_option(invocation: &Invocation, environments: &[String]) 
             inert(&reached)
         ));
     }
+    Ok(())
 }
 
 /// Warns if `--env` is given to a command that cannot limit its access to environments. `reach` says what applies.

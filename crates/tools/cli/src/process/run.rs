@@ -37,7 +37,13 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
         values = FollowedValues::open(invocation, args) => values?,
         status = signals.end() => return Ok(status),
     };
-    let mut values = RunningValues::new(followed, args).await?;
+    let mut values = RunningValues::new(followed, args).await.map_err(|failure| {
+        // The command may start without a cluster, so it does not ask which environments exist.
+        if failure.status == exit::NOT_FOUND && invocation.target.has_assumed_environment() {
+            return failure.or_advise("this is about the environment default; choose another with --env");
+        }
+        failure
+    })?;
     let mut child = values.start().await?;
     let mut earliest = Instant::now();
     let is_stopping = |child: &Child| args.restarts() && child.received(&SHUTDOWN).is_some();

@@ -9,4 +9,4 @@ mod target;
 
 pub use file::{Context, ContextFile, store_context};
 pub use options::{ExplicitTarget, Options, with_options};
-pub use target::Target;
+pub use target::{DEFAULT_ENVIRONMENT, Target};

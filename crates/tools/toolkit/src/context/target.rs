@@ -11,9 +11,12 @@ use guardian_client::{
 use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use user_files::fs;
 
+/// The environment of a command for which nobody has chosen one.
+pub const DEFAULT_ENVIRONMENT: &str = "default";
 /// The environment variables for the credential: an API key or an access token, or the path of a file with one.
 const TOKEN: &str = "GUARDIAN_TOKEN";
 const TOKEN_FILE: &str = "GUARDIAN_TOKEN_FILE";
@@ -32,6 +35,7 @@ pub struct Target {
     context: Context,
     /// The source of short-lived tokens, which all clients of the command share.
     short_lived: OnceLock<ShortLivedCredential>,
+    has_assumed_environment: AtomicBool,
 }
 
 impl Target {
@@ -40,13 +44,23 @@ impl Target {
         let file = ContextFile::read()?;
         let name = options.context.clone().or_else(|| file.content.current.clone());
         let context = name.as_ref().map(|name| file.get(name).cloned()).transpose()?.unwrap_or_default();
-        Ok(Self { options: options.clone(), file, name, context, short_lived: OnceLock::new() })
+        Ok(Self::new(options, file, name, context))
     }
 
     /// The target for a settings file with its own context. Paths are relative to the folder of the file.
     pub fn of_settings(options: &Options, context: Context, path: &Path) -> Self {
-        let file = ContextFile::empty(path.to_owned());
-        Self { options: options.clone(), file, name: None, context, short_lived: OnceLock::new() }
+        Self::new(options, ContextFile::empty(path.to_owned()), None, context)
+    }
+
+    fn new(options: &Options, file: ContextFile, name: Option<String>, context: Context) -> Self {
+        Self {
+            options: options.clone(),
+            file,
+            name,
+            context,
+            short_lived: OnceLock::new(),
+            has_assumed_environment: AtomicBool::new(false),
+        }
     }
 
     /// Uses this credential instead of those of the environment variables and the context.
@@ -87,11 +101,20 @@ impl Target {
 
     /// The name of the environment; `default` if neither the options nor the context name one.
     pub fn environment_name(&self) -> &str {
-        self.options
-            .environment
-            .as_ref()
-            .or(self.context.environment.as_ref())
-            .map_or("default", String::as_str)
+        self.chosen_environment().unwrap_or_else(|| {
+            self.has_assumed_environment.store(true, Ordering::Relaxed);
+            DEFAULT_ENVIRONMENT
+        })
+    }
+
+    /// The environment that the option, its variable or the context names.
+    pub fn chosen_environment(&self) -> Option<&str> {
+        self.options.environment.as_deref().or(self.context.environment.as_deref())
+    }
+
+    /// Whether the command has needed an environment so far, although none was chosen.
+    pub fn has_assumed_environment(&self) -> bool {
+        self.has_assumed_environment.load(Ordering::Relaxed)
     }
 
     /// The value of `--env`. The variable and the context are only defaults, and do not count.
@@ -182,6 +205,12 @@ impl Target {
             return ca_of_variable(Path::new(&path)).map(Some);
         }
         self.context.ca_file.as_ref().map(|path| self.read(path)).transpose()
+    }
+
+    /// The file from which [`Self::ca`] reads.
+    pub fn ca_file(&self) -> Option<PathBuf> {
+        let of_variable = env::var_os(CA_FILE).filter(|path| !path.is_empty()).map(PathBuf::from);
+        of_variable.or_else(|| self.context.ca_file.as_ref().map(|path| self.file.resolve(path)))
     }
 
     fn credential(&self) -> Result<Credential> {

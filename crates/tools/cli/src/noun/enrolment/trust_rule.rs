@@ -110,8 +110,8 @@ fn warn(name: &str, issuer: &str, claims: &BTreeMap<String, String>) -> bool {
     true
 }
 
-async fn create(invocation: &Invocation, args: NewTrustRuleArgs) -> Result {
-    scope::warn_of_ignored_option(invocation, &args.access.environments);
+async fn create(invocation: &Invocation, mut args: NewTrustRuleArgs) -> Result {
+    scope::offer_limit(invocation, &mut args.access.environments)?;
     let mut claims = BTreeMap::new();
     for (name, value) in args.claims {
         if claims.insert(name.clone(), value).is_some() {

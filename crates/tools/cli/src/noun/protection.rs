@@ -1,0 +1,113 @@
+//! The automatic policy that `guardian project init` and `guardian env protect` give an environment.
+
+use super::policy::describe;
+use crate::change::DirectChangeArgs;
+use crate::complete;
+use crate::invocation::{Confirmation, Invocation};
+use clap::Args;
+use guardian_client::api::{Code, PolicyBody, PolicyPut, RolloutPlanBody, StageBody, UntestedBody};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::warnings;
+
+const FIRST_STAGE_PERCENT: u8 = 5;
+const BAKE_SECONDS: u32 = 60;
+const GUARD_SECONDS: u32 = 300;
+
+/// `guardian env protect`.
+#[derive(Args, Debug)]
+pub struct ProtectArgs {
+    /// Name of the environment
+    #[arg(add = complete::environments())]
+    name: String,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// Protects an environment that has no policy. An existing policy is only shown.
+pub async fn protect(invocation: &Invocation, ProtectArgs { name, change }: ProtectArgs) -> Result {
+    let environment = invocation.project()?.environment(&name);
+    match environment.call(Method::GET, &["policy"]).json::<PolicyBody>().await {
+        Ok(policy) => return show_existing(invocation, &policy),
+        Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
+        Err(error) => return Err(error.into()),
+    }
+
+    require_support(&environment).await?;
+    let done = |_: &PolicyBody| Confirmation::new(&name, confirmation(&name));
+    invocation.change(creation(&environment), &change.into(), done).await.map_err(|failure| {
+        match failure.code {
+            Some(Code::VersionConflict) => failure
+                .advise(format!("somebody has just given it a policy; see `guardian policy show {name}`")),
+            _ => failure,
+        }
+    })
+}
+
+fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
+    let name = &policy.environment;
+    invocation.out.remark(&format!("{name} has a policy already, so nothing was changed."))?;
+    invocation.out.value(policy, name, || describe(policy))?;
+
+    if policy.min_plan.is_none() {
+        invocation.hint(&format!(
+            "note: this policy demands no stages. To add them: guardian policy set {name} --min-stages \
+             {FIRST_STAGE_PERCENT}% --min-guard {}m --allow-untested --automatic --propose --wait",
+            GUARD_SECONDS / 60
+        ));
+    } else if !policy.automatic {
+        advise_automatic(invocation, name);
+    }
+    Ok(())
+}
+
+/// Tells how to make a policy with a minimum plan automatic.
+pub(super) fn advise_automatic(invocation: &Invocation, name: &str) {
+    invocation.hint(&format!(
+        "note: the policy is not automatic, so each change needs --propose, and even a kill takes stages. To make it \
+         automatic: guardian policy set {name} --automatic --propose --wait"
+    ));
+}
+
+/// The call that stores the policy, on the condition that the environment has none.
+pub(super) fn creation(environment: &EnvironmentClient) -> Call {
+    let stage = |percent| {
+        let mut stage = StageBody::new(BAKE_SECONDS);
+        stage.percent = Some(percent);
+        stage
+    };
+    let mut plan = RolloutPlanBody::new(vec![stage(FIRST_STAGE_PERCENT), stage(100)]);
+    plan.guard_seconds = Some(GUARD_SECONDS);
+    plan.untested = Some(UntestedBody::Allow);
+
+    let mut policy = PolicyPut::new(0);
+    policy.min_plan = Some(plan);
+    policy.automatic = Some(true);
+    environment.call(Method::PUT, &["policy"]).precondition(CallPrecondition::Version(0)).body(&policy)
+}
+
+pub(super) fn confirmation(name: &str) -> String {
+    format!(
+        "Protected {name}: a change goes to {FIRST_STAGE_PERCENT}% of the instances first, and is undone if they fail."
+    )
+}
+
+/// Fails if the cluster cannot store an automatic policy yet. The environment need not exist, because a node checks
+/// the body and the format version first. Any other refusal is left to the change itself.
+pub(super) async fn require_support(environment: &EnvironmentClient) -> Result {
+    let tried = warnings::silently(creation(environment).query("dry_run", true).send()).await;
+    let Err(error) = tried else { return Ok(()) };
+
+    let failure = Failure::from(error);
+    if failure.problem.is_none() {
+        return Err(failure);
+    }
+    let is_older_release = failure.status == exit::USAGE && failure.message().contains("automatic");
+    if !is_older_release && failure.code != Some(Code::UpgradeIncomplete) {
+        return Ok(());
+    }
+    let text = "the cluster cannot store an automatic policy until format version 6 is active, so nothing was changed";
+    Err(Failure::new(exit::CONFLICT, text)
+        .advise("upgrade all members to this release, and then run `guardian cluster activate`"))
+}
