@@ -35,7 +35,7 @@ async fn an_emergency_change_mentions_its_alert_once() {
         ("import prod.ndjson --mode merge", 1),
     ] {
         let printed = notes(&shell, &format!("{line} --emergency outage"));
-        assert_eq!(printed.matches("another user must acknowledge").count(), count, "{line}: {printed}");
+        assert_eq!(printed.matches("until it is acknowledged").count(), count, "{line}: {printed}");
     }
     assert_eq!(notes(&shell, "set web 2 --env default"), "");
 }

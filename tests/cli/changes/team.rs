@@ -87,6 +87,14 @@ impl<'a> Background<'a> {
         .await;
     }
 
+    /// Sends TERM, and waits for the end.
+    pub async fn terminate(self) -> CommandOutput {
+        let id = self.child.id().to_string();
+        let sent = self.shell.command("sh".as_ref(), &["-c", "kill $0", &id]).status();
+        assert!(sent.expect("sh can be run").success(), "the command still runs");
+        self.end().await
+    }
+
     pub async fn end(mut self) -> CommandOutput {
         let status =
             until("the command ends", EVENTUALLY, async || self.child.try_wait().expect("a status")).await;

@@ -22,7 +22,7 @@ async fn an_environment_that_overrides_the_change_has_no_canary() {
     let planned = fleet.shell.run_line("set db 0 --stages 10% --dry-run").ok();
     assert!(planned.contains("Instances by stage: 1, 3."), "{planned}");
     let message = fleet.shell.run_line(&format!("set db 0 {STAGED}")).fails(13);
-    assert!(message.contains(" in prod: rejected: "), "{message}");
+    assert!(message.contains("rejected the change: web-prod-"), "{message}");
     assert_eq!(fleet.starts("", 0), 1);
     assert_eq!(fleet.starts("web-staging", 5), 3, "none has restarted");
 }

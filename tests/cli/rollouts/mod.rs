@@ -1,7 +1,9 @@
 //! Rollouts, the fleet and contracts.
 
+mod automatic;
 mod contracts;
 mod exceptions;
+mod exemptions;
 mod fleet;
 mod groups;
 mod locks;

@@ -29,7 +29,8 @@ async fn the_wait_follows_each_stage_to_the_end() {
     );
 
     let mut set = Background::start(shell, "set web 2 --stages zone=a+manual --bake 0 --wait");
-    set.prints("1 pending, 1 stable").await;
+    set.prints("stage 1 of 2: waiting").await;
+    fleet.shows(1, "1 pending, 1 stable").await;
     assert!(shell.run_line("change list").ok().contains("stage 1 of 2"));
     fleet.report("web-1", applied("a", 1));
     set.prints("stage 1 of 2: manual; 1 applied, 1 stable. ").await;
@@ -41,7 +42,8 @@ async fn the_wait_follows_each_stage_to_the_end() {
     fleet.report("web-1", applied("a", 1));
     fleet.report("web-2", json!({"labels": {"zone": "b"}}));
     shell.run_line("change advance 1").ok();
-    set.prints("; 1 applied, 1 pending. ").await;
+    set.prints("stage 2 of 2: ").await;
+    fleet.shows(1, "1 applied, 1 pending").await;
     assert_eq!(shell.run_line("get web").ok(), "1");
     fleet.report("web-2", applied("b", 1));
 
@@ -58,7 +60,8 @@ async fn a_rejection_ends_the_wait_with_13_and_names_the_instance() {
     let fleet = two_zones().await;
     let shell = &fleet.shell;
     let mut set = Background::start(shell, "set web 2 --stages zone=a --wait -o json");
-    set.prints("1 pending").await;
+    set.prints("stage 1 of 2").await;
+    fleet.shows(1, "1 pending").await;
     let changes = json!([{"id": 1, "state": "rejected", "reason": HOSTILE}]);
     fleet.report("web-1", json!({"labels": {"zone": "a"}, "changes": changes}));
     let ended = set.end().await;
@@ -69,7 +72,8 @@ async fn a_rejection_ends_the_wait_with_13_and_names_the_instance() {
         [ended.fails(13), shell.run_line("change follow 1").fails(13), fleet.shows(1, "stopped").await];
     for text in texts {
         assert!(text.contains("request 1 was aborted: "), "{text}");
-        assert!(text.contains(&format!("web-1 in default: rejected: {HARMLESS}")), "{text}");
+        let has_reason = |line: &str| line.starts_with("  web-1 in default: ") && line.ends_with(HARMLESS);
+        assert!(text.lines().any(has_reason), "{text}");
         assert!(!text.contains(['\u{1b}', '\u{202e}']), "{text:?}");
     }
     let alerts = shell.run_line("alert list").ok();
@@ -90,8 +94,8 @@ async fn a_rollout_outlives_its_wait_and_locks_its_key() {
     assert!(shell.run_line("change advance 1").fails(4).contains("guardian change show 1"));
 
     let drawn = on_terminal(shell, "", "change follow 1 --wait-timeout 0");
-    assert!(drawn.out.contains("1      zone=a  1m    1          running"), "{drawn:?}");
-    assert!(drawn.out.contains("\u{1b}[2K") && drawn.status == 15, "the table is erased: {drawn:?}");
+    assert!(drawn.out.starts_with("stage 1 of 2: waiting"), "{drawn:?}");
+    assert!(drawn.out.contains("\u{1b}[2K") && drawn.status == 15, "the line is erased: {drawn:?}");
 
     shell.run_line("pull -f config").ok();
     shell.write("config/default/web.json", "3");
@@ -124,6 +128,7 @@ async fn a_minimum_plan_says_what_to_type_and_survives_other_changes() {
     assert!(message.contains("`guardian policy show default`"), "{message}");
     let message = shell.run_line("set web 2").fails(4);
     assert!(!message.contains("propose=true"), "{message}");
+    assert!(message.contains("by themselves: guardian policy set default --automatic"), "{message}");
     let options = message.split_once("repeat the command with ").and_then(|(_, rest)| rest.split('.').next());
     fleet.report("web-1", json!({"labels": {"zone": "a"}}));
     let mut set = Background::start(shell, &format!("set web 2 {}", options.expect(&message)));

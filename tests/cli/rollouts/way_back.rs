@@ -11,7 +11,7 @@ async fn the_guard_undoes_a_change_that_fails_after_its_last_stage() {
     fleet.start("web", "default/db", 2).await;
     let shell = &fleet.shell;
     let mut set = Background::start(shell, "set db 20 --stages 100% --bake 0 --guard 10m --wait");
-    set.prints("guard: watching").await;
+    set.prints("guard: ").await;
     assert_eq!(shell.run_line("get db").ok(), "20");
     assert!(shell.run_line("rollout list").ok().contains("\n1   guarded  default/db"));
     assert!(shell.run_line("rollout abort 1").fails(4).contains("guardian change undo 1"));
@@ -36,7 +36,7 @@ async fn a_guard_that_cannot_undo_fails_the_wait_too() {
     fleet.start("web", "default/db", 1).await;
     let shell = &fleet.shell;
     let mut set = Background::start(shell, "set db 20 --stages 100% --bake 0 --guard 10m --wait");
-    set.prints("guard: watching").await;
+    set.prints("guard: ").await;
     shell.run_line(r#"schema set pool {"minimum":20}"#).ok();
     shell.write("harmful", "20\n");
     let message = set.end().await.fails(13);

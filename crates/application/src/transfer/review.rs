@@ -60,7 +60,10 @@ impl Import {
         let is_plain =
             self.ctx.route == ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
         let now = self.tools.replica.now();
-        let impact = view.state.impact_of(&self.subjects, now);
+        let mut impact = view.state.impact_of(&self.subjects, now);
+        // An environment stands for its configs here, so the impact cannot tell that only documents change.
+        impact.is_automatic = view.state.are_stages_automatic(&impact.demands)
+            && planned.iter().all(|record| matches!(record.action, ImportAction::Config { .. }));
         if let Some(refusal) = impact.refusal(false).filter(|_| is_plain) {
             self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }

@@ -2,6 +2,7 @@
 //! several on request.
 
 use crate::change::ReviewArgs;
+use crate::change_call::ChangeCall;
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
@@ -48,6 +49,11 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
         *total = Some(next);
         return;
     };
+    let allows_automatic = |impact: &ImpactBody| {
+        impact.automatic || impact.policies.iter().all(|policy| policy.min_plan.is_none())
+    };
+    total.automatic =
+        (total.automatic || next.automatic) && allows_automatic(total) && allows_automatic(&next);
     total.approvals_needed = total.approvals_needed.max(next.approvals_needed);
     if let Some(next) = next.readers {
         add_readers(&mut total.readers, next);
@@ -101,7 +107,7 @@ impl BatchArgs {
             let failure = Failure::usage("a change request is one transaction, so it cannot have --batches");
             return Err(failure.advise("propose the change in parts, with --prefix"));
         }
-        let dry_run = |after| review.attach(self.batch(call, after)).query("dry_run", true).send();
+        let dry_run = async |after| Box::pin(ChangeCall::from(self.batch(call, after)).preview(review)).await;
         let first = dry_run(None).await.map_err(advised)?;
         let mut answer = first.json::<DryRunAnswer<TransactionAnswer>>()?;
         let mut impact = first.impact()?;
@@ -143,12 +149,13 @@ impl BatchArgs {
         let mut all: TransactionAnswer = first.json()?;
         let mut done = 1;
         while self.batches && !all.results.is_empty() && planned != Some(done) {
-            let next = review.attach(self.batch(call, last_key(&all)));
-            let next: TransactionAnswer = next.json().await.map_err(|error| {
+            let sent = invocation.submit(self.batch(call, last_key(&all)), review, Failure::from).await;
+            let sent = sent.map_err(|failure| {
                 let configs = counted(&all.results.len(), "config");
-                let transactions = counted(&done, "transaction");
-                Failure::from(error).detail(format!("already changed: {configs} in {transactions}"))
+                failure.detail(format!("already changed: {configs} in {}", counted(&done, "transaction")))
             })?;
+            let Some(next) = sent else { return Ok(None) };
+            let next: TransactionAnswer = next.json()?;
             if next.results.is_empty() {
                 break;
             }

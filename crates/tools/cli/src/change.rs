@@ -7,8 +7,12 @@ use clap::{ArgGroup, ArgMatches, Args, Command, FromArgMatches, Id};
 use guardian_client::{Call, ProposalOptions};
 use guardian_toolkit::given_time::GivenTime;
 use std::ops::{Deref, DerefMut};
+use std::time::Duration;
 
 const HEADING: &str = "Protected environments";
+/// How long a change waits for the rollouts in its way, with `--wait` and without it.
+const START_TIMEOUT_ASKED: Duration = Duration::from_hours(24);
+const START_TIMEOUT_UNASKED: Duration = Duration::from_hours(1);
 
 /// The options of a change that a policy can concern.
 #[derive(Args, Clone, Debug, Default)]
@@ -92,6 +96,9 @@ pub struct ReviewArgs {
     pub emergency: Option<String>,
     #[arg(skip)]
     pub rollout: RolloutTerms,
+    /// False for a command that builds these options itself, and has no `--emergency`.
+    #[arg(skip = true)]
+    pub offers_emergency: bool,
 }
 
 /// The options of a change to documents: those of `T`, and those of rollouts. `--wait` needs no proposal here.
@@ -143,7 +150,7 @@ impl<T: Args + AsMut<ReviewArgs>> Args for WithRollout<T> {
         let command = T::augment_args(command).mut_arg("wait", |wait| {
             wait.requires(Resettable::<Id>::Reset)
                 .conflicts_with(Resettable::<Id>::Reset)
-                .help("Wait for the approvals, the rollout and the instances that read the change")
+                .help("Wait for the approvals, the rollout, its guard and the instances that read the change")
         });
         StagingArgs::augment_args(command).mut_group("proposal", |group| group.args(StagingArgs::PROPOSING))
     }
@@ -166,8 +173,27 @@ impl ReviewArgs {
 
     /// The options for a schema or an environment that changes along with documents.
     pub fn without_plan(&self) -> Self {
-        let rollout = RolloutTerms { plan: None, waive: Vec::new(), ..self.rollout };
+        let rollout = RolloutTerms { plan: None, options: None, waive: Vec::new(), ..self.rollout };
         Self { rollout, ..self.clone() }
+    }
+
+    /// The options with which a command submits its request by itself.
+    pub fn as_request(&self) -> Self {
+        Self { propose: true, ..self.clone() }
+    }
+
+    /// How long the change may wait for a lock, or for a place among the rollouts.
+    pub fn start_timeout(&self) -> Duration {
+        self.rollout.wait_timeout.unwrap_or(if self.wait {
+            START_TIMEOUT_ASKED
+        } else {
+            START_TIMEOUT_UNASKED
+        })
+    }
+
+    /// The sentence that follows the announcement of a wait, with its leading space.
+    pub fn emergency_offer(&self) -> &'static str {
+        if self.offers_emergency { " If it cannot wait, use --emergency REASON." } else { "" }
     }
 
     /// Adds the options to a change or to its dry run.

@@ -1,12 +1,16 @@
 //! One run of a client command: its target and its output.
 
+use crate::automatic;
 use crate::change::{ChangeArgs, ReviewArgs};
+use crate::change_call::{ChangeCall, impact_of};
 use crate::hints::HintOptions;
-use crate::lock_check::require_unlocked;
+use crate::key_rollout::KeyRollout;
 use crate::output::{Output, note, unpermitted_line};
+use crate::prompt::is_terminal;
 use crate::proposal;
 use crate::readers::{ChangedConfigs, revision_of};
 use crate::secret;
+use futures_util::future::LocalBoxFuture;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
 use guardian_toolkit::context::{Options, Target};
@@ -100,13 +104,19 @@ impl Invocation {
         if let Some(config) = &config {
             Box::pin(secret::after_write(self, config)).await;
         }
-        if !args.review.wait {
-            return printed;
+        if config.as_ref().is_some_and(|config| config.unchanged == Some(true)) {
+            Box::pin(KeyRollout::warn(self, key)).await;
+            if !args.review.wait {
+                return printed;
+            }
         }
+
         // A document that is unchanged has an older revision than the response.
         let revision = config.map(|config| config.meta.revision);
         let missing = || Failure::new(exit::FAILED, "the change was made, but the response has no revision");
-        let revision = revision.or_else(|| revision_of(&answer)).ok_or_else(missing)?;
+        let Some(revision) = revision.or_else(|| revision_of(&answer)) else {
+            return if args.review.wait { Err(missing()) } else { printed };
+        };
         let changed = ChangedConfigs::one(revision, self.target.environment_name(), key);
         self.await_readers(&args.review, &changed, printed).await
     }
@@ -130,9 +140,20 @@ impl Invocation {
         changed: &ChangedConfigs,
         printed: Result,
     ) -> Result {
+        if is_terminal()
+            && !review.proposes()
+            && review.emergency.is_none()
+            && let Some(name) = Box::pin(changed.unprotected_environment(project)).await
+        {
+            self.hint(&format!(
+                "note: {name} is not protected, so its instances get changes all at once. To roll them out in stages: \
+                 guardian env protect {name}"
+            ));
+        }
         if !review.wait {
             return printed;
         }
+
         let reached = changed.await_readers(&self.target, project, review.rollout.wait_timeout).await?;
         if reached.is_empty() && review.proposes() {
             return printed;
@@ -144,7 +165,7 @@ impl Invocation {
     pub async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
-            let answer = args.review.attach(call).query("dry_run", true).send().await?;
+            let answer = Box::pin(ChangeCall::from(call).preview(&args.review)).await?;
             return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref()).map(|()| None);
         }
         let review = &args.review;
@@ -168,33 +189,67 @@ impl Invocation {
         self.out.value(&answer, &name, || text)
     }
 
-    /// Makes or proposes a change. Returns `None` if it became a change request, which is printed and, with `--wait`,
-    /// applied. `explain` turns a refusal of the call into a failure.
+    /// Makes or proposes a change. Under automatic policies, rolls it out. Returns `None` if it became any other change
+    /// request, which is printed and, with `--wait`, applied. `explain` turns a refusal of the call into a failure.
     pub async fn submit(
         &self,
         call: Call,
         review: &ReviewArgs,
-        explain: impl FnOnce(Error) -> Failure,
+        explain: impl Fn(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
-        require_unlocked(&call, review).await?;
-        match review.attach(call).send().await {
-            Ok(answer) => {
-                // Only a dry run has an impact.
-                if !matches!(answer.impact(), Ok(Some(_))) {
-                    self.changed(review);
-                }
-                Ok(Some(answer))
+        self.submit_change(&call.into(), review, &explain).await
+    }
+
+    /// As [`Self::submit`], also for an import.
+    pub fn submit_change<'a>(
+        &'a self,
+        call: &'a ChangeCall,
+        review: &'a ReviewArgs,
+        explain: &'a dyn Fn(Error) -> Failure,
+    ) -> LocalBoxFuture<'a, Result<Option<ApiResponse>>> {
+        Box::pin(async move {
+            let (review, probe) = call.with_policy_plan(review).await.map_err(explain)?;
+            let review = &review;
+            let roll_out =
+                async || Box::pin(automatic::roll_out(self, call, review, explain)).await.map(Some);
+            if !review.only_proposes()
+                && probe.as_ref().and_then(impact_of).as_ref().is_some_and(automatic::is_due)
+            {
+                return roll_out().await;
             }
-            Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
-            Err(error) => Err(explain(error)),
-        }
+
+            // A request that waited for a lock would be stale afterwards.
+            if review.wait
+                && review.proposes()
+                && review.at.is_none()
+                && let Some(lock) = call.lock().await
+            {
+                return Err(lock.into());
+            }
+
+            match call.send(review).await {
+                Ok(answer) => {
+                    // Only a dry run has an impact.
+                    if impact_of(&answer).is_none() {
+                        self.changed(review);
+                    }
+                    Ok(Some(answer))
+                }
+                Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
+                Err(error) if automatic::is_demanded(&error) => roll_out().await,
+                Err(error) => Err(explain(error)),
+            }
+        })
     }
 
     /// After an emergency change, reminds of its alert.
-    pub fn changed(&self, review: &ReviewArgs) {
+    fn changed(&self, review: &ReviewArgs) {
         if review.emergency.is_some() {
             self.alert_note.call_once(|| {
-                self.hint("note: an emergency change opens an alert, which another user must acknowledge: guardian alert list");
+                self.hint(
+                    "note: an emergency change opens an alert, which stays open until it is acknowledged: guardian \
+                     alert list",
+                );
             });
         }
     }

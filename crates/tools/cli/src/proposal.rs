@@ -1,20 +1,22 @@
 //! A change request after its submission: prints it, applies it, and follows it to its end.
 
 use crate::change::ReviewArgs;
-use crate::hints::HintOptions;
+use crate::interruption::interruptible;
 use crate::invocation::Invocation;
-use crate::lock_check::lock_text;
+use crate::locks::lock_text;
 use crate::output::{
-    LiveStatus, RolloutView, comment_text, guard_state, is_in_progress, note, parse_time, request_status,
+    LiveStatus, RolloutView, comment_text, is_in_progress, note, parse_time, request_status,
 };
 use crate::prompt::{confirm, is_terminal};
 use crate::readers::ChangedConfigs;
 use crate::staging::warn_of_gaps;
+use crate::verdict::ending;
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_client::{Error, Method, ProjectClient};
 use guardian_toolkit::advice::{self, is_outage};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use operating_system::signals::SignalDeferral;
 use std::time::Duration;
 use time::OffsetDateTime;
 use tokio::time::Instant;
@@ -26,6 +28,8 @@ const PAUSE_MAX: Duration = Duration::from_secs(2);
 pub const PAUSE_ROLLING: Duration = Duration::from_millis(500);
 /// How much longer than its bake time and its timeout a stage may last, because it is paused, manual or blocked.
 const STAGE_GRACE: Duration = Duration::from_hours(24);
+/// A rollout often waits for a moment. Only after this time does the progress say what for.
+const EXPLAINED_AFTER: Duration = Duration::from_secs(15);
 /// How long the wait goes on after the expiry, so that the cluster can report the end even if its clock differs.
 const EXPIRY_GRACE: Duration = Duration::from_mins(1);
 
@@ -136,6 +140,7 @@ fn warn_of_expiry(request: &ChangeRequestBody) {
 
 /// The wait for the end of a change request and of its guard.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct RequestWait<'a> {
     invocation: &'a Invocation,
     project: ProjectClient,
@@ -143,11 +148,15 @@ pub struct RequestWait<'a> {
     request: ChangeRequestBody,
     /// Whether to apply the request once it is ready. A scheduled one is always left to the cluster.
     pub applies: bool,
+    /// Whether the wait goes on while the guard watches.
+    pub awaits_guard: bool,
     /// Whether this command has submitted the request, and can submit it again.
     is_repeatable: bool,
     warns_at_start: bool,
     /// The limit that the user gave.
     timeout: Option<Duration>,
+    /// When the rollout was last seen in another phase than `waiting`.
+    waiting_since: Instant,
 }
 
 impl<'a> RequestWait<'a> {
@@ -163,16 +172,24 @@ impl<'a> RequestWait<'a> {
             project,
             request,
             applies: false,
+            awaits_guard: true,
             is_repeatable: false,
             warns_at_start: false,
             timeout,
+            waiting_since: Instant::now(),
         }
     }
 
     /// Waits and prints the result. Fails unless the request was applied, and its guard has found no failure.
     pub async fn run(mut self) -> Result {
-        self.poll().await?;
+        self.poll(SignalDeferral::begin()).await?;
         self.print_end(true).await
+    }
+
+    /// Waits, and returns the request without printing how it has ended.
+    pub async fn outcome(mut self, deferral: SignalDeferral) -> Result<ChangeRequestBody> {
+        self.poll(deferral).await?;
+        Ok(self.request)
     }
 
     /// Prints how the request has ended. The readers of a rollout have answered by then.
@@ -213,11 +230,15 @@ impl<'a> RequestWait<'a> {
     }
 
     fn has_ended(&self) -> bool {
-        self.request.state != "open" && !is_in_progress(&self.request) || self.request.stale
+        match self.request.state.as_str() {
+            "open" => self.request.stale,
+            "rolling" => false,
+            _ => !(self.awaits_guard && is_in_progress(&self.request)),
+        }
     }
 
     /// Reads the request until it has ended or is stale. Outlasts outages of the cluster, until the deadline.
-    async fn poll(&mut self) -> Result {
+    async fn poll(&mut self, deferral: SignalDeferral) -> Result {
         let id = self.request.id;
         let started = Instant::now();
         let mut status = LiveStatus::new(!self.invocation.target.is_verbose());
@@ -226,7 +247,12 @@ impl<'a> RequestWait<'a> {
         let mut stage_started = started;
         while !self.has_ended() {
             let stage = self.request.stage;
-            let outage = match self.step(&mut status).await {
+            let read = interruptible(&deferral, brief_request(&self.project, id)).await;
+            let stepped = match read.map_err(|interrupted| interrupted.advise(self.resume_advice()))? {
+                Ok(request) => self.step(request, &mut status).await,
+                Err(error) => Err(error),
+            };
+            let outage = match stepped {
                 Ok(()) if self.has_ended() => break,
                 Ok(()) => None,
                 Err(error) if is_outage(&error) => Some(Failure::from(error)),
@@ -247,14 +273,20 @@ impl<'a> RequestWait<'a> {
                     .note(&format!("warning: {}; still waiting for change request {id}", failure.message()));
             }
             is_away = outage.is_some();
-            tokio::time::sleep(pause).await;
+
+            let slept = interruptible(&deferral, tokio::time::sleep(pause)).await;
+            slept.map_err(|interrupted| interrupted.advise(self.resume_advice()))?;
             pause = (pause * 2).min(if is_in_progress(&self.request) { PAUSE_ROLLING } else { PAUSE_MAX });
         }
         Ok(())
     }
 
     fn resume_advice(&self) -> String {
-        let what = if self.request.state == "open" { "request stays open" } else { "rollout goes on" };
+        let what = match self.request.state.as_str() {
+            "open" => "request stays open",
+            "rolling" => "rollout goes on",
+            _ => "change is applied, and its guard goes on",
+        };
         format!("the {what}; to wait again: guardian change wait {}", self.request.id)
     }
 
@@ -293,10 +325,14 @@ impl<'a> RequestWait<'a> {
         })
     }
 
-    /// Reads the request, reports what is new, and applies the request if it is ready.
-    async fn step(&mut self, status: &mut LiveStatus) -> std::result::Result<(), Error> {
+    /// Reports what is new in the request as it was just read, and applies the request if it is ready.
+    async fn step(
+        &mut self,
+        request: ChangeRequestBody,
+        status: &mut LiveStatus,
+    ) -> std::result::Result<(), Error> {
         let id = self.request.id;
-        let before = std::mem::replace(&mut self.request, brief_request(&self.project, id).await?);
+        let before = std::mem::replace(&mut self.request, request);
         if self.request.comment_count > before.comment_count {
             self.print_comments(before.comment_count, status).await;
         }
@@ -307,10 +343,16 @@ impl<'a> RequestWait<'a> {
                 status.note(&format!("Change request {id} {}.", request_status(&self.request)));
             }
         }
+
+        if self.request.rollout.as_ref().is_none_or(|rollout| rollout.phase != "waiting") {
+            self.waiting_since = Instant::now();
+        }
         if let Some(view) =
             RolloutView::of(&self.request, &self.invocation.hints).filter(|_| !self.has_ended())
         {
-            status.show(view.state(), &view.line(), &view.block());
+            let is_stalled = self.waiting_since.elapsed() > EXPLAINED_AFTER;
+            let line = view.line(is_stalled);
+            status.show(view.state(is_stalled), &line, std::slice::from_ref(&line));
         }
         Ok(())
     }
@@ -362,27 +404,4 @@ impl<'a> RequestWait<'a> {
             status.note(&comment_text(&whole.names, comment));
         }
     }
-}
-
-/// The failure for a request that will never be applied, or whose guard has found a failure.
-fn ending(request: &ChangeRequestBody, hints: &HintOptions) -> Option<Failure> {
-    let id = request.id;
-    let failure = |status| Failure::new(status, format!("change request {id} {}", request_status(request)));
-    let stopped = |consequence: &str| {
-        let details = RolloutView::of(request, hints).map(RolloutView::failures).unwrap_or_default();
-        let advice = format!("{consequence}; see more: guardian rollout show {id}");
-        details.into_iter().fold(failure(exit::ABORTED), Failure::detail).advise(advice)
-    };
-    Some(match request.state.as_str() {
-        "applied" => match guard_state(request)? {
-            "undone" => stopped("all readers return to the earlier configs"),
-            "failed" => stopped("the change is still in force until you correct it"),
-            _ => return None,
-        },
-        "open" => failure(exit::STALE).advise(advice::of_stale(id)),
-        "rejected" | "withdrawn" => failure(exit::REJECTED),
-        "expired" => failure(exit::EXPIRED),
-        "aborted" => stopped("the cohort returns to the stable configs"),
-        _ => failure(exit::FAILED),
-    })
 }

@@ -2,7 +2,7 @@
 
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, named, note, span, tally};
 use guardian_client::api::{
-    ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody,
+    ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody, PolicyBody,
     REPORT_WITHIN_MS_MAX, RejectedKeyBody, TransactionAnswer,
 };
 use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
@@ -125,6 +125,25 @@ impl ChangedConfigs {
         let reach = self.reach(project).await.map_err(unknown)?;
         let wait = ReaderWait { project, revision: self.revision, reach, live: BTreeSet::new() };
         wait.run(LiveStatus::new(!target.is_verbose()), timeout.unwrap_or(TIMEOUT_DEFAULT)).await
+    }
+
+    /// An environment with live readers of the change, if no policy concerns the change. It is only for a hint, so a
+    /// sample of the instances is enough.
+    pub async fn unprotected_environment(&self, project: &ProjectClient) -> Option<String> {
+        let policies = project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await.ok()?;
+        let reach = self.reach(project).await.ok()?;
+        if policies.iter().any(|policy| reach.contains_key(&policy.environment)) {
+            return None;
+        }
+
+        for (environment, keys) in reach {
+            let call = instances_call(project, &environment, keys.as_ref());
+            let (list, _) = list_instances(call, SAMPLE_SIZE).await.ok()?;
+            if list.items.iter().any(|instance| instance.state != "lost" && reads(instance, keys.as_ref())) {
+                return Some(environment);
+            }
+        }
+        None
     }
 
     /// After a rollout, names the readers that still lack the change. The rollout has decided the exit status.
@@ -274,7 +293,7 @@ impl ReaderWait<'_> {
     /// Whether one of the first instances that are behind is still awaited. After an error, the whole list decides.
     async fn has_pending_sample(&self) -> bool {
         for (environment, keys) in &self.reach {
-            let call = self.list_call(environment, keys.as_ref()).query("state", "behind");
+            let call = instances_call(self.project, environment, keys.as_ref()).query("state", "behind");
             let Ok((list, _)) = list_instances(call, SAMPLE_SIZE).await else { return false };
 
             let mut answers = ReaderAnswers::default();
@@ -288,16 +307,11 @@ impl ReaderWait<'_> {
         false
     }
 
-    fn list_call(&self, environment: &str, keys: Option<&BTreeSet<String>>) -> Call {
-        let only = keys.filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
-        self.project.environment(environment).call(Method::GET, &["instances"]).query_if("key", only)
-    }
-
     async fn read(&mut self, status: &mut LiveStatus) -> std::result::Result<ReaderAnswers, Error> {
         let mut answers = ReaderAnswers::default();
         let mut hidden = Vec::new();
         for (environment, keys) in &self.reach {
-            let call = self.list_call(environment, keys.as_ref());
+            let call = instances_call(self.project, environment, keys.as_ref());
             let (list, revision) = match list_instances(call, usize::MAX).await {
                 Err(error)
                     if error.code() == Some(Code::Forbidden) && hidden.len() + 1 < self.reach.len() =>
@@ -334,6 +348,11 @@ impl ReaderWait<'_> {
         }
         Ok(answers)
     }
+}
+
+fn instances_call(project: &ProjectClient, environment: &str, keys: Option<&BTreeSet<String>>) -> Call {
+    let only = keys.filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
+    project.environment(environment).call(Method::GET, &["instances"]).query_if("key", only)
 }
 
 fn reads(instance: &InstanceBody, keys: Option<&BTreeSet<String>>) -> bool {

@@ -75,7 +75,8 @@ fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
     Some(match code {
         Code::ApprovalRequired if number("approvals_needed") == Some(0) => format!(
             "repeat the command with --propose --wait. It needs no approval, and documents roll out with the plan \
-             that `guardian policy show {environment}` shows"
+             that `guardian policy show {environment}` shows. To let commands do that by themselves: guardian policy \
+             set {environment} --automatic --propose --wait"
         ),
         Code::PlanTooLoose => format!(
             "see the minimum plan with `guardian policy show {environment}`; to get it, replace --stages and the other \
@@ -85,7 +86,7 @@ fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
             let id = number("change_request").map_or("ID".to_owned(), |id| id.to_string());
             format!(
                 "wait for its end with `guardian change follow {id}`, or undo it with `guardian change abort {id}`; \
-                 then repeat the command"
+                 then repeat the command. If it cannot wait, use --emergency REASON"
             )
         }
         Code::ContractViolated => {

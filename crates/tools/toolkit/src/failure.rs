@@ -32,6 +32,8 @@ pub struct Failure {
     pub code: Option<Code>,
     /// The change request whose rollout locks what the command would change.
     pub locked_by: Option<u64>,
+    /// Whether the command waits for that rollout unasked, as under automatic policies.
+    pub awaits_lock: bool,
     /// The refusal by the server.
     pub problem: Option<Box<ProblemBody>>,
     message: String,
@@ -47,6 +49,7 @@ impl Failure {
             status,
             code: None,
             locked_by: None,
+            awaits_lock: false,
             problem: None,
             message: message.into(),
             details: Vec::new(),
@@ -163,6 +166,7 @@ impl From<Error> for Failure {
             status,
             code: error.code(),
             locked_by: advice::locking_request(&error),
+            awaits_lock: false,
             problem: error.problem().cloned().map(Box::new),
             message,
             details: error.problem().map(details).unwrap_or_default(),

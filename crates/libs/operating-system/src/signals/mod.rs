@@ -1,9 +1,12 @@
 //! The signals that a supervisor receives, with their origin: a signal from the terminal has already reached the
 //! command, and must not be forwarded.
 
+mod deferred;
 #[cfg(target_os = "linux")]
 mod linux;
 mod portable;
+
+pub use deferred::SignalDeferral;
 
 use nix::sys::signal::{SigSet, Signal as MaskedSignal};
 use rustix::process::Signal;

@@ -1,6 +1,7 @@
 //! `guardian copy` and `guardian move`: give a config another key, in all environments.
 
 use crate::change::{ChangeArgs, WithRollout};
+use crate::change_call::ChangeCall;
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
@@ -76,8 +77,9 @@ impl CopyArgs {
 
     /// Prints a dry run, and returns its revision.
     async fn preview(&self, invocation: &Invocation, body: &CopyBody) -> Result<u64> {
-        let call = self.change.review.attach(call(invocation, body)?).query("dry_run", true);
-        let response = call.send().await.map_err(|error| self.advised(error))?;
+        let call = ChangeCall::from(call(invocation, body)?);
+        let response =
+            Box::pin(call.preview(&self.change.review)).await.map_err(|error| self.advised(error))?;
         let answer: DryRunAnswer<TransactionAnswer> = response.json()?;
         invocation.out.dry_run(&answer.dry_run, response.impact()?.as_ref())?;
         Ok(answer.body.revision)

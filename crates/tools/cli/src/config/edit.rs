@@ -9,10 +9,11 @@ use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::{note, pretty};
 use crate::readers::ChangedConfigs;
+use crate::staging::require_plan;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document};
-use guardian_client::{Call, CallPrecondition, Error, Method};
+use guardian_client::{Call, CallPrecondition, Method};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -51,6 +52,7 @@ struct Draft {
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
     let environment = invocation.environment()?;
+    require_plan(&invocation.project()?, &args.review.rollout).await?;
     let read = || ConfigUpdate::read(&environment, &args.key, None, &args.review);
     let mut base = suggest(&environment, &args.key, read().await).await?;
     let syntax = if args.json || !yaml::is_exact(&base.config.content) { Syntax::Json } else { Syntax::Yaml };
@@ -74,25 +76,22 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
         let content = document::parse(&draft.text, syntax, "the document");
         let failure = match content.and_then(|content| save(&args, &base, content)) {
             Err(failure) => failure,
-            Ok(call) => match call.json::<ConfigBody>().await {
-                Ok(config) => {
-                    invocation.changed(&args.review);
+            Ok(call) => match submit(invocation, &call, &args.review).await {
+                Ok(Some(config)) => {
                     let done = written(&config);
                     let printed = invocation.out.value(&config, &done.name, || done.text);
                     Box::pin(crate::secret::after_write(invocation, &config)).await;
                     let changed = ChangedConfigs::one(config.meta.revision, environment.name(), &args.key);
                     return invocation.await_readers(&args.review, &changed, printed).await;
                 }
-                Err(Error::Proposed(request)) => {
-                    return invocation.proposed(*request, &args.review).await.inspect_err(|_| draft.keep());
-                }
-                Err(error) if error.code() == Some(Code::VersionConflict) => {
+                Ok(None) => return Ok(()),
+                Err(failure) if failure.code == Some(Code::VersionConflict) => {
                     let newest = read().await.inspect_err(|_| draft.keep())?;
                     draft.merge_with_newest(&base.config, &newest.config).inspect_err(|_| draft.keep())?;
                     base = newest;
                     continue;
                 }
-                Err(error) => Failure::from(error),
+                Err(failure) => failure,
             },
         };
         if !matches!(failure.status, exit::INVALID | exit::USAGE) || failure.code == Some(Code::PlanTooLoose)
@@ -104,6 +103,13 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
         draft.remarks =
             [failure.message().to_owned()].into_iter().chain(failure.details().iter().cloned()).collect();
     }
+}
+
+/// Returns the config, unless the change became a change request.
+async fn submit(invocation: &Invocation, call: &Call, review: &ReviewArgs) -> Result<Option<ConfigBody>> {
+    let attempt = async || invocation.submit(call.another(), review, Failure::from).await;
+    let answer = invocation.when_unlocked(review, attempt).await?;
+    Ok(answer.map(|answer| answer.json()).transpose()?)
 }
 
 fn show(document: &Document, syntax: Syntax) -> Result<String> {
@@ -125,7 +131,7 @@ fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Cal
     } else {
         update.call(Method::PUT).body(&ConfigPut::new(new)).precondition(CallPrecondition::Version(version))
     };
-    Ok(args.review.attach(call).query_if("message", args.message.as_ref()))
+    Ok(call.query_if("message", args.message.as_ref()))
 }
 
 /// The merge patch with the changes of the user.

@@ -5,6 +5,7 @@
 
 use super::pointer::uncover;
 use crate::change::ReviewArgs;
+use crate::change_call::ChangeCall;
 use crate::readers::revision_of;
 use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
@@ -154,8 +155,8 @@ impl<'a> ConfigUpdate<'a> {
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
         let dry_run = async |call: Call| -> Result<Document> {
-            let call = call.precondition(precondition);
-            Ok(review.attach(call).query("dry_run", true).json::<ConfigBody>().await?.content)
+            let call = ChangeCall::from(call.precondition(precondition));
+            Ok(Box::pin(call.preview(review)).await?.json::<ConfigBody>()?.content)
         };
         let shown = match dry_run(self.put(&layer, Some(LayerModeBody::Merge))?).await {
             // These members may be what breaks the schema. An empty layer shows the document of the base.

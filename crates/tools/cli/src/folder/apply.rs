@@ -16,6 +16,7 @@ use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
+use crate::staging::require_plan;
 use clap::Args;
 use guardian_client::api::{Code, PlanStepBody, PolicyBody};
 use guardian_client::{Method, ProjectClient};
@@ -60,6 +61,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
         if plan.is_empty() {
+            invocation.warn_of_rollouts(&project).await;
             return plan.print(invocation);
         }
         if !yes {
@@ -74,7 +76,11 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
         let message = args.message.as_deref();
         let review = ReviewArgs::clone(&args.review);
-        plan.apply(PlanSubmission { invocation, project: &project, message, review }, "Applied").await
+        plan.apply(
+            PlanSubmission { invocation, project: &project, message, review, has_proposed: false },
+            "Applied",
+        )
+        .await
     };
     invocation.when_unlocked(&args.review, attempt).await
 }
@@ -84,6 +90,7 @@ impl Plan {
     /// only the remaining changes.
     pub async fn apply(&self, mut submission: PlanSubmission<'_>, verb: &str) -> Result {
         if submission.review.proposes() {
+            require_plan(submission.project, &submission.review.rollout).await?;
             self.require_proposable(&submission.review)?;
         }
         let mut etags = Vec::new();
@@ -111,7 +118,7 @@ impl Plan {
         withheld::check(submission.invocation, submission.project, &bases).await;
         let text = format!("{verb}: {}.", self.counts(|action| format!("{action}d")));
         match &submission.review {
-            review if !review.proposes() => {
+            review if !review.only_proposes() && !submission.has_proposed => {
                 let PlanSubmission { invocation, project, .. } = submission;
                 invocation.await_readers_in(project, review, &changed, invocation.out.text(&text)).await
             }
@@ -122,7 +129,7 @@ impl Plan {
 
     /// Another base reaches all instances at once. With a plan, it is refused unless somebody must approve it.
     async fn require_stageable(&self, project: &ProjectClient, review: &ReviewArgs) -> Result {
-        if review.rollout.plan.is_none() {
+        if review.rollout.plan.is_none() && !review.rollout.lacks_stages() {
             return Ok(());
         }
         for EnvironmentDifference { name, .. } in

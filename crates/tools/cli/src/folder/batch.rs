@@ -1,6 +1,7 @@
 //! Transactions of many changes.
 
 use super::change::PlannedChange;
+use crate::change_call::is_automatic;
 use guardian_client::api::{Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
 use guardian_toolkit::failure::{Failure, Result};
@@ -84,15 +85,18 @@ pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
     Ok(response)
 }
 
-/// If the caller may not make the change, checks it as a proposal.
+/// Checks the change as a proposal if the caller may not make it, or if `apply` would wait for its lock.
 async fn send_or_propose(call: Call) -> std::result::Result<ApiResponse, Error> {
-    match call.clone().send().await {
+    let proposal = call.another().as_proposal(&ProposalOptions::default());
+    match call.send().await {
         Err(refusal) if refusal.code() == Some(Code::Forbidden) => {
-            let proposal = call.another().as_proposal(&ProposalOptions::default());
             proposal.send().await.map_err(|error| match error.code() {
                 Some(Code::Forbidden | Code::UnknownParameter | Code::UpgradeIncomplete) => refusal,
                 _ => error,
             })
+        }
+        Err(refusal) if refusal.code() == Some(Code::RolloutInProgress) => {
+            proposal.send().await.ok().filter(is_automatic).ok_or(refusal)
         }
         answer => answer,
     }

@@ -12,6 +12,8 @@ pub struct PlanSubmission<'a> {
     pub project: &'a ProjectClient,
     pub message: Option<&'a str>,
     pub review: ReviewArgs,
+    /// Whether a change became a request that was printed. One that an automatic policy has rolled out does not count.
+    pub has_proposed: bool,
 }
 
 impl PlanSubmission<'_> {
@@ -19,7 +21,7 @@ impl PlanSubmission<'_> {
     pub async fn send(
         &mut self,
         call: Call,
-        explain: impl FnOnce(Error) -> Failure,
+        explain: impl Fn(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
         self.submit(call, &self.review.without_plan(), explain).await
     }
@@ -28,7 +30,7 @@ impl PlanSubmission<'_> {
     pub async fn send_documents(
         &mut self,
         call: Call,
-        explain: impl FnOnce(Error) -> Failure,
+        explain: impl Fn(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
         self.submit(call, &self.review.clone(), explain).await
     }
@@ -37,10 +39,11 @@ impl PlanSubmission<'_> {
         &mut self,
         call: Call,
         review: &ReviewArgs,
-        explain: impl FnOnce(Error) -> Failure,
+        explain: impl Fn(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
         let answer = self.invocation.submit(call, review, explain).await?;
         if answer.is_none() {
+            self.has_proposed = true;
             // A request can be replaced only once.
             self.review.replaces = None;
         }

@@ -115,7 +115,13 @@ impl Migration {
         }
         confirm(&format!("Import this into the project {}?", project.name()), yes)?;
         plan.apply(
-            PlanSubmission { invocation, project: &project, message, review: review.clone() },
+            PlanSubmission {
+                invocation,
+                project: &project,
+                message,
+                review: review.clone(),
+                has_proposed: false,
+            },
             "Imported",
         )
         .await

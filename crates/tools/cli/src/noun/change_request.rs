@@ -44,6 +44,7 @@ pub enum ChangeRequestVerb {
     Approve(ApproveArgs),
     /// Apply an approved request, or start its rollout
     #[command(after_help = "Example: guardian change apply 7")]
+    #[command(mut_arg("wait_timeout", |limit| limit.requires("wait")))]
     Apply(ApplyArgs),
     /// Refuse a request
     #[command(after_help = "Example: guardian change reject 7 -m 'not before the sale'")]
@@ -76,7 +77,8 @@ pub enum ChangeRequestVerb {
     Undo(Box<UndoArgs>),
     /// Submit the content of an aborted request again, and start it unless it needs an approval
     ///
-    /// The new request keeps the plan, the waivers, the reason, and the times that are still ahead.
+    /// The new request keeps the plan, the waivers, the reason, and the times that are still ahead. Under an automatic
+    /// policy, the command follows the rollout.
     #[command(after_help = "Example: guardian change retry 7 --wait")]
     #[command(mut_arg("wait", |wait| wait.help("Wait for the approvals, and follow the rollout")))]
     Retry(ApplyArgs),
@@ -126,7 +128,6 @@ pub struct SubmitArgs {
 
 /// `guardian change apply` and `guardian change retry`.
 #[derive(Args, Debug)]
-#[command(mut_arg("wait_timeout", |limit| limit.requires("wait")))]
 pub struct ApplyArgs {
     #[command(flatten)]
     pub request: IdArg,
@@ -283,7 +284,7 @@ pub fn targets(request: &ChangeRequestBody) -> String {
     if request.target_count > 1 { format!("{name} and {} more", request.target_count - 1) } else { name }
 }
 
-pub fn page(invocation: &Invocation, request: &ChangeRequestBody) -> Result<String> {
+fn page(invocation: &Invocation, request: &ChangeRequestBody) -> Result<String> {
     Ok(request_page(request, &invocation.target.console_url(&request.console_path)?, &invocation.hints))
 }
 
@@ -302,13 +303,19 @@ async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     body.not_before = timestamp(args.at).or(body.not_before);
     body.not_after = timestamp(args.not_after).or(body.not_after);
     body.replaces = args.replaces.or(body.replaces);
-    let rollout = args.staging.terms(body.plan).map_err(Failure::usage)?;
-    body.plan = rollout.plan.clone();
+    let mut rollout = args.staging.terms(body.plan.take()).map_err(Failure::usage)?;
     body.waive.extend(rollout.waive.iter().cloned());
     invocation.target.refuse_environment("the operations")?;
 
-    let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
     let project = invocation.project()?;
+    if rollout.lacks_stages() {
+        let tried =
+            project.call(Method::POST, &["changes"]).body(&body).query("dry_run", true).send().await?;
+        rollout.build_on(tried.impact()?.as_ref()).map_err(Failure::usage)?;
+    }
+    body.plan = rollout.plan.clone();
+
+    let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
     invocation
         .when_unlocked(&review, async || {
             invocation.proposed(project.submit_change(&body).await?, &review).await

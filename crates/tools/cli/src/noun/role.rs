@@ -20,7 +20,7 @@ pub enum RoleCommand {
     Get(NameArg),
     /// Create or change a role
     #[command(
-        after_help = "Example: guardian role set deployer --permission config:document:read --permission config:document:write"
+        after_help = "Example: guardian role set deployer --permission config:document:read --permission config:document:write --permission change:request:propose"
     )]
     Set(SetArgs),
     /// Delete a role

@@ -1,9 +1,11 @@
 //! `guardian rollout`: shows and steers the rollouts of configs. A rollout has the id of its change request.
 
-use super::change_request::{ActionArgs, IdArg, act, page, print_status, state, targets};
+use super::change_request::{ActionArgs, IdArg, act, print_status, state, targets};
 use super::whole;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, RolloutView, actor_name, ago, inert, is_in_progress, note, request_status};
+use crate::output::{
+    ListTable, RolloutView, actor_name, ago, inert, is_in_progress, note, request_status, rollout_page,
+};
 use crate::proposal::{RequestWait, brief_request};
 use crate::staging::{WaitLimitArg, warn_of_gaps};
 use clap::{Args, Subcommand};
@@ -19,7 +21,9 @@ pub enum RolloutVerb {
     /// List the rollouts and guards in progress, with what each waits for. With --env, those that reach that environment
     #[command(after_help = "Example: guardian rollout list --all")]
     List(RolloutListArgs),
-    /// Show the stages, groups, measures, signals and checks of a rollout, and what it waits for or why it stopped
+    /// Show the stages of a rollout, what it waits for or why it stopped, and the evidence that does not pass
+    ///
+    /// `guardian change show` also has the plan, the diffs, and the values of all measures, signals and checks.
     #[command(visible_alias = "get", after_help = "Example: guardian rollout show 7")]
     Show(IdArg),
     /// Follow a rollout and its guard to the end, without starting it
@@ -84,7 +88,8 @@ pub async fn run(invocation: &Invocation, command: RolloutVerb) -> Result {
         RolloutVerb::Show(IdArg { id }) => {
             let whole = invocation.project()?.change_request(id).await?;
             let request = ChangeRequestBody { effects: None, comments: None, checks: None, ..whole };
-            let text = page(invocation, &request)?;
+            let link = invocation.target.console_url(&request.console_path)?;
+            let text = rollout_page(&request, &targets(&request), &link, &invocation.hints);
             invocation.out.value(&request, &id.to_string(), || text)
         }
         RolloutVerb::Wait(args) => wait(invocation, args, false).await,

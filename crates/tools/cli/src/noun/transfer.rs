@@ -2,6 +2,7 @@
 
 use super::import_secrets::ImportedSecrets;
 use crate::change::{ReviewArgs, WithRollout};
+use crate::change_call::ChangeCall;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, MigrationOptions, System};
@@ -9,21 +10,16 @@ use crate::output::{Progress, impact_lines, note};
 use crate::readers::ChangedConfigs;
 use crate::secret::{SuspectReport, withheld};
 use clap::{Args, ValueEnum};
-use futures_util::stream;
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
-use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient};
+use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::document;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
-/// Size of the chunks in which a file is sent.
-const CHUNK_BYTES: usize = 64 * 1024;
-const MEDIA_TYPE: &str = "application/x-ndjson";
 /// Typical size of one line in an export, excluding its document.
 const LINE_BYTES: u64 = 100;
 /// Timeout for estimating the size of an export or a backup.
@@ -135,7 +131,6 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     let secrets = ImportedSecrets::inspect(&mut text, args.seal, SuspectReport::new(invocation, &project))?;
     secrets.report_unpermitted(&project, &args.review).await;
 
-    let text = Arc::new(text);
     let mode = match args.mode {
         Mode::Create => "create",
         Mode::Merge => "merge",
@@ -143,15 +138,15 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     };
     let call = project.call(Method::POST, &["import"]).query("mode", mode);
     let call = call.query_if("bases", args.change_bases.then_some("change"));
-    let call = call.query_if("dry_run", args.dry_run.then_some(true)).query_if("message", args.message);
-    let attempt = async || match upload(args.review.attach(call.another()), text.clone()).await {
-        Err(Error::Proposed(request)) => invocation.proposed(*request, &args.review).await.map(|()| None),
-        sent => Ok(Some(sent?)),
+    let call = ChangeCall::import(call.query_if("message", args.message), text);
+    let sent = if args.dry_run {
+        Some(Box::pin(call.preview(&args.review)).await?)
+    } else {
+        let attempt = async || invocation.submit_change(&call, &args.review, &Failure::from).await;
+        invocation.when_unlocked(&args.review, attempt).await?
     };
-    let Some(sent) = invocation.when_unlocked(&args.review, attempt).await? else { return Ok(()) };
-    if !args.dry_run {
-        invocation.changed(&args.review);
-    }
+    let Some(sent) = sent else { return Ok(()) };
+
     let answer = sent.json::<ImportReportBody>()?;
     let impact = sent.impact()?;
     let demands: String =
@@ -176,18 +171,6 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         return printed;
     }
     invocation.await_readers(&args.review, &ChangedConfigs::any(answer.revision), printed).await
-}
-
-/// Sends the text of an export, and shows the progress.
-async fn upload(call: Call, text: Arc<String>) -> std::result::Result<ApiResponse, Error> {
-    let progress = Arc::new(Progress::bytes("Importing", Some(text.len() as u64)));
-    let seen = progress.clone();
-    let body = stream::iter((0..text.len()).step_by(CHUNK_BYTES).map(move |start| {
-        let chunk = text.as_bytes()[start..text.len().min(start + CHUNK_BYTES)].to_vec();
-        seen.add(chunk.len() as u64);
-        Ok(chunk)
-    }));
-    call.upload(MEDIA_TYPE, body).await
 }
 
 /// The text of the file, if it is a whole export.

@@ -3,6 +3,7 @@
 use super::change_request::{ApplyArgs, IdArg};
 use super::rollout::note_still_running;
 use super::state_advice::advised;
+use crate::automatic::{AutomaticRollout, is_due};
 use crate::change::{ChangeArgs, ReviewArgs, WithRollout};
 use crate::invocation::Invocation;
 use crate::readers::{ChangedConfigs, revision_of};
@@ -10,6 +11,7 @@ use crate::staging::RolloutTerms;
 use clap::Args;
 use guardian_client::api::ChangeRequestBody;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::{exit, warnings};
 
 /// `guardian change undo`.
 #[derive(Args, Debug)]
@@ -39,9 +41,31 @@ pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
 pub async fn retry(invocation: &Invocation, args: &ApplyArgs) -> Result {
     let rollout = RolloutTerms { wait_timeout: args.limit.duration(), ..RolloutTerms::default() };
     let review = ReviewArgs { wait: args.wait, rollout, ..ReviewArgs::default() };
-    let attempt = async || {
-        let made = args.request.post(invocation, "retry")?.json().await.map_err(Failure::from);
-        invocation.proposed(advised(invocation, args.request.id, "retry", made).await?, &review).await
+    invocation
+        .when_unlocked(&review, async || Box::pin(attempt_retry(invocation, args.request, &review)).await)
+        .await
+}
+
+async fn attempt_retry(invocation: &Invocation, old: IdArg, review: &ReviewArgs) -> Result {
+    let send = async |is_dry_run: bool| {
+        let call = old.post(invocation, "retry")?.query_if("dry_run", is_dry_run.then_some(true));
+        let made = call.json::<ChangeRequestBody>().await.map_err(Failure::from);
+        advised(invocation, old.id, "retry", made).await
     };
-    invocation.when_unlocked(&review, attempt).await
+    let tried = warnings::silently(send(true)).await?;
+    if !(tried.ready && is_due(&tried.impact)) {
+        return invocation.proposed(send(false).await?, review).await;
+    }
+
+    let rollout = AutomaticRollout::new(invocation, review)?;
+    let applied = if let Some(id) = tried.locked_by {
+        let mut lock =
+            Failure::new(exit::CONFLICT, format!("the rollout of change request {id} locks this change"));
+        lock.locked_by = Some(id);
+        rollout.join(lock, Some(&tried.impact)).await?
+    } else {
+        rollout.run(send(false).await?).await?
+    };
+    let id = applied.id.to_string();
+    invocation.out.value(&applied, &id, || format!("Retried change request {} as {id}.", old.id))
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Without a terminal, an unchanged status is repeated after this time, with its present numbers.
-const REPEAT_AFTER: Duration = Duration::from_secs(30);
+const REPEAT_AFTER: Duration = Duration::from_mins(1);
 
 /// The status of a wait. It is removed from the terminal when the wait ends.
 #[derive(Debug)]

@@ -12,7 +12,7 @@ const BARS_MAX: usize = 15;
 /// A table with a row for each measure, or only the summary if nothing was measured.
 pub fn measure_table(group: &CohortGroupBody) -> Vec<String> {
     if group.measures.iter().all(|measure| measure.cohort.is_none() && highest(measure).is_none()) {
-        return measure_summary(group);
+        return folded_measures(group);
     }
 
     let table = ListTable::new("measures", "MEASURE", |measure: &MeasureResultBody| inert(&measure.name))
@@ -28,19 +28,29 @@ pub fn measure_table(group: &CohortGroupBody) -> Vec<String> {
     lines
 }
 
-/// Which measures have passed, are untested or ignored, and a warning for each that was worse.
-pub fn measure_summary(group: &CohortGroupBody) -> Vec<String> {
-    let line = |label: &str, states: &[&str]| {
+/// A line for each measure that is worse, and one for all others.
+pub fn folded_measures(group: &CohortGroupBody) -> Vec<String> {
+    let clause = |verb: &str, states: &[&str]| {
         let names = named(in_states(group, states).map(|measure| measure.name.clone()))?;
-        Some(format!("{label} for {}: {names}.", place(group)))
+        Some(format!("{verb} {names}"))
     };
-    let lines = [
-        line("Passed", &["passing"]),
-        line("Untested", &["untested", "pending"]),
-        line("Ignored", &["ignored"]),
+    let clauses = [
+        clause("passes", &["passing"]),
+        clause("has too little data for", &["untested", "pending"]),
+        clause("ignores", &["ignored"]),
     ];
-    let warnings = worse_measures(group).map(|text| format!("warning: {text}"));
-    lines.into_iter().flatten().chain(warnings).collect()
+    let clauses: Vec<String> = clauses.into_iter().flatten().collect();
+
+    let others = (!clauses.is_empty()).then(|| format!("{} {}.", place(group), clauses.join("; ")));
+    worse_measures(group).map(|text| format!("Measure {text}")).chain(others).collect()
+}
+
+/// What the author of an applied change should know: the measures that were worse, and an error rate that is unknown.
+pub fn measure_warnings(group: &CohortGroupBody) -> impl Iterator<Item = String> {
+    let is_idle = in_states(group, &["untested", "pending"]).any(|measure| measure.name == "errors");
+    let idle = is_idle
+        .then(|| format!("note: {} reported too few requests or jobs to judge its error rate", place(group)));
+    worse_measures(group).map(|text| format!("warning: {text}")).chain(idle)
 }
 
 /// Such as `duration of web in prod is worse: 400ms, stable 50ms, before 48ms`.
@@ -140,12 +150,22 @@ mod tests {
     }
 
     #[test]
-    fn the_summary_says_what_was_shown_and_what_was_not() {
+    fn only_a_worse_measure_gets_a_line_of_its_own() {
         let expected = [
-            "Passed for web in prod: errors.",
-            "Untested for web in prod: cpu.",
-            "warning: duration of web in prod is worse: 400ms, stable 50ms",
+            "Measure duration of web in prod is worse: 400ms, stable 50ms",
+            "web in prod passes errors; has too little data for cpu.",
         ];
-        assert_eq!(measure_summary(&group()), expected);
+        assert_eq!(folded_measures(&group()), expected);
+    }
+
+    #[test]
+    fn an_applied_change_warns_only_of_worse_measures_and_of_an_unknown_error_rate() {
+        let mut group = group();
+        let worse = "warning: duration of web in prod is worse: 400ms, stable 50ms";
+        assert_eq!(measure_warnings(&group).collect::<Vec<_>>(), [worse]);
+
+        "untested".clone_into(&mut group.measures[0].state);
+        let idle = "note: web in prod reported too few requests or jobs to judge its error rate";
+        assert_eq!(measure_warnings(&group).collect::<Vec<_>>(), [worse, idle]);
     }
 }

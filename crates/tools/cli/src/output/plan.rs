@@ -87,7 +87,8 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
             let stages: Vec<String> = readers.stages.iter().map(u32::to_string).collect();
             lines.push(format!("Instances by stage: {}.", stages.join(", ")));
         }
-        if let Some(at) = readers.stages.iter().position(|count| *count == 0) {
+        let skips_bakes = impact.automatic && readers.instances == 0;
+        if let Some(at) = readers.stages.iter().position(|count| *count == 0).filter(|_| !skips_bakes) {
             let unless = if readers.instances == 0 { ", unless the plan has --allow-untested" } else { "" };
             lines.push(format!(
                 "warning: stage {} has no instance, and cannot pass without one{unless}",

@@ -26,7 +26,7 @@ fn approvals(count: u32) -> String {
 }
 
 /// What a policy demands of a change, in sentences.
-fn demands(policy: &PolicyDemandBody) -> Vec<String> {
+fn demands(policy: &PolicyDemandBody, is_automatic: bool) -> Vec<String> {
     let name = &policy.environment;
     let required = policy.approvals_required;
     let approvals =
@@ -35,14 +35,21 @@ fn demands(policy: &PolicyDemandBody) -> Vec<String> {
     let freeze =
         freeze.map(|freeze| format!("{name} is frozen until {}: {}", freeze.until, inert(&freeze.reason)));
     let plan = policy.min_plan.as_ref().map(|plan| {
-        format!("{name} is protected: changes to documents need a rollout, at least {}.", stages_text(plan))
+        let stages = stages_text(plan);
+        if is_automatic {
+            format!("{name} is protected: the change would be rolled out, with at least the stages {stages}.")
+        } else {
+            format!("{name} is protected: changes to documents need a rollout, at least {stages}.")
+        }
     });
     plan.into_iter().chain(approvals).chain(freeze).collect()
 }
 
 /// What a change reaches and needs; empty if it concerns no instance, contract or policy.
 pub fn impact_lines(impact: &ImpactBody) -> Vec<String> {
-    let mut lines: Vec<String> = impact.policies.iter().flat_map(demands).collect();
+    let is_automatic = impact.automatic && impact.approvals_needed == 0;
+    let mut lines: Vec<String> =
+        impact.policies.iter().flat_map(|policy| demands(policy, is_automatic)).collect();
     if !lines.is_empty() && impact.environments.len() > 1 {
         lines.insert(0, format!("The change reaches {}.", impact.environments.join(", ")));
     }
@@ -64,6 +71,11 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         let reason =
             reason.map(|reason| format!(": {}", inert(reason.trim_end_matches('.')))).unwrap_or_default();
         return match request.applied_revision {
+            Some(revision) if request.rollout.as_ref().is_some_and(|rollout| rollout.skipped_bakes) => {
+                format!(
+                    "was applied{by} at revision {revision}, but nothing has tested it: no instance reads it"
+                )
+            }
             Some(revision) => {
                 let guard = request.guard.as_ref().map(guard_text).unwrap_or_default();
                 format!("was applied{by} at revision {revision}{guard}")
@@ -97,6 +109,7 @@ fn guard_text(guard: &GuardBody) -> String {
     let reason = reason.unwrap_or_default();
     match (guard.state.as_str(), guard.undone_revision) {
         (_, Some(revision)) => format!(", and undone at revision {revision}{reason}"),
+        _ if guard.untested => format!(", but its guard could not test it{reason}"),
         ("watching", _) => format!(", and its guard watches until {}", guard.ends_at),
         ("failed", _) => format!(", and its guard could not undo it{reason}"),
         ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),
@@ -134,21 +147,9 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
     facts.extend(request.plan.iter().flat_map(plan_facts));
     facts.push(("Waives", inert(&request.waive.join(", "))));
     facts.extend([("Digest", request.digest.clone()), ("Link", link.to_owned())]);
-    let mut page = format!("Change request {} {}.", request.id, request_status(request));
+    let mut page = page_head(request, &facts, RolloutView::of(request, hints).map(RolloutView::block));
+
     // Writing to a `String` cannot fail.
-    for (label, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
-        let _ = write!(page, "\n{label:<9} {value}");
-    }
-    let progress = match RolloutView::of(request, hints) {
-        Some(view) => {
-            let unstaged = request.impact.readers.iter().flat_map(unstaged_lines).collect();
-            [view.block(), view.queries(), unstaged].concat()
-        }
-        None => reader_lines(&request.impact),
-    };
-    if !progress.is_empty() {
-        let _ = write!(page, "\n\n{}", progress.join("\n"));
-    }
     for (at, check) in request.checks.iter().flatten().enumerate() {
         let gap = if at == 0 { "\n" } else { "" };
         let mark = if check.passed { "yes" } else { "NO" };
@@ -165,6 +166,38 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         let _ = write!(page, "\n\n{}", comment_text(&request.names, comment));
     }
     page
+}
+
+/// What a person on call needs: why a rollout waits or has stopped, and the evidence that does not pass.
+pub fn rollout_page(request: &ChangeRequestBody, targets: &str, link: &str, hints: &HintOptions) -> String {
+    let Some(view) = RolloutView::of(request, hints) else { return request_page(request, link, hints) };
+    let author = actor_name(&request.names, &request.created_by);
+    let facts = [
+        ("Changes", inert(targets)),
+        ("Message", inert(&request.message)),
+        ("Author", format!("{author}, {}", ago(&request.created_at))),
+        ("Link", link.to_owned()),
+    ];
+    page_head(request, &facts, Some(view.folded_block()))
+}
+
+/// The status, the facts that have a value, and the progress or else the readers.
+fn page_head(request: &ChangeRequestBody, facts: &[(&str, String)], progress: Option<Vec<String>>) -> String {
+    let mut lines = vec![format!("Change request {} {}.", request.id, request_status(request))];
+    let known = facts.iter().filter(|(_, value)| !value.is_empty());
+    lines.extend(known.map(|(label, value)| format!("{label:<9} {value}")));
+
+    let progress = match progress {
+        Some(block) => {
+            block.into_iter().chain(request.impact.readers.iter().flat_map(unstaged_lines)).collect()
+        }
+        None => reader_lines(&request.impact),
+    };
+    if !progress.is_empty() {
+        lines.push(String::new());
+        lines.extend(progress);
+    }
+    lines.join("\n")
 }
 
 fn effect_text(effect: &EffectBody) -> String {

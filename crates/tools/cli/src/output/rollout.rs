@@ -2,13 +2,16 @@
 
 use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
 use super::evidence::{by_state, counts_text, group_lines, history_line, percentage, rounded, signal_text};
-use super::measures::{measure_summary, measure_table, worse_measures};
+use super::measures::{folded_measures, measure_table, measure_warnings, worse_measures};
 use super::plan::{bounds, cohort, untested_line};
 use super::table::ListTable;
 use super::{inert, parse_time};
 use crate::hints::HintOptions;
 use guardian_client::api::{ChangeRequestBody, CohortGroupBody, MetricResultBody, RolloutBody, SignalBody};
 use time::OffsetDateTime;
+
+/// Maximum number of instances whose reasons a verdict quotes.
+const REASONS_MAX: usize = 3;
 
 pub fn guard_state(request: &ChangeRequestBody) -> Option<&str> {
     request.guard.as_ref().map(|guard| guard.state.as_str())
@@ -50,40 +53,55 @@ impl<'a> RolloutView<'a> {
         Some(Self { request, rollout: request.rollout.as_deref()?, hints })
     }
 
-    /// The progress without times and values: it differs only if something has happened.
-    pub fn state(self) -> String {
-        let RolloutBody { phase, detail, checks, .. } = self.rollout;
-        let detail = if phase == "baking" { "" } else { detail };
-        let checks: Vec<_> = checks.iter().map(|check| (&check.state, check.failures)).collect();
-        let signals: Vec<_> = self.signals().map(|(_, signal)| &signal.state).collect();
-        let measures = self.rollout.groups.iter().flat_map(|group| &group.measures);
-        let worse: Vec<_> = measures
-            .filter(|measure| matches!(&*measure.state, "worse" | "warning"))
-            .map(|measure| &measure.name)
-            .collect();
-        let may_abort = self.rollout.earliest_abort_at.is_some();
-        format!(
-            "{} {phase} {may_abort} {detail} {} {checks:?} {signals:?} {worse:?}",
-            self.place(),
-            self.counts()
-        )
+    /// What a log should mention: it differs only in a new stage, or if something needs attention.
+    pub fn state(self, is_stalled: bool) -> String {
+        let phase = self.needs_attention(is_stalled).then_some(&self.rollout.phase);
+        let checks: Vec<_> = self.troubled_checks().map(|check| (&check.name, &check.state)).collect();
+        format!("{} {phase:?} {checks:?} {}", self.place(), self.first_symptom().is_some())
     }
 
-    /// The progress on one line.
-    pub fn line(self) -> String {
-        let checks = self.rollout.checks.iter().map(|check| format!("check {}", self.check(check)));
+    /// The progress on one line. `is_stalled`: whether the rollout has been waiting for a while.
+    pub fn line(self, is_stalled: bool) -> String {
+        let checks = self.troubled_checks().map(|check| format!("check {}", self.check(check)));
         let phase = self.phase(OffsetDateTime::now_utc());
-        let parts: Vec<String> = [phase, self.counts()]
-            .into_iter()
-            .chain(self.failing_signals())
-            .chain(self.worse_measures())
-            .chain(checks)
-            .collect();
-        format!("{}: {}. {}", self.place(), parts.join("; "), self.sentence())
+        let parts: Vec<String> =
+            [phase, self.counts()].into_iter().chain(self.first_symptom()).chain(checks).collect();
+
+        let line = format!("{}: {}", self.place(), parts.join("; "));
+        if self.needs_attention(is_stalled) { format!("{line}. {}", self.sentence()) } else { line }
     }
 
-    /// The server's sentence, the stages and the groups as tables, then the instances, measures, signals and checks.
+    /// Whether the progress needs the server's sentence. A symptom explains a wait by itself.
+    fn needs_attention(self, is_stalled: bool) -> bool {
+        let is_unexplained = is_stalled && self.first_symptom().is_none();
+        is_unexplained || !matches!(self.rollout.phase.as_str(), "waiting" | "baking")
+    }
+
+    /// The overview, then all measures, signals and checks with their values, and the queries as they were sent.
     pub fn block(self) -> Vec<String> {
+        let mut lines = self.overview();
+        lines.extend(self.rollout.groups.iter().flat_map(measure_table));
+        lines.extend(self.signals().flat_map(signal_lines));
+        lines.extend(self.rollout.checks.iter().flat_map(|check| self.check_lines(check)));
+        lines
+    }
+
+    /// As [`Self::block`], with only the names of what passes.
+    pub fn folded_block(self) -> Vec<String> {
+        let mut lines = self.overview();
+        lines.extend(self.signals().filter(|(_, signal)| is_failing(signal)).flat_map(signal_lines));
+        lines.extend(self.troubled_checks().flat_map(|check| self.check_lines(check)));
+        lines.extend(self.rollout.groups.iter().flat_map(folded_measures));
+
+        let passing = self.rollout.checks.iter().filter(|check| check.state == "passing");
+        lines.extend(
+            named(passing.map(|check| check.name.clone())).map(|names| format!("Passing checks: {names}.")),
+        );
+        lines
+    }
+
+    /// The server's sentence, the stages and the groups as tables, and the instances that have trouble.
+    fn overview(self) -> Vec<String> {
         let planned = |at: usize| self.request.plan.as_ref()?.stages.get(at);
         let rows = self.rollout.stages.iter().enumerate().map(|(at, stage)| {
             let has_begun_or_will = stage.state != "pending" || self.request.state == "rolling";
@@ -112,22 +130,23 @@ impl<'a> RolloutView<'a> {
 
         let counts_heading = if self.has_stopped() { "WHEN IT STOPPED" } else { "INSTANCES" };
         lines.extend(group_lines(&self.rollout.groups, counts_heading));
-        lines.extend(self.counts_line("Instances"));
+        // The row of a single group has the same counts.
+        lines.extend(self.counts_line().filter(|_| self.rollout.groups.len() != 1));
         for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
             lines.extend(self.instances(states).iter().map(|line| format!("  {line}")));
         }
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());
         lines.extend(untested_line(&self.rollout.untested));
-        lines.extend(self.rollout.groups.iter().flat_map(measure_table));
-        for (group, signal) in self.signals() {
-            lines.push(format!("Signal {}", signal_text(group, signal)));
-            lines.extend(history_line(&signal.history, percentage));
-        }
-        for check in &self.rollout.checks {
-            lines.push(format!("Check {}", self.check(check)));
-            lines.extend(history_line(&check.history, |value| rounded(value).to_string()));
-        }
+        lines
+    }
+
+    fn check_lines(self, check: &MetricResultBody) -> Vec<String> {
+        let mut lines = vec![format!("Check {}", self.check(check))];
+        lines.extend(history_line(&check.history, |value| rounded(value).to_string()));
+        lines.extend(
+            (!check.query.is_empty()).then(|| inert(&format!("Query {}: {}", check.name, check.query))),
+        );
         lines
     }
 
@@ -150,35 +169,39 @@ impl<'a> RolloutView<'a> {
         named(names).map(|names| format!("Still failing or hanging without the change: {names}."))
     }
 
-    /// What the rollout has shown, and what it has not.
+    /// What the author of an applied change should know. After skipped bakes, the status has said it.
     pub fn summary(self) -> Vec<String> {
-        self.rollout
-            .groups
-            .iter()
-            .flat_map(measure_summary)
-            .chain(untested_line(&self.rollout.untested))
-            .collect()
+        let untested = untested_line(&self.rollout.untested).filter(|_| !self.rollout.skipped_bakes);
+        self.rollout.groups.iter().flat_map(measure_warnings).chain(untested).collect()
     }
 
-    /// The instances, signals and checks that did not succeed, and what follows.
-    pub fn failures(self) -> Vec<String> {
-        let mut lines = self.instances(&["rejected", "lost", "restarted", "pending"]);
-        let checks =
-            self.rollout.checks.iter().filter(|check| matches!(&*check.state, "failing" | "no_data"));
-        lines.extend(checks.map(|check| format!("check {}", self.check(check))));
-        lines.extend(self.failing_signals());
-        lines.extend(self.worse_measures());
-        lines.extend(self.counts_line(&self.place()));
-        lines.extend(self.still_running());
+    /// What the reason of a stop leaves out: the words of the failed instances, and why a check has no data.
+    pub fn causes(self) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut quoted = Vec::new();
+        for instance in &self.rollout.instances {
+            if let Some(reason) = &instance.reason
+                && matches!(instance.state.as_str(), "rejected" | "lost" | "restarted")
+                && quoted.len() < REASONS_MAX
+                && !quoted.contains(&reason)
+            {
+                quoted.push(reason);
+                lines.push(inert(&format!("{} in {}: {reason}", instance.id, instance.environment)));
+            }
+        }
+
+        let without_data = self.rollout.checks.iter().filter(|check| check.state == "no_data");
+        lines.extend(without_data.map(|check| format!("check {}", self.check(check))));
         lines.extend(self.not_recovered());
-        lines.push(self.sentence());
         lines
     }
 
-    /// The queries as they were sent.
-    pub fn queries(self) -> Vec<String> {
-        let checks = self.rollout.checks.iter().filter(|check| !check.query.is_empty());
-        checks.map(|check| inert(&format!("Query {}: {}", check.name, check.query))).collect()
+    /// Such as `1 of 4 instances`; `None` if the stop has recorded no cohort.
+    pub fn cohort_size(self) -> Option<String> {
+        let counts = &self.rollout.counts;
+        let cohort = counts.applied + counts.pending + counts.rejected + counts.lost + counts.restarted;
+        let all = cohort + counts.stable + counts.sick;
+        (cohort > 0).then(|| format!("{cohort} of {}", counted(&all, "instance")))
     }
 
     fn instances(self, states: &[&str]) -> Vec<String> {
@@ -239,13 +262,13 @@ impl<'a> RolloutView<'a> {
     }
 
     /// `None` after a stop that has recorded no counts, such as an undo by a person.
-    fn counts_line(self, label: &str) -> Option<String> {
+    fn counts_line(self) -> Option<String> {
         if !self.has_stopped() {
-            return Some(format!("{label}: {}", self.counts()));
+            return Some(format!("Instances: {}", self.counts()));
         }
 
         let has_counts = by_state(&self.rollout.counts).iter().any(|(count, _)| *count > 0);
-        has_counts.then(|| format!("{label}, when it stopped: {}", self.counts()))
+        has_counts.then(|| format!("Instances, when it stopped: {}", self.counts()))
     }
 
     fn counts(self) -> String {
@@ -256,13 +279,17 @@ impl<'a> RolloutView<'a> {
         self.rollout.groups.iter().flat_map(|group| group.signals.iter().map(move |signal| (group, signal)))
     }
 
-    fn failing_signals(self) -> impl Iterator<Item = String> {
-        let failing = self.signals().filter(|(_, signal)| matches!(&*signal.state, "failing" | "shared"));
-        failing.map(|(group, signal)| format!("signal {}", signal_text(group, signal)))
+    /// One failing signal or worse measure. They often have the same cause, and `rollout show` has them all.
+    fn first_symptom(self) -> Option<String> {
+        let Some((group, signal)) = self.signals().find(|(_, signal)| is_failing(signal)) else {
+            return self.rollout.groups.iter().flat_map(worse_measures).next();
+        };
+        let rate = signal.rate.map_or("failing".to_owned(), |rate| format!("{} bad", percentage(rate)));
+        Some(inert(&format!("{} of {} is {rate}", signal.name, group.name)))
     }
 
-    fn worse_measures(self) -> impl Iterator<Item = String> {
-        self.rollout.groups.iter().flat_map(worse_measures)
+    fn troubled_checks(self) -> impl Iterator<Item = &'a MetricResultBody> {
+        self.rollout.checks.iter().filter(|check| matches!(&*check.state, "failing" | "no_data"))
     }
 
     fn check(self, result: &MetricResultBody) -> String {
@@ -277,6 +304,15 @@ impl<'a> RolloutView<'a> {
         ];
         inert(&format!("{}: {}", result.name, parts.into_iter().flatten().collect::<Vec<_>>().join(", ")))
     }
+}
+
+fn is_failing(signal: &SignalBody) -> bool {
+    matches!(&*signal.state, "failing" | "shared")
+}
+
+fn signal_lines((group, signal): (&CohortGroupBody, &SignalBody)) -> Vec<String> {
+    let line = format!("Signal {}", signal_text(group, signal));
+    [line].into_iter().chain(history_line(&signal.history, percentage)).collect()
 }
 
 #[cfg(test)]
@@ -319,7 +355,6 @@ mod tests {
         let block = RolloutView::of(&request(), &HintOptions::default()).expect("a rollout").block();
         let expected = [
             "web    prod         db     3      2 applied, 1 sick",
-            "Instances: 2 applied, 1 sick",
             "  web-3 in prod: sick: silent",
             "Signal http of web in prod: passing, 12% bad, limit 3%, before 1%, 240 events",
             "  ▁·█  over 10s: 1% to 12%, 1 of 3 out of bounds",
@@ -328,6 +363,45 @@ mod tests {
         ];
         assert_eq!(block[0], "It bakes.");
         assert_eq!(block[7..], expected);
+    }
+
+    #[test]
+    fn the_folded_block_has_values_only_for_what_fails() {
+        let mut request = request();
+        let evidence = |request: &ChangeRequestBody| {
+            RolloutView::of(request, &HintOptions::default()).expect("a rollout").folded_block().split_off(9)
+        };
+        assert!(evidence(&request)[0].starts_with("Check errors: failing, value 0.03333"));
+
+        let rollout = request.rollout.as_mut().expect("a rollout");
+        "passing".clone_into(&mut rollout.checks[0].state);
+        "failing".clone_into(&mut rollout.groups[0].signals[0].state);
+        let expected = [
+            "Signal http of web in prod: failing, 12% bad, limit 3%, before 1%, 240 events",
+            "  ▁·█  over 10s: 1% to 12%, 1 of 3 out of bounds",
+            "Passing checks: errors.",
+        ];
+        assert_eq!(evidence(&request), expected);
+
+        let line = RolloutView::of(&request, &HintOptions::default()).expect("a rollout").line(true);
+        assert_eq!(line, "stage 1 of 1: baking, 0s left; 2 applied, 1 sick; http of web is 12% bad");
+    }
+
+    #[test]
+    fn a_verdict_quotes_each_reason_once() {
+        let mut request = request();
+        let instance = |id: &str, state: &str, reason: &str| json!({"id": id, "environment": "prod", "state": state, "reason": reason});
+        let instances = json!([
+            instance("web-1", "rejected", "too small"),
+            instance("web-2", "rejected", "too small"),
+            instance("web-3", "sick", "silent"),
+            instance("web-4", "restarted", "out of memory"),
+        ]);
+        request.rollout.as_mut().expect("a rollout").instances =
+            serde_json::from_value(instances).expect("instances");
+
+        let causes = RolloutView::of(&request, &HintOptions::default()).expect("a rollout").causes();
+        assert_eq!(causes, ["web-1 in prod: too small", "web-4 in prod: out of memory"]);
     }
 
     fn guarded(state: &str) -> ChangeRequestBody {
@@ -384,16 +458,20 @@ mod tests {
             );
             assert_eq!(block[1], "Reason code: error_rate");
             assert!(block[6].ends_with("WHEN IT STOPPED"), "{block:?}");
-            assert_eq!(block[8], "Instances, when it stopped: 2 applied, 1 sick");
+
+            request.rollout.as_mut().expect("a rollout").groups.clear();
+            let block = RolloutView::of(&request, &hints).expect("a rollout").block();
+            assert_eq!(block[6], "Instances, when it stopped: 2 applied, 1 sick");
         }
     }
 
     #[test]
     fn a_stop_without_counts_does_not_claim_that_there_were_no_instances() {
         let mut request = guarded("undone");
-        let counts = &mut request.rollout.as_mut().expect("a rollout").counts;
-        counts.applied = 0;
-        counts.sick = 0;
+        let rollout = request.rollout.as_mut().expect("a rollout");
+        rollout.groups.clear();
+        rollout.counts.applied = 0;
+        rollout.counts.sick = 0;
 
         let block = RolloutView::of(&request, &HintOptions::default()).expect("a rollout").block();
         assert!(!block.iter().any(|line| line.starts_with("Instances")), "{block:?}");
@@ -405,16 +483,14 @@ mod tests {
         let hints = HintOptions::default();
         let view = RolloutView::of(&request, &hints).expect("a rollout");
         let check = "check errors: failing, value 0.03333, must be at most 0.01, 2 failures in a row";
-        assert_eq!(
-            view.line(),
-            format!("stage 1 of 1: baking, 0s left; 2 applied, 1 sick; {check}. It bakes.")
-        );
-        assert_eq!(view.failures(), [check, "stage 1 of 1: 2 applied, 1 sick", "It bakes."]);
+        let line = format!("stage 1 of 1: baking, 0s left; 2 applied, 1 sick; {check}");
+        assert_eq!(view.line(false), line);
+        assert_eq!(view.line(true), format!("{line}. It bakes."));
 
-        let before = view.state();
+        let before = view.state(false);
         let mut state_after = |edit: fn(&mut MetricResultBody)| {
             edit(&mut request.rollout.as_mut().expect("a rollout").checks[0]);
-            RolloutView::of(&request, &hints).expect("a rollout").state()
+            RolloutView::of(&request, &hints).expect("a rollout").state(false)
         };
         assert_eq!(state_after(|check| check.value = Some(0.5)), before);
         assert_ne!(state_after(|check| check.state = "passing".to_owned()), before);

@@ -3,7 +3,9 @@
 use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use guardian_client::api::{MEASURES, RolloutPlanBody, UntestedBody};
+use guardian_client::api::{ImpactBody, MEASURES, PolicyBody, RolloutPlanBody, UntestedBody};
+use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::failure::Failure;
 use guardian_toolkit::given_time::seconds;
 use std::time::Duration;
 
@@ -15,7 +17,7 @@ pub struct StagingArgs {
     /// Roll the change out in stages, such as 1%,25% or @staging,zone=a+manual,50%+10m. The last stage is everyone
     #[arg(long, value_name = "LIST", value_parser = StageList::parse, help_heading = HEADING)]
     stages: Option<StageList>,
-    /// How long each stage must run well, such as 5m. Default: 1m
+    /// How long each stage must run well, such as 5m. Default: that of the policy, or 1m
     #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
     bake: Option<u32>,
     /// Undo the change if it fails within this time after the last stage, such as 10m
@@ -37,8 +39,8 @@ pub struct StagingArgs {
     /// Allow the change to break the contract of this consumer. May be repeated
     #[arg(long, value_name = "CONSUMER", value_delimiter = ',', help_heading = HEADING)]
     waive: Vec<String>,
-    /// With --wait: give up after this time. Default: 1m for the readers of a change without stages
-    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, requires = "wait", help_heading = HEADING)]
+    /// Give up waiting after this time. Default: 1m for the readers of a change without stages
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
     wait_timeout: Option<u32>,
 }
 
@@ -54,11 +56,13 @@ pub struct WaitLimitArg {
 #[derive(Clone, Debug, Default)]
 pub struct RolloutTerms {
     pub plan: Option<RolloutPlanBody>,
+    /// The options of a plan that may still [build on](Self::build_on) that of a policy.
+    pub options: Option<Box<StagingArgs>>,
     pub waive: Vec<String>,
     /// Whether the options make the change a change request.
     pub implies_proposal: bool,
     pub wait_timeout: Option<Duration>,
-    /// Whether `--wait` must not wait for a lock, because the change would mean something else after the rollout.
+    /// Whether the command must not wait for a lock, because the change would mean something else after the rollout.
     pub fails_at_lock: bool,
 }
 
@@ -69,9 +73,31 @@ impl StagingArgs {
 
     /// `base` is the plan that applies without `--plan`.
     pub fn terms(self, base: Option<RolloutPlanBody>) -> Result<RolloutTerms, String> {
+        let base = self.plan.clone().or(base);
+        let adjusts_plan = self.bake.is_some()
+            || self.guard.is_some()
+            || self.max_unavailable.is_some()
+            || self.allow_untested
+            || !self.ignore.is_empty();
+        let has_stages = base.is_some() || self.stages.is_some();
+        let may_build_on_policy = base.is_none() && (has_stages || adjusts_plan);
+
+        Ok(RolloutTerms {
+            implies_proposal: has_stages || adjusts_plan || !self.waive.is_empty(),
+            plan: if has_stages { self.plan_on(base)? } else { None },
+            waive: self.waive.clone(),
+            fails_at_lock: false,
+            wait_timeout: WaitLimitArg { wait_timeout: self.wait_timeout }.duration(),
+            options: may_build_on_policy.then(|| Box::new(self)),
+        })
+    }
+
+    fn plan_on(&self, base: Option<RolloutPlanBody>) -> Result<Option<RolloutPlanBody>, String> {
+        // A guard is of use without stages, but needs a rollout to follow.
+        let everyone = (base.is_none() && self.guard.is_some()).then(StageList::everyone);
         let parts = PlanParts {
-            base: self.plan.or(base),
-            stages: self.stages.as_ref(),
+            base,
+            stages: self.stages.as_ref().or(everyone.as_ref()),
             bake_seconds: self.bake,
             guard_seconds: self.guard,
             max_unavailable_percent: self.max_unavailable,
@@ -79,19 +105,42 @@ impl StagingArgs {
             ignore: &self.ignore,
             option: "--stages",
         };
-        let plan = parts.plan()?;
-        Ok(RolloutTerms {
-            implies_proposal: plan.is_some() || !self.waive.is_empty(),
-            plan,
-            waive: self.waive,
-            fails_at_lock: false,
-            wait_timeout: WaitLimitArg { wait_timeout: self.wait_timeout }.duration(),
-        })
+        parts.plan()
+    }
+}
+
+impl RolloutTerms {
+    /// Whether the options make no plan before [`Self::build_on`].
+    pub fn lacks_stages(&self) -> bool {
+        self.options.is_some() && self.plan.is_none()
+    }
+
+    /// Applies the options to the minimum plan of the change. `--stages` makes a plan of its own, unless the policies
+    /// are automatic. Of several minimum plans, the one with the most stages is the likeliest to satisfy all.
+    pub fn build_on(&mut self, impact: Option<&ImpactBody>) -> Result<(), String> {
+        let Some(options) = self.options.take() else { return Ok(()) };
+        let impact = impact.filter(|impact| impact.automatic || options.stages.is_none());
+        let minima =
+            impact.iter().flat_map(|impact| &impact.policies).filter_map(|policy| policy.min_plan.as_ref());
+        self.plan = options.plan_on(minima.max_by_key(|plan| plan.stages.len()).cloned())?;
+        Ok(())
     }
 }
 
 impl WaitLimitArg {
     pub fn duration(self) -> Option<Duration> {
         self.wait_timeout.map(|seconds| Duration::from_secs(seconds.into()))
+    }
+}
+
+/// Refuses options that make no plan in a project without a minimum plan. It is for commands that would otherwise find
+/// that out only after an earlier change, or after the user's work in an editor.
+pub async fn require_plan(project: &ProjectClient, terms: &RolloutTerms) -> Result<(), Failure> {
+    let Err(reason) = terms.clone().build_on(None) else { return Ok(()) };
+    match project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await {
+        Ok(policies) if policies.iter().all(|policy| policy.min_plan.is_none()) => {
+            Err(Failure::usage(reason))
+        }
+        _ => Ok(()),
     }
 }

@@ -28,6 +28,11 @@ struct GivenStage {
 }
 
 impl StageList {
+    /// One stage with all instances.
+    pub fn everyone() -> Self {
+        Self(vec![GivenStage { percent: Some(100), ..GivenStage::default() }])
+    }
+
     /// Commas separate the stages, and `+` joins the terms of one stage.
     pub fn parse(text: &str) -> Result<Self, String> {
         let stages = text.split(',').zip(1..).map(|(stage, number)| {

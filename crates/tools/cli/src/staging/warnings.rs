@@ -10,10 +10,21 @@ pub async fn warn_of_gaps(hints: &HintOptions, project: &ProjectClient, request:
     if request.plan.is_none() || !matches!(request.state.as_str(), "open" | "rolling") {
         return;
     }
-    // Only the whole request has the readers. The rollout does not depend on this read.
-    let Ok(whole) = project.change_request(request.id).await else { return };
-    let Some(readers) = &whole.impact.readers else { return };
-    for line in untested_line(&readers.untested).into_iter().chain(unstaged_lines(readers)) {
+    let Some(readers) = readers_of(project, request).await else { return };
+    if let Some(line) = untested_line(&readers.untested) {
+        note(&line);
+    }
+    warn_of_cohorts(hints, request, &readers);
+}
+
+/// Only the whole request has the readers. The rollout does not depend on this read.
+pub async fn readers_of(project: &ProjectClient, request: &ChangeRequestBody) -> Option<ReadersBody> {
+    project.change_request(request.id).await.ok()?.impact.readers
+}
+
+/// Names the readers that cannot take part, and a first stage without instances.
+pub fn warn_of_cohorts(hints: &HintOptions, request: &ChangeRequestBody, readers: &ReadersBody) {
+    for line in unstaged_lines(readers) {
         note(&line);
     }
     if let Some(warning) = empty_cohort(request, readers) {
@@ -24,10 +35,9 @@ pub async fn warn_of_gaps(hints: &HintOptions, project: &ProjectClient, request:
 /// The warning about a first stage that waits for an instance in vain.
 fn empty_cohort(request: &ChangeRequestBody, readers: &ReadersBody) -> Option<String> {
     let is_unread = readers.instances == 0;
-    if readers.stages.first() != Some(&0)
-        || request.stage > Some(1)
-        || is_unread && request.plan.as_ref()?.untested.is_some()
-    {
+    let plan = request.plan.as_ref()?;
+    let ends_without_readers = plan.untested.is_some() || request.impact.automatic && plan.checks.is_empty();
+    if readers.stages.first() != Some(&0) || request.stage > Some(1) || is_unread && ends_without_readers {
         return None;
     }
     let verb = if request.state == "open" { "withdraw" } else { "abort" };

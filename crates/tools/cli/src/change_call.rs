@@ -1,0 +1,111 @@
+//! The call of a change, which a command may try and send several times: directly, and as a change request.
+
+use crate::change::ReviewArgs;
+use crate::output::Progress;
+use futures_util::stream;
+use guardian_client::api::ImpactBody;
+use guardian_client::{ApiResponse, Call, Error};
+use guardian_toolkit::advice::{is_outage, locking_request};
+use guardian_toolkit::warnings;
+use std::sync::Arc;
+
+/// Size of the chunks in which a file is sent.
+const CHUNK_BYTES: usize = 64 * 1024;
+const EXPORT_MEDIA_TYPE: &str = "application/x-ndjson";
+
+type CallResult<T = ApiResponse> = Result<T, Error>;
+
+/// A change without the options that say how it passes the policies.
+#[derive(Debug)]
+pub struct ChangeCall {
+    call: Call,
+    /// The text of an export. It is streamed, so the call cannot hold it.
+    export: Option<Arc<String>>,
+}
+
+impl From<Call> for ChangeCall {
+    fn from(call: Call) -> Self {
+        Self { call, export: None }
+    }
+}
+
+impl ChangeCall {
+    pub fn import(call: Call, export: String) -> Self {
+        Self { call, export: Some(Arc::new(export)) }
+    }
+
+    /// Makes or proposes the change, as the options say.
+    pub async fn send(&self, review: &ReviewArgs) -> CallResult {
+        self.run(review.attach(self.call.another())).await
+    }
+
+    /// The dry run of what the command would do. Under automatic policies it would wait for a lock, so none refuses it.
+    pub async fn preview(&self, review: &ReviewArgs) -> CallResult {
+        let (review, _) = self.with_policy_plan(review).await?;
+        match self.dry_run(&review).await {
+            Err(error) if locking_request(&error).is_some() => {
+                self.dry_run(&review.as_request()).await.ok().filter(is_automatic).ok_or(error)
+            }
+            tried => tried,
+        }
+    }
+
+    /// The dry run of a request without a plan of its own. It shows what the policies demand, and meets no lock.
+    pub async fn probe(&self, review: &ReviewArgs) -> CallResult {
+        let mut request = review.as_request();
+        request.rollout.plan = None;
+        warnings::silently(self.dry_run(&request)).await
+    }
+
+    /// The refusal of the direct change, if a rollout locks it. A proposal gets any other refusal itself.
+    pub async fn lock(&self) -> Option<Error> {
+        let tried = warnings::silently(self.dry_run(&ReviewArgs::default())).await;
+        tried.err().filter(|error| locking_request(error).is_some())
+    }
+
+    /// The options with their plan built on that of the policies, and the [probe](Self::probe) if one was made.
+    pub async fn with_policy_plan(
+        &self,
+        review: &ReviewArgs,
+    ) -> CallResult<(ReviewArgs, Option<ApiResponse>)> {
+        let mut review = review.clone();
+        if !review.rollout.implies_proposal {
+            return Ok((review, None));
+        }
+
+        let probe = match self.probe(&review).await {
+            Ok(probe) => Some(probe),
+            Err(error) if is_outage(&error) || review.rollout.lacks_stages() => return Err(error),
+            // The user's own plan may satisfy the policies although none of theirs does.
+            Err(_) => None,
+        };
+        review.rollout.build_on(probe.as_ref().and_then(impact_of).as_ref()).map_err(Error::Invalid)?;
+        Ok((review, probe))
+    }
+
+    async fn dry_run(&self, review: &ReviewArgs) -> CallResult {
+        self.run(review.attach(self.call.another()).query("dry_run", true)).await
+    }
+
+    async fn run(&self, call: Call) -> CallResult {
+        let Some(text) = self.export.clone() else { return Box::pin(call.send()).await };
+
+        let progress = Arc::new(Progress::bytes("Importing", Some(text.len() as u64)));
+        let seen = progress.clone();
+        let body = stream::iter((0..text.len()).step_by(CHUNK_BYTES).map(move |start| {
+            let chunk = text.as_bytes()[start..text.len().min(start + CHUNK_BYTES)].to_vec();
+            seen.add(chunk.len() as u64);
+            Ok(chunk)
+        }));
+        Box::pin(call.upload(EXPORT_MEDIA_TYPE, body)).await
+    }
+}
+
+pub fn impact_of(dry_run: &ApiResponse) -> Option<ImpactBody> {
+    dry_run.impact().ok().flatten()
+}
+
+/// Whether the change of a dry run needs stages, and only automatic policies demand them.
+pub fn is_automatic(dry_run: &ApiResponse) -> bool {
+    impact_of(dry_run).is_some_and(|impact| impact.automatic)
+}
