@@ -608,7 +608,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: guardian}
             exp_annotations:
-              summary: guardian has services that fail after a change without stages
+              summary: guardian has services that fail after a change
               runbook: docs/alerts.md#guardianharmafterchange
       - {eval_time: 12m, alertname: GuardianHarmAfterChange, exp_alerts: []}
 
@@ -626,6 +626,21 @@ tests:
               summary: guardian has a rollout during which the stable instances fail too
               runbook: docs/alerts.md#guardiansharedfailure
       - {eval_time: 12m, alertname: GuardianSharedFailure, exp_alerts: []}
+
+  - name: a project has the alert untested_guard
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="untested_guard"}'
+        values: 0x1 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianUntestedGuard
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has a change whose readers have had no work since its guard
+              runbook: docs/alerts.md#guardianuntestedguard
+      - {eval_time: 12m, alertname: GuardianUntestedGuard, exp_alerts: []}
 
   - name: a scheduled change cannot be applied
     interval: 1m

@@ -344,7 +344,7 @@ groups:
         expr: max by (job) (guardian_alerts_open{kind="harm_after_change"}) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} has services that fail after a change without stages"
+          summary: "{{ $labels.job }} has services that fail after a change"
           runbook: docs/alerts.md#guardianharmafterchange
       - alert: GuardianSharedFailure
         expr: max by (job) (guardian_alerts_open{kind="shared_failure"}) > 0
@@ -352,6 +352,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has a rollout during which the stable instances fail too"
           runbook: docs/alerts.md#guardiansharedfailure
+      - alert: GuardianUntestedGuard
+        expr: max by (job) (guardian_alerts_open{kind="untested_guard"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a change whose readers have had no work since its guard"
+          runbook: docs/alerts.md#guardianuntestedguard
       - alert: GuardianRolloutPaused
         expr: max by (job) (guardian_alerts_open{kind="rollout_paused"}) > 0
         labels: {severity: info}

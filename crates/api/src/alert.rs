@@ -16,7 +16,7 @@ pub struct AlertBody {
     /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
     /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
     /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
-    /// `harm_after_change`, `shared_failure` or `audit_stopped`. Later releases may add kinds.
+    /// `harm_after_change`, `shared_failure`, `audit_stopped` or `untested_guard`. Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.
     pub state: String,
@@ -26,7 +26,7 @@ pub struct AlertBody {
     /// The id of the webhook that it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub webhook: Option<u64>,
-    /// The id of the change request that it concerns.
+    /// The id of the change request that it concerns. For `harm_after_change`: the request that is the only suspect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_request: Option<u64>,
     /// What happened, such as the reason of the last emergency change.
@@ -53,7 +53,7 @@ pub struct AlertBody {
     pub names: BTreeMap<String, String>,
 }
 
-/// Harm that began within five minutes of a change without stages.
+/// Harm that began within five minutes of a change, or within a minute of a wave of its rollout.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct HarmBody {
@@ -67,9 +67,28 @@ pub struct HarmBody {
     pub changes_total: u64,
     /// Whether more configs were changed than an alert can hold.
     pub truncated: bool,
+    /// The change requests that may be the cause, the newest first. One that is still rolling out has no entry in
+    /// `changes`. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub change_requests: Vec<SuspectRequestBody>,
 }
 
-/// A change to a config that the harmed instances read.
+/// A change request that may have caused a harm.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SuspectRequestBody {
+    /// The id of the change request.
+    pub id: u64,
+    /// How to take it back: `abort` while it rolls out, or `undo`. Absent if neither would restore the configs that ran
+    /// well, the caller may not read the request, or the alert is resolved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub action: Option<String>,
+    /// The command for that action.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+}
+
+/// A change to a config that the harmed instances read, or that another service of their environment reads.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct SuspectChangeBody {
@@ -81,6 +100,9 @@ pub struct SuspectChangeBody {
     pub revision: u64,
     /// The version that it made.
     pub version: u64,
+    /// The id of the change request that made it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
     /// Whether a later change, such as a rollback, has replaced it.
     pub changed_again: bool,
     /// Absent if it was changed again, the earlier version was pruned, or the alert is resolved.

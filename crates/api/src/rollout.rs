@@ -164,13 +164,17 @@ pub struct RolloutBody {
     /// After an abort or an undo: the first 200 instances that are back on the stable configs, but still fail or hang.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_recovered: Vec<CohortInstanceBody>,
+    /// Whether no instance read the change, so that it was applied without bakes and without a guard. Nothing has
+    /// tested it. That happens only under automatic policies.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skipped_bakes: bool,
 }
 
 /// The progress of one stage.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct StageProgressBody {
-    /// `pending`, `running`, `passed`, or `stopped` if the rollout ended in it.
+    /// `pending`, `running`, `passed`, `stopped` if the rollout ended in it, or `skipped` with `skipped_bakes`.
     pub state: String,
     /// The instances in its cohort when it began; for a pending stage, an estimate.
     pub expected: u32,

@@ -81,9 +81,10 @@ pub struct UntestedKeyBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct GuardBody {
-    /// `watching`, `passed`, `undone`, or `failed` if the undo was refused. Later releases may add states.
+    /// `watching`, `passed`, `undone`, `failed` if the undo was refused, or, under automatic policies, `untested`. Later
+    /// releases may add states.
     pub state: String,
-    /// Why it undid the change, failed, or ended early.
+    /// Why it undid the change, failed, ended early, or is untested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// The earliest time at which it passes; after its end, the time of the end.
@@ -95,4 +96,8 @@ pub struct GuardBody {
     /// True if the state is `passed` only because something, such as a later change, ended the guard before its time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_early: Option<bool>,
+    /// Whether it has ended without an instance or without work. Unless the policies are automatic, its state is still
+    /// `passed`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub untested: bool,
 }

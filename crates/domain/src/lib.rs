@@ -61,6 +61,7 @@ pub use entities::alert::harm::{
 };
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{ApiKey, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
+pub use entities::change::exemption::{ExemptionKind, StageExemption};
 pub use entities::change::outcome::ReviewOutcome;
 pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget, EarlierStep, ScheduledVersion};
@@ -89,7 +90,9 @@ pub use entities::policy::{
     Freeze, Policy, PolicyClause, PolicyCommand, PolicyEvent, PolicyException, PolicyRules,
     ShadowedException, WeekTime, WeeklyFreeze, ZoneOffset,
 };
-pub use entities::project::{Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange};
+pub use entities::project::{
+    FIRST_ENVIRONMENT, Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange,
+};
 pub use entities::receipt::NewReceipt;
 pub use entities::rollout::cohort::{
     ChurnCounts, Cohort, CohortSeat, CohortTag, CohortWave, EventCounts, GroupBaseline, Sickness,
@@ -108,6 +111,7 @@ pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
 };
 pub use entities::rollout::stop_code::StopCode;
+pub use entities::rollout::untested::UntestedGuard;
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };

@@ -2,19 +2,23 @@
 
 use crate::choosing::NextStep;
 use crate::invariant_checks::{check_observations, check_step};
-use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys};
+use crate::judging::{
+    BakeSkip, CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys, skipped_bakes,
+};
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations};
 use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
-use domain::Sickness;
+use domain::{Sickness, UntestedGuard};
 
 #[derive(Debug)]
 pub struct RolloutDecision {
     pub verdict: StageVerdict,
     /// The step to commit. An abort has none.
     pub step: Option<NextStep>,
+    /// `Some` if the step ends a guard that has tested nothing.
+    pub untested_guard: Option<UntestedGuard>,
     /// The queries to send. Each must get an answer, if only one without data.
     pub queries: Vec<CheckQuery>,
     /// For the next decision.
@@ -27,7 +31,8 @@ pub struct RolloutDecision {
 /// Decides what a rollout or its guard does now. A step or an abort that could not be committed is simply decided again.
 pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> RolloutDecision {
     let validity = check_observations(&observations);
-    let Observations { moment, environments, leader, check_answers, blocker, refused_step } = observations;
+    let Observations { moment, environments, leader, check_answers, blocker, refused_step, newer_guards } =
+        observations;
     memory.catch_up(&moment, check_answers, refused_step);
     if let Err(invariant) = validity {
         return RolloutDecision::without_evidence(HoldReason::BrokenInvariant(invariant), memory);
@@ -41,6 +46,8 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     if !moment.rules.admits_by_name() {
         memory.record_health_outside_cohort(&survey);
     }
+    memory.activity.observe(&survey);
+    memory.forget_before_stop(&survey, moment);
 
     // Judge each service group, then the stage.
     let groups = memory.judge_groups(&survey, moment);
@@ -53,15 +60,21 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     if moment.is_guard() && !moment.rules.judges_guard() {
         stage.verdict = StageVerdict::Pass;
     }
+    let verdict = memory.stage.guard_order.yield_to(newer_guards, stage.verdict, moment);
 
     // Choose the actions.
     let queries = due_queries(&evidence, stage.times.bake_end, &mut memory.stage.checks);
-    let (verdict, step) = choose_step(stage.verdict, &evidence, blocker, &mut memory);
+    let (verdict, step) = choose_step(verdict, &evidence, blocker, &mut memory);
     if let Some(NextStep::Admit(wave)) = &step {
         memory.record_wave(wave, &survey, moment.now);
     }
+    let untested_guard = if step == Some(NextStep::PassGuard) {
+        memory.activity.untested_guard(&survey, moment)
+    } else {
+        None
+    };
 
-    RolloutDecision { verdict, step, queries, memory, times: stage.times, survey }
+    RolloutDecision { verdict, step, untested_guard, queries, memory, times: stage.times, survey }
 }
 
 /// Metric checks run from the moment at which there is something to measure.
@@ -99,7 +112,12 @@ fn choose_step(
         return (verdict, None);
     }
 
-    let step = if has_reports { memory.stage.steps.choose(evidence, has_passed) } else { None };
+    let (verdict, step) = match skipped_bakes(evidence, memory.stage.watched_since) {
+        Some(BakeSkip::AfterWait) => return hold(HoldReason::AwaitingReaders),
+        _ if !has_reports => (verdict, None),
+        Some(BakeSkip::Now) => (StageVerdict::Pass, Some(NextStep::SkipBakes)),
+        None => (verdict, memory.stage.steps.choose(evidence, has_passed)),
+    };
     let Some(step) = step else {
         let needs_node = has_passed && survey.instances().any(ClassifiedInstance::is_cut_off);
         return if needs_node { hold(HoldReason::NextStepNeedsNode) } else { (verdict, None) };
@@ -116,10 +134,17 @@ fn choose_step(
 }
 
 impl RolloutDecision {
+    /// Whether it has found a failure, or something that can become one.
+    pub fn suspects_failure(&self) -> bool {
+        matches!(self.verdict, StageVerdict::Abort(_) | StageVerdict::Hold(HoldReason::NewerGuard))
+            || self.times.earliest_abort.is_some()
+    }
+
     fn without_evidence(reason: HoldReason, memory: RolloutMemory) -> Self {
         Self {
             verdict: StageVerdict::Hold(reason),
             step: None,
+            untested_guard: None,
             queries: Vec::new(),
             memory,
             times: StageTimes::default(),

@@ -10,6 +10,8 @@ pub enum Invariant {
     NoStepWhilePaused,
     /// A stage or a guard ends only if each service group has passed or is untested.
     EveryGroupHasPassed,
+    /// Bakes are skipped only before the first stage, and only if no instance reads the change.
+    NoSkipWithReaders,
     /// Below 100 %, a wave admits at most the stage's share of a service group.
     WaveWithinShare,
     /// Until the cohort opens, a wave admits no more healthy instances than the pace has room for.

@@ -26,6 +26,10 @@ pub(crate) fn check_step(step: &NextStep, evidence: &StageEvidence<'_>) -> Resul
         NextStep::Admit(wave) => wave.stage > moment.stage_index(),
         NextStep::Place(placement) => placement.stage > moment.stage_index(),
         NextStep::Apply | NextStep::PassGuard => true,
+        NextStep::SkipBakes => {
+            let is_unread = moment.is_before_first_stage() && evidence.survey.read_environments.is_empty();
+            return require(is_unread, Invariant::NoSkipWithReaders);
+        }
     };
     let have_passed =
         evidence.verdicts().all(|verdict| matches!(verdict, GroupVerdict::Passed | GroupVerdict::Untested));

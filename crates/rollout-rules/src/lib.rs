@@ -21,8 +21,8 @@
 //! 1. [`RuleSet`] says which rules apply to the request, and `thresholds` has their numbers.
 //! 2. In `judging/group.rs`, each row of `GROUP_RULES` returns a finding about one service group. The gravest is its verdict.
 //! 3. In `judging/stage.rs`, the first row of `STAGE_RULES` that finds something gives the verdict on the stage.
-//! 4. `choose_step` in `decision.rs` replaces that verdict only if the plan refuses untested keys, or the next step cannot
-//!    be taken.
+//! 4. `decision.rs` replaces that verdict only if a newer guard goes first, the plan refuses untested keys, the bakes are
+//!    skipped, or the next step cannot be taken.
 //!
 //! # Terms
 //!
@@ -83,8 +83,9 @@ pub use memory::RolloutMemory;
 pub use observations::{
     CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS,
     EndKind, EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport,
-    InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, Observations, PacedChanges, ProcessEnd,
-    ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, WorkCounters, WorkHistory, WorkSample,
+    InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, NewerGuards, Observations, PacedChanges,
+    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, StoppedChange, WorkCounters,
+    WorkHistory, WorkSample,
 };
 pub use planted::RolloutFault;
 pub use rule_set::RuleSet;

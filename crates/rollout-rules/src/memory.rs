@@ -1,12 +1,14 @@
 //! What the leader remembers about one rollout between two decisions. Each part belongs to the module of its rules.
 
 use crate::choosing::StepMemory;
-use crate::judging::{CheckMemory, GroupJudgement, GroupMemory, WaitMemory};
+use crate::judging::{
+    ActivityMemory, CheckMemory, GroupJudgement, GroupMemory, GuardOrderMemory, WaitMemory,
+};
 use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
 use crate::survey::{FleetSurvey, InstanceMemory};
 use crate::thresholds::stages::REPORT_TRANSIT_TIME;
 use crate::time::SteadyTime;
-use domain::{CohortTag, CohortWave, MeasureResult, MetricResult, SignalResult};
+use domain::{CohortTag, CohortWave, MeasureResult, MetricResult, Revision, SignalResult};
 use std::collections::BTreeMap;
 
 /// Rule `new_leader`: this is not replicated. A new leader starts with the default, so its bakes, timeouts and
@@ -19,6 +21,9 @@ pub struct RolloutMemory {
     pub(crate) instances: InstanceMemory,
     pub(crate) waits: WaitMemory,
     pub(crate) stage: StageMemory,
+    pub(crate) activity: ActivityMemory,
+    /// The last stop of another change, since which the guard judges afresh.
+    last_stop: Option<Revision>,
 }
 
 /// What begins afresh with each stage, and with the guard.
@@ -31,6 +36,7 @@ pub(crate) struct StageMemory {
     pub(crate) watched_since: SteadyTime,
     pub(crate) checks: Vec<CheckMemory>,
     pub(crate) steps: StepMemory,
+    pub(crate) guard_order: GuardOrderMemory,
 }
 
 impl RolloutMemory {
@@ -77,6 +83,16 @@ impl RolloutMemory {
             if let Some(check) = self.stage.checks.get_mut(answer.query.check) {
                 check.record(answer);
             }
+        }
+    }
+
+    /// Drops the evidence of a guard when another change is stopped, because that change may have caused it.
+    pub(crate) fn forget_before_stop(&mut self, survey: &FleetSurvey, moment: &RolloutMoment<'_>) {
+        let last_stop = survey.last_stop.map(|stop| stop.revision);
+        if last_stop > self.last_stop {
+            self.last_stop = last_stop;
+            self.groups.clear();
+            self.begin_stage(moment);
         }
     }
 
@@ -131,6 +147,7 @@ impl RolloutMemory {
             watched_since: moment.now,
             checks: checks.map(|(index, check)| CheckMemory::new(index, check)).collect(),
             steps: StepMemory::new(moment.now),
+            guard_order: GuardOrderMemory::default(),
         };
 
         self.instances.begin_stage();

@@ -1,7 +1,7 @@
 //! Which rules apply to a rollout. Nothing else in this crate asks for a format version or a planted fault.
 
 use crate::planted::RolloutFault;
-use domain::limits::{COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
+use domain::limits::{AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use domain::{ChangeRequest, FORMAT_VERSION_MAX, Measure, Rollout};
 
 /// A request keeps the rules of the format version under which it was submitted, so an upgrade does not change how a
@@ -34,7 +34,9 @@ impl RuleSet {
         // The first step decides how a rollout chooses its cohort, whenever the request was submitted.
         let will_admit_by_name = rollout.stages.is_empty() && active_format >= COHORT_FORMAT_VERSION;
         Self {
-            request_format: if request.has_measure_rules() {
+            request_format: if request.has_rules_of(AUTOMATIC_FORMAT_VERSION) {
+                AUTOMATIC_FORMAT_VERSION
+            } else if request.has_measure_rules() {
                 MEASURE_FORMAT_VERSION
             } else {
                 COHORT_FORMAT_VERSION
@@ -88,6 +90,15 @@ impl RuleSet {
 
     pub(crate) fn aborts_on_shared_failure(self) -> bool {
         self.is_since(MEASURE_FORMAT_VERSION) && self.is_free_of(RolloutFault::SharedFailureIgnored)
+    }
+
+    /// Whether a guard leaves instances and failures to other changes.
+    pub(crate) fn separates_changes(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION)
+    }
+
+    pub(crate) fn names_untested_guard(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION)
     }
 
     /// An undo or a rollback is judged only by errors and hangs, because the earlier configs may well be slower or

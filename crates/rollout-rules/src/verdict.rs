@@ -69,6 +69,8 @@ pub enum HoldReason {
     Waiting(StageWait),
     /// Instances may not have reported to this leader yet.
     NewLeader,
+    /// No reader is known, but one may still report. See the rule `skipped_bakes`.
+    AwaitingReaders,
     /// The cohort grows at the pace.
     Admitting,
     Baking,
@@ -77,6 +79,8 @@ pub enum HoldReason {
     /// The bake is over, and the reports from after its end are on their way.
     ConfirmingBake,
     Guarding,
+    /// The guard has found a failure. See the rule `newest_guard_first`.
+    NewerGuard,
     /// A manual stage is healthy, and somebody must advance it.
     Manual,
     /// The stage is healthy, but the next step needs instances whose node the leader does not hear.
@@ -240,9 +244,11 @@ impl HoldReason {
             Self::Paused => "paused",
             Self::Waiting(wait) => wait.obstacle.code(),
             Self::NewLeader => "new_leader",
+            Self::AwaitingReaders => "awaiting_readers",
             Self::Admitting => "admitting",
             Self::Baking | Self::BakingUntested | Self::ConfirmingBake => "baking",
             Self::Guarding => "guarding",
+            Self::NewerGuard => "newer_guard",
             Self::Manual => "manual",
             Self::NextStepNeedsNode => "unheard_node",
             Self::Blocked(_) => "blocked",

@@ -23,6 +23,7 @@ const ALERT_KINDS: &[&str] = &[
     "harm_after_change",
     "shared_failure",
     "audit_stopped",
+    "untested_guard",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

@@ -30,6 +30,8 @@ impl RolloutPhase {
         match reason {
             HoldReason::Waiting(_)
             | HoldReason::NewLeader
+            | HoldReason::AwaitingReaders
+            | HoldReason::NewerGuard
             | HoldReason::Admitting
             | HoldReason::NextStepNeedsNode => Self::Waiting,
             HoldReason::Baking

@@ -11,9 +11,13 @@ use domain::{
     ChangeRequest, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Measure, MetricValue, Permission,
     PlanDetection, ProjectName, Readers, Resource, Revision, State,
 };
-use rollout_rules::{EnvironmentReports, GroupDetection, PacedChanges, RolloutForecast};
+use rollout_rules::{EnvironmentReports, GroupDetection, PacedChanges, RolloutForecast, StoppedChange};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
+
+/// The controller notices its leadership a little late, and a new cluster gets its first project at once.
+const LEADERSHIP_LAG: Duration = Duration::from_secs(2);
 
 /// Joins the candidates with the reports of the instances.
 #[derive(Clone)]
@@ -34,6 +38,23 @@ impl Cohorts {
             self.clock.now().0.saturating_sub(i64::try_from(uptime.as_millis()).unwrap_or(i64::MAX));
         !self.fleet.has_everyone()
             && state.project(project).is_some_and(|project| project.created_at.0 < started)
+    }
+
+    /// The time since instances of the project last had to find another node or leader.
+    pub(crate) fn is_settled_for(
+        &self,
+        state: &State,
+        project: &ProjectName,
+        has_led_for: Duration,
+    ) -> Duration {
+        let age_ms =
+            state.project(project).map(|project| self.clock.now().0.saturating_sub(project.created_at.0));
+        let age = age_ms.and_then(|age_ms| u64::try_from(age_ms).ok()).map(Duration::from_millis);
+
+        // A project that is younger than the leadership has no instance that reported before it.
+        let is_young = age.is_some_and(|age| age <= (has_led_for + LEADERSHIP_LAG).min(self.fleet.uptime()));
+        let since_election = if is_young { Duration::MAX } else { has_led_for };
+        since_election.min(self.fleet.since_loss_of_peer().unwrap_or(Duration::MAX))
     }
 
     /// The keys whose effective documents a rollout changes, or has changed if its guard watches.
@@ -138,7 +159,8 @@ impl Cohorts {
             is_concrete && (demands_rollouts || !self.fleet.silent_readers(state, &id, now).is_empty());
 
         let paced = PacedChanges::of(state, &id, now);
-        EnvironmentReports { id, changed_keys, instances, missing_changes, paced, is_in_use }
+        let stopped = StoppedChange::after(state, &id, began);
+        EnvironmentReports { id, changed_keys, instances, missing_changes, paced, stopped, is_in_use }
     }
 }
 

@@ -3,6 +3,7 @@
 
 use super::instance_state::InstanceJudge;
 use super::instances::Fleet;
+use super::resumed_work::resumed_work;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
@@ -213,6 +214,7 @@ impl Job for FleetAlertJob {
 
             let mut commands: Vec<_> =
                 environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
+            commands.extend(resumed_work(&state, self.fleet.table()));
             commands.retain(|_| !state.header().read_only);
             let count = commands.len();
             let mut failure = None;

@@ -23,6 +23,7 @@ mod readers;
 mod record;
 mod reply;
 mod report;
+mod resumed_work;
 mod row_changes;
 mod rows;
 mod sample;

@@ -99,10 +99,10 @@ impl FleetTable {
 
     /// As [`Self::instances`], with their processes.
     pub(crate) fn histories(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceHistory> {
-        let is_unheard = |peer: &&FleetPeer| !peer.is_heard || self.now().since(peer.heard_at) > PEER_SILENCE;
         let peers = locked(&self.peers);
         let heard: BTreeMap<_, _> = peers.values().map(|peer| (peer.cursor.origin, peer.heard_at)).collect();
-        let unheard: BTreeSet<_> = peers.values().filter(is_unheard).map(|peer| peer.cursor.origin).collect();
+        let unheard: BTreeSet<_> =
+            peers.values().filter(|peer| self.is_unheard(peer)).map(|peer| peer.cursor.origin).collect();
         drop(peers);
 
         let was_aborted = |number| {
@@ -185,6 +185,16 @@ impl FleetTable {
     /// Whether the node has the tables of all other members, and still hears from them.
     pub fn is_complete(&self) -> bool {
         locked(&self.peers).values().all(|peer| peer.is_heard)
+    }
+
+    /// The time since this node last heard any of the members that it no longer hears.
+    pub(crate) fn since_loss_of_peer(&self) -> Option<Duration> {
+        let peers = locked(&self.peers);
+        peers.values().filter(|peer| self.is_unheard(peer)).map(|peer| self.now().since(peer.heard_at)).min()
+    }
+
+    fn is_unheard(&self, peer: &FleetPeer) -> bool {
+        !peer.is_heard || self.now().since(peer.heard_at) > PEER_SILENCE
     }
 
     /// Whether this table, or one that it has read, is old enough to have a report of every instance.

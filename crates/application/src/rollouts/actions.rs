@@ -37,7 +37,15 @@ impl ControllerAction {
                     moment.request.has_measure_rules().then(|| retained(evidence(decision, moment), state));
                 Self::Apply(moment.rollout.stepped, findings.map(Box::new))
             }
-            NextStep::PassGuard => Self::PassGuard(retained(evidence(decision, moment), state)),
+            NextStep::SkipBakes => {
+                let findings = StageFindings { skipped_bakes: true, ..evidence(decision, moment) };
+                Self::Apply(moment.rollout.stepped, Some(Box::new(retained(findings, state))))
+            }
+            NextStep::PassGuard => {
+                let findings =
+                    StageFindings { untested_guard: decision.untested_guard, ..evidence(decision, moment) };
+                Self::PassGuard(retained(findings, state))
+            }
         })
     }
 

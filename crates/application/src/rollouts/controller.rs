@@ -11,7 +11,8 @@ use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use async_trait::async_trait;
 use domain::{ChangeRequest, ChangeRequestId, Rejection, Revision, State};
-use rollout_rules::{Blocker, RefusedStep, RolloutMoment, count};
+use rollout_rules::{Blocker, NewerGuards, RefusedStep, RolloutMoment, count};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 use std::time::Duration;
@@ -81,10 +82,14 @@ impl Job for RolloutJob {
             }
             self.forget_outdated(&view.state, time);
 
+            // The newest guard is decided first, because the older ones depend on its verdict.
+            let mut guards: Vec<_> = view.state.guards().collect();
+            guards.sort_by_key(|request| Reverse(applied_at(request)));
+
             // A failure of one rollout does not hold up the others.
             let mut actions = Vec::new();
             let mut failure = None;
-            let requests: Vec<_> = view.state.rollouts().chain(view.state.guards()).collect();
+            let requests: Vec<_> = view.state.rollouts().chain(guards).collect();
             for request in requests {
                 match self.decide(&view, request, time).await {
                     Ok(action) => actions.extend(action.map(|action| (request, action))),
@@ -135,15 +140,36 @@ impl RolloutJob {
         let cohorts = &self.rollouts.cohorts;
         let affected = cohorts.affected(&self.rollouts.replica.system_context(), view, request).await?;
         let format = view.state.header().active_version;
-        let Some(moment) = RolloutMoment::new(request, format, cohorts.fleet.now(), cohorts.clock.now())
+        let Some(mut moment) = RolloutMoment::new(request, format, cohorts.fleet.now(), cohorts.clock.now())
         else {
             return Ok(None);
         };
+        moment.is_automatic = request.is_rolling() && view.state.is_automatic(request, moment.wall_time);
 
         let has_led_for = self.track_leadership(time);
+        let newer_guards = self.newer_guards(&view.state, request);
         let watched = self.watched.entry((request.id.clone(), request.revision)).or_default();
-        let observations = watched.observe(cohorts, &view.state, &affected, moment, has_led_for);
+        let observations =
+            watched.observe(cohorts, &view.state, &affected, moment, has_led_for, newer_guards);
         Ok(watched.decide(observations, &self.rollouts, &view.state))
+    }
+
+    fn newer_guards(&self, state: &State, request: &ChangeRequest) -> NewerGuards {
+        let newer = state.guards_of(&request.id.project).filter(|other| {
+            request.is_guarded()
+                && applied_at(other) > applied_at(request)
+                && !other.environments.is_disjoint(&request.environments)
+        });
+
+        let verdict_of = |other: &ChangeRequest| {
+            let watched = self.watched.get(&(other.id.clone(), other.revision));
+            if watched.is_some_and(|watched| watched.suspects_failure) {
+                NewerGuards::Failing
+            } else {
+                NewerGuards::Calm
+            }
+        };
+        newer.map(verdict_of).max().unwrap_or(NewerGuards::Absent)
     }
 
     /// Tries every action. Returns how many were committed, or the last error.
@@ -186,4 +212,8 @@ impl RolloutJob {
             watched.refused_step = Some(RefusedStep { at: self.rollouts.cohorts.fleet.now(), cause });
         }
     }
+}
+
+fn applied_at(request: &ChangeRequest) -> Option<Revision> {
+    request.end.as_ref().map(|end| end.revision)
 }

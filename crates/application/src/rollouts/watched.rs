@@ -9,7 +9,9 @@ use super::shared_failure::SharedFailureAlert;
 use crate::candidates::AffectedKeys;
 use crate::cohorts::Cohorts;
 use domain::State;
-use rollout_rules::{LeaderKnowledge, Observations, RefusedStep, RolloutMemory, RolloutMoment, decide};
+use rollout_rules::{
+    LeaderKnowledge, NewerGuards, Observations, RefusedStep, RolloutMemory, RolloutMoment, decide,
+};
 use std::time::Duration;
 
 #[derive(Default)]
@@ -22,6 +24,8 @@ pub(super) struct WatchedRollout {
     pub(super) refused_step: Option<RefusedStep>,
     /// The number of instances in the last decision.
     pub(super) instances: usize,
+    /// Whether the last decision has found a failure, or something that can become one.
+    pub(super) suspects_failure: bool,
 }
 
 impl WatchedRollout {
@@ -32,6 +36,7 @@ impl WatchedRollout {
         affected: &'a AffectedKeys,
         moment: RolloutMoment<'a>,
         has_led_for: Duration,
+        newer_guards: NewerGuards,
     ) -> Observations<'a> {
         // This is read before the reports, so that it claims no more than they contain.
         let project = &moment.request.id.project;
@@ -40,6 +45,7 @@ impl WatchedRollout {
             has_read_peers: cohorts.fleet.is_warm(),
             may_lack_instances: cohorts.has_partial_fleet(state, project),
             hears_all_nodes: cohorts.fleet.is_complete(),
+            is_settled_for: cohorts.is_settled_for(state, project, has_led_for),
         };
 
         Observations {
@@ -49,6 +55,7 @@ impl WatchedRollout {
             check_answers: self.queries.take_answers(),
             blocker: blocker(state, &moment),
             refused_step: self.refused_step.take(),
+            newer_guards,
         }
     }
 
@@ -77,6 +84,7 @@ impl WatchedRollout {
         let action = ControllerAction::of(&decision, state, &moment).or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();
+        self.suspects_failure = decision.suspects_failure();
         self.memory = decision.memory;
         action
     }

@@ -24,7 +24,7 @@ pub struct Campus {
     pub world: Box<World>,
     jobs: Vec<Box<dyn Job>>,
     uptime: Duration,
-    term: u64,
+    pub term: u64,
     /// The reports that are repeated before each run of the jobs.
     pub live: BTreeMap<&'static str, InstanceReport>,
 }
@@ -37,12 +37,17 @@ impl Campus {
 
     pub async fn in_world(world: Box<World>, names: &[&'static str]) -> Self {
         world.put("k", "1").await;
-        let app = &world.test.application;
-        let jobs = vec![app.rollouts.job(), app.fleet.job(), app.contracts.job()];
-        let mut campus = Self { world, jobs, uptime: Duration::ZERO, term: 1, live: BTreeMap::new() };
+        let mut campus = Self::just_started(world);
         campus.live = names.iter().map(|name| (*name, campus.report(name))).collect();
         campus.pass(7, 10).await;
         campus
+    }
+
+    /// A node whose jobs have not run yet.
+    pub fn just_started(world: Box<World>) -> Self {
+        let app = &world.test.application;
+        let jobs = vec![app.rollouts.job(), app.fleet.job(), app.contracts.job()];
+        Self { world, jobs, uptime: Duration::ZERO, term: 1, live: BTreeMap::new() }
     }
 
     pub fn report(&self, name: &str) -> InstanceReport {

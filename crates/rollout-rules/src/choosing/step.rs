@@ -17,6 +17,8 @@ pub enum NextStep {
     Place(CohortPlacement),
     /// Makes the change the stable config, after the last stage.
     Apply,
+    /// The same before the first stage, and without a guard.
+    SkipBakes,
     PassGuard,
 }
 

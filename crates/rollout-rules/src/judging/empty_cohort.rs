@@ -1,6 +1,7 @@
 //! What happens to a change that no instance tests.
 
 use super::evidence::StageEvidence;
+use crate::thresholds::stages::READER_WAIT;
 use crate::verdict::{AbortReason, EmptyCohort, NameSample};
 use domain::UntestedRule;
 
@@ -26,7 +27,7 @@ pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> 
     } else if moment.plan.untested != Some(UntestedRule::Allow) {
         let keys = moment.request.changed_layers().map(|layer| &layer.key);
         Some(EmptyCohort::NoReaders(NameSample::of(keys.collect())))
-    } else if leader.hears_all_nodes {
+    } else if leader.hears_all_nodes || (moment.is_automatic && leader.is_settled_for >= READER_WAIT) {
         None
     } else {
         Some(EmptyCohort::NodesUnheard)

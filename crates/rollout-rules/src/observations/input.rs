@@ -3,6 +3,7 @@
 use super::history::InstanceHistory;
 use super::moment::RolloutMoment;
 use super::recalled::PacedChanges;
+use super::stopped::StoppedChange;
 use crate::time::SteadyTime;
 use crate::verdict::Blocker;
 use domain::{CohortTag, ConfigKey, EnvironmentId, MetricValue, MetricVerdict, Revision, Timestamp};
@@ -21,6 +22,16 @@ pub struct Observations<'a> {
     pub blocker: Option<Blocker>,
     /// The step of the last decision, if the cluster has refused it.
     pub refused_step: Option<RefusedStep>,
+    pub newer_guards: NewerGuards,
+}
+
+/// The guards that began after this one, in any of its environments. The gravest counts.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum NewerGuards {
+    Absent,
+    Calm,
+    /// See [`RolloutDecision::suspects_failure`](crate::RolloutDecision::suspects_failure).
+    Failing,
 }
 
 #[derive(Debug)]
@@ -33,6 +44,8 @@ pub struct EnvironmentReports<'a> {
     /// For each instance that is behind, the last change before the rollout that it has not applied.
     pub missing_changes: BTreeMap<CohortTag, Revision>,
     pub paced: PacedChanges<'a>,
+    /// The changes that were stopped here since the rollout began.
+    pub stopped: Vec<StoppedChange<'a>>,
     /// Whether a policy demands rollouts here, or it has readers that do not report.
     pub is_in_use: bool,
 }
@@ -46,6 +59,8 @@ pub struct LeaderKnowledge {
     /// Whether the nodes started so recently that a running instance may not have reported yet.
     pub may_lack_instances: bool,
     pub hears_all_nodes: bool,
+    /// The time since instances of the project last had to find another node or leader.
+    pub is_settled_for: Duration,
 }
 
 /// A query of a metric check that a decision asks for. Its answer is an observation of a later decision.

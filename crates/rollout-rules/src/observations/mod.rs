@@ -6,11 +6,14 @@ mod measures;
 mod moment;
 mod recalled;
 mod report;
+mod stopped;
 mod work_history;
 mod work_sample;
 
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
-pub use input::{CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, Observations, RefusedStep};
+pub use input::{
+    CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, RefusedStep,
+};
 pub use measures::{DURATION_BOUNDS_MS, DURATION_BUCKETS, MeasureCounters, WorkCounters};
 pub use moment::RolloutMoment;
 pub(crate) use moment::elapsed;
@@ -19,5 +22,6 @@ pub(crate) use report::ServiceKey;
 pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
 };
+pub use stopped::StoppedChange;
 pub use work_history::WorkHistory;
 pub use work_sample::WorkSample;

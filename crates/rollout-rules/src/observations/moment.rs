@@ -14,6 +14,8 @@ pub struct RolloutMoment<'a> {
     pub plan: &'a RolloutPlan,
     pub rollout: &'a Rollout,
     pub(crate) rules: RuleSet,
+    /// See [`domain::State::is_automatic`]. Only the leader sets it, because only decisions depend on it.
+    pub is_automatic: bool,
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -40,6 +42,7 @@ impl<'a> RolloutMoment<'a> {
             plan,
             rollout,
             rules,
+            is_automatic: false,
             now,
             wall_time,
             stage_began: now - elapsed(began, wall_time),

@@ -112,8 +112,8 @@ fn present_failure<'a>(instance: &'a InstanceHistory, moment: &RolloutMoment<'_>
     report.unexplained_failure().filter(|_| !is_left_to_newer_rollout(instance, instance.process(), moment))
 }
 
-/// Rule `newer_candidate`: a guard leaves the failure of a process to a rollout whose candidate the instance took after
-/// the guarded change. An older one, such as that of a paused rollout, has run well before.
+/// Rule `newer_candidate`: a guard leaves a process to a rollout whose candidate the instance took after the guarded
+/// change. An older one, such as that of a paused rollout, has run well before.
 pub(crate) fn is_left_to_newer_rollout(
     instance: &InstanceHistory,
     process: &ProcessSpan,

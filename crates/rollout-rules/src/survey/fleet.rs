@@ -5,7 +5,9 @@ use super::grouping::service_groups;
 use super::instance::ClassifiedInstance;
 use super::jobs::job_instances;
 use super::membership::{CohortMembership, InstanceMemory, catch_up_time};
+use super::other_changes::{ChangeStop, OtherChanges};
 use super::pace::{EnvironmentPace, PaceRoom};
+use super::readership::Readership;
 use super::service_group::ServiceGroup;
 use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
@@ -26,6 +28,9 @@ pub struct FleetSurvey {
     pub(crate) changed_environments: BTreeSet<EnvironmentName>,
     /// Those in which an instance reads a changed key, even one that may not take part.
     pub(crate) read_environments: BTreeSet<EnvironmentName>,
+    pub(crate) readership: Readership,
+    /// In a guard: the last stop of another change that concerns any of its instances.
+    pub(crate) last_stop: Option<ChangeStop>,
 }
 
 impl FleetSurvey {
@@ -47,6 +52,7 @@ impl FleetSurvey {
         let mut classified = Vec::new();
         for mut environment in environments {
             let readers = survey.classify_readers(&mut environment, moment, memory, has_led_for);
+            survey.readership = survey.readership.max(Readership::of(&readers, moment.now));
             let jobs = job_instances(&readers, memory, moment);
             classified.push((environment, readers, jobs));
         }
@@ -131,8 +137,11 @@ impl FleetSurvey {
                 let missing_change = environment.missing_changes.get(&instance.tag).copied();
                 let membership =
                     CohortMembership::of(&instance, own_pace, missing_change, catch_up_time, moment, memory);
+                let other_changes = OtherChanges::of(&instance, &environment.stopped, moment);
+                self.last_stop = self.last_stop.max(other_changes.last_stop);
                 readers.push(ClassifiedInstance::classify(
                     instance,
+                    other_changes,
                     membership,
                     own_pace,
                     moment,

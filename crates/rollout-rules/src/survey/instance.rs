@@ -2,6 +2,7 @@
 
 use super::candidate_run::{CandidateRun, healthy_until, rejection};
 use super::membership::CohortMembership;
+use super::other_changes::OtherChanges;
 use super::pace::InstancePace;
 use crate::observations::{CandidateAttempt, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment};
 use crate::thresholds::instances::{GONE_AFTER, LOST_AFTER, OVERDUE, UNHEARD_NODE_WAIT};
@@ -17,13 +18,14 @@ pub struct ClassifiedInstance {
     pub(crate) history: InstanceHistory,
     pub(crate) membership: CohortMembership,
     pub(crate) pace: InstancePace,
+    pub(crate) other_changes: OtherChanges,
     /// Whether it has shut down, or has been silent for so long that nobody counts on it.
     pub(crate) is_gone: bool,
     /// Whether its silence counts as a crash.
     pub(crate) is_lost: bool,
     /// Whether it was heard so recently that it may be well at a node that the leader does not hear.
     pub(crate) may_turn_up: bool,
-    /// Whether what happens to it with the candidate counts. See the rule `unhealthy_testers`.
+    /// Whether what happens to it with the candidate counts. See the rules `unhealthy_testers` and `newer_candidate`.
     pub(crate) is_judged: bool,
     /// What its present process did with the candidate.
     pub(crate) attempt: Option<CandidateAttempt>,
@@ -40,7 +42,7 @@ pub struct ClassifiedInstance {
 pub(crate) enum CohortRole {
     /// It is outside the cohort.
     Stable,
-    /// It was already unhealthy, and does not test the change.
+    /// It was already unhealthy or is left to another change, and does not test this one.
     Excused,
     /// It has rejected the change, or has failed its health check.
     Rejecting,
@@ -55,6 +57,7 @@ pub(crate) enum CohortRole {
 impl ClassifiedInstance {
     pub(super) fn classify(
         history: InstanceHistory,
+        other_changes: OtherChanges,
         membership: CohortMembership,
         pace: InstancePace,
         moment: &RolloutMoment<'_>,
@@ -81,6 +84,7 @@ impl ClassifiedInstance {
             history,
             membership,
             pace,
+            other_changes,
         }
     }
 

@@ -43,7 +43,8 @@ impl ServiceGroup {
         });
         let is_all_unhealthy = !has_healthy && instances.iter().any(|instance| !instance.is_gone);
         for instance in &mut instances {
-            instance.is_judged |= is_all_unhealthy;
+            instance.is_judged =
+                (instance.is_judged || is_all_unhealthy) && !instance.other_changes.explain_present;
         }
 
         let present = instances.iter().filter(|instance| instance.history.is_present());

@@ -46,8 +46,11 @@ impl ClassifiedInstance {
     fn has_crashed(&self, kind: EndKind, moment: &RolloutMoment<'_>) -> bool {
         self.is_judged
             && self.runs().any(|(process, run)| {
-                process.end.is_some_and(|end| end.kind == kind && end.at >= moment.stage_began)
-                    && run.is_some_and(|run| !run.is_uncertain || kind == EndKind::Silence)
+                process.end.is_some_and(|end| {
+                    end.kind == kind
+                        && end.at >= moment.stage_began
+                        && !self.other_changes.explain_end(end.at)
+                }) && run.is_some_and(|run| !run.is_uncertain || kind == EndKind::Silence)
             })
     }
 }

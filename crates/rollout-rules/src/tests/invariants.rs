@@ -48,6 +48,7 @@ fn a_violation_holds_the_rollout_without_a_step() {
 #[test]
 fn a_wrong_step_is_reported() {
     let at = |second| web(2).manual().at(second);
+    let unbegun = web(2).pause().at(0).rollout(|rollout| rollout.is_paused = false);
     let begin = |stage| NextStep::Admit(Box::new(CohortWave { stage, ..CohortWave::default() }));
     let open = NextStep::Admit(Box::new(CohortWave { opens: true, ..CohortWave::default() }));
     cases! {
@@ -56,6 +57,7 @@ fn a_wrong_step_is_reported() {
         "in a pause": force(at(60).pause(), &begin(1)) => Err(NoStepWhilePaused);
         "a stage beyond the plan": force(at(60), &begin(2)) => Err(StagesWithinPlan);
         "applying during the bake": force(at(59), &NextStep::Apply) => Err(EveryGroupHasPassed);
+        "skipping bakes beside readers": force(unbegun, &NextStep::SkipBakes) => Err(NoSkipWithReaders);
         "growing without a suspicion": force(at(25), &open) => Ok(());
         "with one": force(at(0).cohort(1, FallsSilent).at(25), &open) => Err(SuspiciousGroupDoesNotGrow);
     }

@@ -8,6 +8,7 @@
 //! version 4 is no constant, but a stored value: see `choosing/placement.rs`.
 
 pub(crate) mod forecast;
+pub(crate) mod guards;
 pub(crate) mod instances;
 pub(crate) mod measures;
 pub(crate) mod restarts;

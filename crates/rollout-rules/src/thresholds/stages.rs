@@ -23,6 +23,8 @@ pub(crate) const SMALL_WAVE_PAUSE: Duration = Duration::from_secs(5);
 pub(crate) const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// The time in which a report reaches the leader from another node. A new leader waits for it before its first step.
 pub(crate) const REPORT_TRANSIT_TIME: Duration = Duration::from_millis(200);
+/// A running instance reports within this time after an election, a restart of the nodes, or the loss of its node.
+pub(crate) const READER_WAIT: Duration = Duration::from_mins(1);
 /// Wall clocks that differ by no more count as equal, because correcting the start of a stage costs a step.
 pub(crate) const CLOCK_TOLERANCE: Duration = Duration::from_secs(1);
 

@@ -59,7 +59,10 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         plan: request.plan.as_deref().map(readable_plan),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
-        guard: summary.request.guard().map(super::rollout::guard_body),
+        guard: summary
+            .request
+            .guard()
+            .map(|guard| super::rollout::guard_body(guard, summary.request.untested_guard())),
         rollout: rollout_body(summary),
         applied_revision: end.filter(|end| end.ending == Ending::Applied).map(|end| end.revision.0),
         replaces: request.replaces,
@@ -222,19 +225,20 @@ fn target_body(target: &ChangeTarget) -> ChangeTargetBody {
 }
 
 pub(crate) fn review_body(review_outcome: &ReviewOutcome) -> ReviewBody {
+    let empty =
+        ReviewBody { change_request: None, approved_by: Vec::new(), emergency: None, without_stages: None };
     match review_outcome {
         ReviewOutcome::Request { number, approvers, .. } => ReviewBody {
             change_request: Some(*number),
             approved_by: approvers.iter().map(|user| format!("user:{user}")).collect(),
-            emergency: None,
+            ..empty
         },
-        ReviewOutcome::Candidate { number } => {
-            ReviewBody { change_request: Some(*number), approved_by: Vec::new(), emergency: None }
+        ReviewOutcome::Candidate { number } => ReviewBody { change_request: Some(*number), ..empty },
+        ReviewOutcome::Emergency { reason } => {
+            ReviewBody { emergency: Some(reason.as_str().to_owned()), ..empty }
         }
-        ReviewOutcome::Emergency { reason } => ReviewBody {
-            change_request: None,
-            approved_by: Vec::new(),
-            emergency: Some(reason.as_str().to_owned()),
-        },
+        ReviewOutcome::Exempt { kind } => {
+            ReviewBody { without_stages: Some(kind.name().to_owned()), ..empty }
+        }
     }
 }

@@ -136,8 +136,10 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
     let rollout = summary.request.rollout.as_ref()?;
     let progress = summary.progress.as_ref()?;
     let stage = stage_number(summary)?;
+    let skipped_bakes = summary.request.has_skipped_bakes();
     let stage_body = |(expected, number): (&u32, u32)| {
         let label = match summary.ending {
+            _ if skipped_bakes => "skipped",
             _ if number > stage => "pending",
             _ if number < stage => "passed",
             None => "running",
@@ -176,16 +178,19 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         not_recovered: progress.not_recovered.iter().map(member).collect(),
         instances: progress.findings.members.iter().map(member).collect(),
         checks: progress.findings.checks.iter().map(result_body).collect(),
+        skipped_bakes,
     }))
 }
 
-pub(super) fn guard_body(guard: &RolloutGuard) -> GuardBody {
+pub(super) fn guard_body(guard: &RolloutGuard, untested: Option<domain::UntestedGuard>) -> GuardBody {
+    let reason = untested.map_or(guard.reason.as_str(), |untested| untested.reason());
     GuardBody {
         state: guard.state.name().to_owned(),
-        reason: (!guard.reason.is_empty()).then(|| guard.reason.as_str().to_owned()),
+        reason: (!reason.is_empty()).then(|| reason.to_owned()),
         ends_at: guard.ends_at.to_string(),
         undone_revision: (guard.state == GuardState::Undone).then_some(guard.revision.0),
         ended_early: guard.has_ended_early().then_some(true),
+        untested: untested.is_some(),
     }
 }
 

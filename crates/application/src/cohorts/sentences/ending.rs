@@ -15,6 +15,14 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
         );
     }
 
+    if request.has_skipped_bakes() {
+        return "No instance reads the change, so it was applied at once, and nothing has tested it."
+            .to_owned();
+    }
+    if let Some(untested) = request.untested_guard() {
+        return format!("The change is applied, but its guard is untested: {}.", untested.reason());
+    }
+
     let Some(guard) = request.guard() else {
         return "Every stage has passed, and the change is applied.".to_owned();
     };
@@ -32,10 +40,10 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
                  `guardian set KEY DOCUMENT`. A protected environment also needs --emergency."
             )
         }
-        GuardState::Passed | GuardState::Watching if reason.is_empty() => {
+        GuardState::Passed | GuardState::Watching | GuardState::Untested if reason.is_empty() => {
             "Every stage and the guard have passed, and the change is applied.".to_owned()
         }
-        GuardState::Passed | GuardState::Watching => {
+        GuardState::Passed | GuardState::Watching | GuardState::Untested => {
             format!("The change is applied, but its guard did not watch for its whole time{reason}.")
         }
     }

@@ -26,6 +26,15 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
         HoldReason::NewLeader => {
             "It waits a few seconds for all instances to report to the new leader.".to_owned()
         }
+        HoldReason::AwaitingReaders => {
+            "No instance is known to read the change. Because a node or an instance has just started or stopped, it \
+             waits up to a minute for one to report."
+                .to_owned()
+        }
+        HoldReason::NewerGuard => format!(
+            "Instances fail, but a newer change may be the cause, so its guard decides first; {} undoes this one now.",
+            command("change undo")
+        ),
         HoldReason::Admitting => format!(
             "It gives the change to more instances, at most {} % of a service at a time over all rollouts.",
             moment.plan.pace_percent()

@@ -69,6 +69,7 @@ pub enum AlertKind {
     HarmAfterChange,
     SharedFailure,
     AuditStopped,
+    UntestedGuard,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -97,7 +98,7 @@ impl AlertKind {
     /// The format version that introduced [`Self::AuditStopped`].
     pub const AUDIT_FORMAT_VERSION: u32 = 6;
 
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -117,6 +118,7 @@ impl AlertKind {
         Self::HarmAfterChange,
         Self::SharedFailure,
         Self::AuditStopped,
+        Self::UntestedGuard,
     ];
 
     /// The name in the API.
@@ -141,6 +143,7 @@ impl AlertKind {
             Self::HarmAfterChange => "harm_after_change",
             Self::SharedFailure => "shared_failure",
             Self::AuditStopped => "audit_stopped",
+            Self::UntestedGuard => "untested_guard",
         }
     }
 }

@@ -24,10 +24,16 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
             AlertCommand::Warn { project, cause, .. }
                 if matches!(cause.kind, AlertKind::HarmAfterChange | AlertKind::SharedFailure) =>
             {
-                upkeep(project, MEASURE_FORMAT_VERSION)
+                upkeep(
+                    project,
+                    cause.harm.as_ref().map_or(MEASURE_FORMAT_VERSION, |harm| harm.format_version()),
+                )
             }
             AlertCommand::Warn { project, cause, .. } if cause.kind == AlertKind::AuditStopped => {
                 upkeep(project, AlertKind::AUDIT_FORMAT_VERSION)
+            }
+            AlertCommand::Warn { project, cause, .. } if cause.kind == AlertKind::UntestedGuard => {
+                upkeep(project, crate::limits::AUTOMATIC_FORMAT_VERSION)
             }
             AlertCommand::Warn { project, .. } => upkeep(project, WARNING_FORMAT_VERSION),
             AlertCommand::DateSecrets { id, .. } => upkeep(&id.project, WARNING_FORMAT_VERSION),

@@ -3,7 +3,8 @@
 use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, ReviewOutcome, intent};
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{
-    CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
+    AUTOMATIC_FORMAT_VERSION, CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION,
+    REVIEW_FORMAT_VERSION,
 };
 use crate::planted::planted;
 use crate::{
@@ -60,6 +61,11 @@ pub enum ChangeCommand {
         reason: Reason,
         command: Box<Command>,
     },
+    /// Applies a kill or a rollback without the stages of automatic policies, and aborts the rollouts that lock it.
+    Exempt {
+        exemption: crate::StageExemption,
+        command: Box<Command>,
+    },
     /// Records the expiries in a project, and removes the requests that ended long ago. System actor only.
     Tidy {
         project: ProjectName,
@@ -101,9 +107,20 @@ pub struct Submission {
     /// The proposer sets it once format version 5 is active. Only a request that has it gets the rules of that version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direction: Option<crate::ChangeDirection>,
+    /// For a kill or a rollback that gets no plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exemption: Option<crate::StageExemption>,
     /// The format version whose rules judge the request. The proposer sets it from version 6 on; earlier it is 0.
     #[serde(default, skip_serializing_if = "super::is_zero")]
     pub rules_version: u32,
+}
+
+/// How the leader ends a rollout.
+#[derive(Clone, Copy)]
+struct RolloutFinish {
+    /// The revision of the last step.
+    after: crate::Revision,
+    skips_bakes: bool,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -127,15 +144,14 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                     REVIEW_FORMAT_VERSION
                 };
                 let own = own.max(submission.rules_version);
+                let own = submission.exemption.map_or(own, |_| own.max(AUTOMATIC_FORMAT_VERSION));
                 let own = submission.plan.as_ref().map_or(own, |plan| plan.format_version().max(own));
                 return CommandProperties { weight, format_version: inner.format_version.max(own), ..inner };
             }
-            ChangeCommand::Finish { command, findings: Some(_), .. } => {
+            ChangeCommand::Finish { command, findings: Some(findings), .. } => {
                 let inner = wrapped(command);
-                return CommandProperties {
-                    format_version: inner.format_version.max(MEASURE_FORMAT_VERSION),
-                    ..inner
-                };
+                let own = findings.format_version().max(MEASURE_FORMAT_VERSION);
+                return CommandProperties { format_version: inner.format_version.max(own), ..inner };
             }
             ChangeCommand::Apply { command, .. }
             | ChangeCommand::Finish { command, .. }
@@ -146,6 +162,13 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 let inner = command.properties();
                 let own = undo.findings.format_version().max(COHORT_FORMAT_VERSION);
                 return CommandProperties { format_version: inner.format_version.max(own), ..inner };
+            }
+            ChangeCommand::Exempt { command, .. } => {
+                let inner = command.properties();
+                return CommandProperties {
+                    format_version: inner.format_version.max(AUTOMATIC_FORMAT_VERSION),
+                    ..inner
+                };
             }
             ChangeCommand::ReportMissed { id, .. } => {
                 return CommandProperties::new(
@@ -178,7 +201,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Comment { id, text } => decision.comment(id, text),
             ChangeCommand::Apply { id, command } => decision.apply_change(id, command, None),
             ChangeCommand::Finish { id, after, command, findings } => {
-                let mut events = decision.apply_change(id, command, Some(*after))?;
+                let skips_bakes = findings.as_ref().is_some_and(|findings| findings.skipped_bakes);
+                let finish = RolloutFinish { after: *after, skips_bakes };
+                let mut events = decision.apply_change(id, command, Some(finish))?;
                 let request = state.visible_change(who, id, at)?;
                 if let Some(findings) = findings.as_deref().cloned() {
                     // The outcome of the review stays the last event.
@@ -197,6 +222,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 Ok(vec![request.require_open(at)?.closed(Ending::Withdrawn, reason.clone())])
             }
             ChangeCommand::Emergency { reason, command } => decision.emergency(reason, command),
+            ChangeCommand::Exempt { exemption, command } => decision.exempt(*exemption, command),
             ChangeCommand::ReportMissed { id, reason } => decision.report_missed(id, reason),
             ChangeCommand::Tidy { project } => {
                 decision.require_system().map(|()| state.expiry_events(project, at))
@@ -219,13 +245,13 @@ impl Decision<'_> {
         }
     }
 
-    /// Applies a request, or starts its rollout if it has a plan. At the end of a rollout, `finishes` is the revision
-    /// of its last step. Approvals and freezes are left to the gate, which uses the policies of this moment.
+    /// Applies a request, or starts its rollout if it has a plan. With `finish`, it ends that rollout. Approvals and
+    /// freezes are left to the gate, which uses the policies of this moment.
     fn apply_change(
         &self,
         id: &ChangeRequestId,
         command: &Command,
-        finishes: Option<crate::Revision>,
+        finish: Option<RolloutFinish>,
     ) -> Result<Vec<Event>, Rejection> {
         let who = self.proposal.principal();
         let at = self.proposal.at;
@@ -236,8 +262,11 @@ impl Decision<'_> {
             self.state.require_applicable(request, at)?;
         }
 
-        // Once a rollout has started, only the system can apply the request, and only after the last stage.
-        if let Some(after) = finishes {
+        // Once a rollout has started, only the system can apply the request, and only if no stage is left to test it.
+        if let Some(RolloutFinish { after, skips_bakes: true }) = finish {
+            self.require_system()?;
+            self.state.require_skippable(request, after, at)?;
+        } else if let Some(RolloutFinish { after, .. }) = finish {
             self.require_system()?;
             request.require_stage_ended(after, at)?;
             let has_more_stages = request
@@ -262,8 +291,16 @@ impl Decision<'_> {
             return self.start_rollout(request, &events);
         }
 
+        // A request that is not stale has the layers on which its exemption was granted.
+        if let Some(kind) = request.exemption {
+            self.abort_for_exemption(kind, &id.project, &mut events);
+        }
+
+        if !finish.is_some_and(|finish| finish.skips_bakes) {
+            events.extend(request.guard_started(at));
+        }
+
         // The review outcome comes last, where the gate looks for it.
-        events.extend(request.guard_started(at));
         let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
         let review_outcome =
             ReviewOutcome::Request { number: id.number, author: request.author.clone(), approvers };

@@ -3,8 +3,10 @@
 use super::measure::MeasureResult;
 use super::plan::MetricValue;
 use super::stop_code::StopCode;
+use super::untested::UntestedGuard;
 use crate::limits::{
-    COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION,
+    AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
+    STOP_CODE_FORMAT_VERSION,
 };
 use crate::{CheckName, ConfigId, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -23,6 +25,11 @@ pub struct StageFindings {
     /// The changed configs that no instance has used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub untested: Vec<ConfigId>,
+    /// Whether no instance reads the change, so that it is applied without stages and without a guard.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub skipped_bakes: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub untested_guard: Option<UntestedGuard>,
 }
 
 /// The instances that read a key of a rollout, by standing.
@@ -200,13 +207,17 @@ impl StageFindings {
 
     /// The first format version that can store all of it.
     pub(crate) fn format_version(&self) -> u32 {
-        let mut earlier = REVIEW_FORMAT_VERSION..STOP_CODE_FORMAT_VERSION;
-        earlier.find(|version| self.clone().in_format(*version) == *self).unwrap_or(STOP_CODE_FORMAT_VERSION)
+        let mut earlier = REVIEW_FORMAT_VERSION..AUTOMATIC_FORMAT_VERSION;
+        earlier.find(|version| self.clone().in_format(*version) == *self).unwrap_or(AUTOMATIC_FORMAT_VERSION)
     }
 
     /// The findings without the parts that this format version cannot store.
     #[must_use]
     pub fn in_format(mut self, version: u32) -> Self {
+        if version < AUTOMATIC_FORMAT_VERSION {
+            self.skipped_bakes = false;
+            self.untested_guard = None;
+        }
         if version < STOP_CODE_FORMAT_VERSION {
             self.stop_code = None;
         }

@@ -58,7 +58,22 @@ impl Decision<'_> {
         if self.proposal.at < ends_at {
             return Err(ReviewRefusal::Baking(ends_at).into());
         }
-        Ok(ended(request, GuardState::Passed, &Message::default(), findings))
+
+        // Programs that predate automatic policies expect `passed`, so there only the findings say that it is untested.
+        let is_untested =
+            findings.untested_guard.is_some() && self.state.is_automatic(request, self.proposal.at);
+        let state = if is_untested { GuardState::Untested } else { GuardState::Passed };
+        let mut events = ended(request, state, &Message::default(), findings);
+
+        if let Some(untested) = findings.untested_guard.filter(|untested| untested.was_busy) {
+            let message = format!(
+                "the readers of change request {} had work before it, but its guard is untested: {}",
+                request.id.number,
+                untested.reason()
+            );
+            self.alert_about(request, AlertKind::UntestedGuard, message, &mut events);
+        }
+        Ok(events)
     }
 
     pub(super) fn fail_guard(

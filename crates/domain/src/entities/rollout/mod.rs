@@ -16,3 +16,4 @@ pub(crate) mod progress;
 mod shared_failure;
 pub(crate) mod stop_code;
 mod table;
+pub(crate) mod untested;

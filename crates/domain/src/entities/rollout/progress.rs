@@ -68,6 +68,8 @@ pub enum GuardState {
     Undone,
     /// The undo was refused.
     Failed,
+    /// It has ended without an instance or without work, under automatic policies.
+    Untested,
 }
 
 impl RolloutGuard {
@@ -85,6 +87,7 @@ impl GuardState {
             Self::Passed => "passed",
             Self::Undone => "undone",
             Self::Failed => "failed",
+            Self::Untested => "untested",
         }
     }
 }

@@ -43,6 +43,7 @@ impl<'a> CohortEnds<'a> {
 
                 if let Some(end) = process.end
                     && end.at >= counted_from
+                    && !instance.other_changes.explain_end(end.at)
                     && !is_left_to_newer_rollout(&instance.history, process, moment)
                 {
                     let end =

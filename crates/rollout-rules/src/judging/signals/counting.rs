@@ -137,7 +137,9 @@ impl SignalMemory {
 
     /// Adds the new events of one instance to the open windows. Returns whether it had a new report that counts.
     fn count(&mut self, instance: &ClassifiedInstance, moment: &RolloutMoment<'_>) -> bool {
-        let runs_change = instance.is_in_cohort() && instance.is_ready_with_change();
+        let runs_change = instance.is_in_cohort()
+            && instance.is_ready_with_change()
+            && !instance.other_changes.explain_present;
         let is_counted = if instance.is_in_cohort() {
             runs_change && instance.is_judged
         } else {

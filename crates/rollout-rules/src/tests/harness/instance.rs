@@ -30,6 +30,8 @@ pub(crate) enum InstanceEvent {
     Applies,
     Rejects,
     Ignores,
+    /// The change is applied, so its reports no longer name the candidate.
+    RunsItAsStable,
 
     // Its health.
     FailsHealthCheck,
@@ -145,6 +147,11 @@ impl FakeInstance {
             Applies => self.answer = Some(CandidateVerdict::Applied),
             Rejects => self.answer = Some(CandidateVerdict::Rejected(String::new())),
             Ignores => self.answer = None,
+            RunsItAsStable => {
+                report.applied = Revision(100);
+                self.answer = None;
+                self.drop_candidate(CANDIDATE);
+            }
             FailsHealthCheck => report.vitals.health = Some(InstanceHealth::Failing(String::new())),
             HangsInHealthCheck => self.is_check_hanging = true,
             IsStillStarting => {

@@ -62,7 +62,8 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
         body_bytes: 0,
         has_cohort_rules: true,
         direction: Some(domain::ChangeDirection::Forward),
-        rules_version: 0,
+        rules_version: domain::FORMAT_VERSION_MAX,
+        exemption: None,
         retries: None,
         follows: Vec::new(),
     }
@@ -97,6 +98,10 @@ pub(super) fn commit(request: &mut ChangeRequest, step: NextStep, now: Second) -
                 ends_at: wall_time(now + Second::from(seconds)),
                 revision: rollout.stepped,
             });
+            close(request, Ending::Applied, now);
+            true
+        }
+        NextStep::SkipBakes => {
             close(request, Ending::Applied, now);
             true
         }

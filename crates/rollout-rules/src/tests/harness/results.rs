@@ -65,6 +65,11 @@ impl Scenario {
             .len()
     }
 
+    /// What the end of the guard says, if it is untested.
+    pub(crate) fn untested_end(self) -> Option<domain::UntestedGuard> {
+        self.at(3600).untested_guard
+    }
+
     pub(crate) fn survey(&self) -> FleetSurvey {
         let Observations { environments, moment, .. } = self.observations();
         FleetSurvey::for_display(environments, &moment)

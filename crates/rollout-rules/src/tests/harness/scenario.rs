@@ -1,14 +1,15 @@
 //! A rollout with its instances and its leader: how a case sets it up, and how its time passes.
 
 use super::instance::{FakeInstance, InstanceEvent};
-use super::request::{commit, rolling_request};
+use super::request::{close, commit, rolling_request};
 use super::values::{OTHER_CANDIDATE, Second, environment, metric_check, name, steady, wall_time};
 use crate::{
-    Blocker, CheckAnswer, EnvironmentReports, LeaderKnowledge, Observations, PacedChanges, RefusedStep,
-    RolloutMemory, RolloutMoment, StageTimes, StageVerdict, decide,
+    Blocker, CheckAnswer, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, PacedChanges,
+    RefusedStep, RolloutMemory, RolloutMoment, StageTimes, StageVerdict, StoppedChange, decide,
 };
 use domain::{
-    ChangeRequest, ConfigKey, EnvironmentId, MetricVerdict, PlanStage, Revision, Rollout, RolloutPlan,
+    ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Message, MetricVerdict, PlanStage, Revision,
+    Rollout, RolloutGuard, RolloutPlan, UntestedGuard,
 };
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -33,10 +34,12 @@ pub(crate) struct Scenario {
     pub(super) request: ChangeRequest,
     pub(super) instances: Vec<FakeInstance>,
     pub(crate) memory: RolloutMemory,
+    pub(super) untested_guard: Option<UntestedGuard>,
     outcome: StageOutcome,
     environments: Vec<EnvironmentId>,
     changed_keys: BTreeSet<ConfigKey>,
     other_rollout: Option<ChangeRequest>,
+    stopped: Option<ChangeRequest>,
     measurements: Vec<MetricVerdict>,
     /// With the time of their arrival.
     answers: Vec<(Second, CheckAnswer)>,
@@ -49,6 +52,8 @@ pub(crate) struct FakeCluster {
     pub(crate) format_version: u32,
     pub(crate) demands_rollouts: bool,
     pub(crate) query_seconds: Second,
+    pub(crate) is_automatic: bool,
+    pub(crate) newer_guards: NewerGuards,
 }
 
 /// A change to the keys `cache` and `db` in `prod`, a second before its rollout. They are read by `web-1`, `web-2`, ….
@@ -59,6 +64,7 @@ pub(crate) fn web(instances: usize) -> Scenario {
         has_read_peers: true,
         may_lack_instances: false,
         hears_all_nodes: true,
+        is_settled_for: Duration::from_hours(1),
     };
     let cluster = FakeCluster {
         leader,
@@ -67,6 +73,8 @@ pub(crate) fn web(instances: usize) -> Scenario {
         format_version: domain::FORMAT_VERSION_MAX,
         demands_rollouts: false,
         query_seconds: 0,
+        is_automatic: false,
+        newer_guards: NewerGuards::Absent,
     };
 
     let scenario = Scenario {
@@ -81,6 +89,8 @@ pub(crate) fn web(instances: usize) -> Scenario {
         environments: vec![environment("prod")],
         changed_keys,
         other_rollout: None,
+        stopped: None,
+        untested_guard: None,
         measurements: Vec::new(),
         answers: Vec::new(),
     };
@@ -102,6 +112,31 @@ impl Scenario {
     /// `None` for a request from before format version 5.
     pub(crate) fn direction(mut self, direction: Option<domain::ChangeDirection>) -> Self {
         self.request.direction = direction;
+        if direction.is_none() { self.before_format_6() } else { self }
+    }
+
+    pub(crate) fn before_format_6(mut self) -> Self {
+        self.request.rules_version = 0;
+        self
+    }
+
+    pub(crate) fn automatic(self) -> Self {
+        self.cluster(|cluster| cluster.is_automatic = true)
+    }
+
+    /// Ends the other change now, with this state of its guard, or else by an abort.
+    pub(crate) fn stop_other(mut self, guard: Option<GuardState>) -> Self {
+        let revision = Revision(1000);
+        let ends_at = wall_time(self.now);
+        let mut other = web(0).rollout(|rollout| {
+            rollout.stepped = revision;
+            rollout.guard =
+                guard.map(|state| RolloutGuard { state, reason: Message::default(), ends_at, revision });
+        });
+
+        other.request.id.number = OTHER_CANDIDATE;
+        close(&mut other.request, guard.map_or(Ending::Aborted, |_| Ending::Applied), self.now);
+        self.stopped = Some(other.request);
         self
     }
 
@@ -169,6 +204,7 @@ impl Scenario {
 
     pub(crate) fn elect_leader(mut self) -> Self {
         self.memory = RolloutMemory::default();
+        self.cluster.leader.is_settled_for = Duration::ZERO;
         self.cluster(|cluster| cluster.leader.has_led_for = Duration::ZERO)
     }
 
@@ -237,6 +273,7 @@ impl Scenario {
         while self.now < second && self.is_held() {
             self.now += 1;
             self.cluster.leader.has_led_for += Duration::from_secs(1);
+            self.cluster.leader.is_settled_for += Duration::from_secs(1);
             self.settle();
         }
         self
@@ -268,14 +305,16 @@ impl Scenario {
                 instances: instances.map(|instance| instance.history(now)).collect(),
                 missing_changes: behind.map(|instance| (instance.tag, Revision(2))).collect(),
                 paced: PacedChanges { rolling: rolling.collect(), recalled: Vec::new() },
+                stopped: self.stopped.iter().filter_map(StoppedChange::of).collect(),
                 is_in_use: self.cluster.demands_rollouts,
             }
         };
 
         let arrived = self.answers.iter().filter(|(arrival, _)| *arrival <= self.now);
+        let moment = RolloutMoment::new(&self.request, self.cluster.format_version, now, wall_time(self.now));
         Observations {
-            moment: RolloutMoment::new(&self.request, self.cluster.format_version, now, wall_time(self.now))
-                .expect("a rollout"),
+            moment: RolloutMoment { is_automatic: self.cluster.is_automatic, ..moment.expect("a rollout") },
+            newer_guards: self.cluster.newer_guards,
             environments: self.environments.iter().map(reports).collect(),
             leader: self.cluster.leader,
             check_answers: arrived.map(|(_, answer)| answer.clone()).collect(),
@@ -309,6 +348,7 @@ impl Scenario {
         assert_eq!(decision.verdict.broken_invariant(), None, "at second {}", self.now);
         self.memory = decision.memory;
         self.times = decision.times;
+        self.untested_guard = decision.untested_guard;
         self.cluster.refused_step = None;
         self.answers.retain(|(arrival, _)| *arrival > self.now);
 

@@ -46,14 +46,3 @@ fn short_jobs() {
         "a service that ended only with the change": young_service.by(100) => Held("no_instance_available");
     }
 }
-
-#[test]
-fn newer_candidate() {
-    let older = || web(2).all(TakesOtherCandidate).guard(100).at(10);
-    let newer = || web(2).guard(100).at(5).all(TakesOtherCandidate).at(10);
-    cases! {
-        "a crash with an older one": older().named("web-1", Crashes).end() => Aborted("crashed", 10);
-        "a failed check with an older one": older().named("web-1", FailsHealthCheck).end() => Aborted("rejected", 10);
-        "a crash with a newer one": newer().named("web-1", Crashes).end() => Passed(100);
-    }
-}

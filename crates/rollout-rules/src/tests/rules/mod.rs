@@ -3,6 +3,7 @@
 mod cohort;
 mod exits;
 mod failures;
+mod guards;
 mod measures;
 mod metric_checks;
 mod pace;

@@ -1,0 +1,41 @@
+//! The changes whose harm a guard must not take for that of its own change.
+
+use domain::{ChangeRequest, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
+
+/// A change whose rollout was aborted, or whose guard has failed it or was ended by another change, such as a kill.
+#[derive(Clone, Copy, Debug)]
+pub struct StoppedChange<'a> {
+    pub(crate) request: &'a ChangeRequest,
+    pub(crate) at: Timestamp,
+    pub(crate) revision: Revision,
+    /// Whether its guard has found a failure, which older guards may have left to it.
+    pub(crate) has_failed_guard: bool,
+}
+
+impl<'a> StoppedChange<'a> {
+    /// Those in the environment that were stopped after the revision.
+    pub fn after(state: &'a State, environment: &EnvironmentId, revision: Revision) -> Vec<Self> {
+        let stopped = state.changes(&environment.project).filter_map(Self::of);
+        stopped
+            .filter(|change| {
+                change.revision > revision && change.request.environments.contains(&environment.name)
+            })
+            .collect()
+    }
+
+    pub(crate) fn of(request: &'a ChangeRequest) -> Option<Self> {
+        let end = request.end.as_ref().filter(|_| request.rollout.is_some())?;
+        if end.ending != Ending::Applied {
+            return Some(Self { request, at: end.at, revision: end.revision, has_failed_guard: false });
+        }
+
+        let guard = request.guard()?;
+        let has_failed_guard = matches!(guard.state, GuardState::Undone | GuardState::Failed);
+        (has_failed_guard || guard.has_ended_early()).then_some(Self {
+            request,
+            at: guard.ends_at,
+            revision: guard.revision,
+            has_failed_guard,
+        })
+    }
+}

@@ -1,0 +1,16 @@
+//! Guards beside other changes, and guards that have tested nothing.
+
+use std::time::Duration;
+
+/// After another change was taken back, a guard leaves its instances alone for this long. That is the time of two reports,
+/// in which health checks pass again, and the last failures are reported.
+pub(crate) const RECOVERY_TIME: Duration = Duration::from_secs(30);
+/// The guard then judges for at least this long, in which a signal can fail.
+pub(crate) const FRESH_JUDGEMENT_TIME: Duration = Duration::from_mins(1);
+/// A guard that fails waits for this long to see whether a newer one fails too. Their windows do not close together.
+pub(crate) const NEWER_GUARD_WAIT: Duration = Duration::from_secs(10);
+
+/// Readers that together finished so much work in a second before the change are busy, and their idleness is no chance.
+pub(crate) const BUSY_EVENTS_PER_SECOND: f64 = 1.0;
+/// Busy readers have no work any more if none has reported any for this long.
+pub(crate) const IDLE_AFTER: Duration = Duration::from_secs(30);
