@@ -94,10 +94,9 @@ impl InstanceHistory {
             && self.work.as_ref().is_some_and(|work| work.is_worse_than_before(candidate))
     }
 
-    /// Whether its latest reports have any finished work.
+    /// Whether its latest reports have any finished work. Signals do not count, because some go on without traffic.
     pub fn has_work(&self) -> bool {
-        let latest = self.work.as_deref().map(WorkHistory::latest);
-        latest.is_some_and(|latest| latest.work.finished > 0 || latest.signals.total > 0)
+        self.work.as_ref().is_some_and(|work| work.latest().work.finished > 0)
     }
 
     pub fn reads_any(&self, keys: &BTreeSet<ConfigKey>) -> bool {
