@@ -225,7 +225,7 @@ pub struct ChangeCheckBody {
     pub problem: Option<Box<ProblemBody>>,
 }
 
-/// How a version passed the policies: by a change request, or as an emergency change.
+/// How a version passed the policies: by a change request, as an emergency change, or without stages.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct ReviewBody {
@@ -237,4 +237,7 @@ pub struct ReviewBody {
     /// The reason of the emergency change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub emergency: Option<String>,
+    /// `kill` or `rollback`, if an automatic policy has let the change pass without its stages for that reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub without_stages: Option<String>,
 }

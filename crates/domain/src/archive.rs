@@ -75,7 +75,7 @@ pub struct ConfigRevision {
     /// Whether the binding is inherited from the base.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_binding: bool,
-    /// The change request or the emergency change that made the version.
+    /// How the version passed the policies.
     #[serde(default, skip_serializing_if = "Option::is_none", rename = "passage")]
     pub review_outcome: Option<Box<crate::ReviewOutcome>>,
 }

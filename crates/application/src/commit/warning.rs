@@ -19,6 +19,8 @@ pub struct ChangeWarning {
 /// The kinds of warnings, the most important first.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum WarningCode {
+    RolloutAborted,
+    EmptyDefault,
     KillEnded,
     KillMissed,
     ChangeMissed,
@@ -26,6 +28,7 @@ pub enum WarningCode {
     TermsDropped,
     NothingScheduled,
     NothingUndone,
+    PartialRollback,
     HarmRepeated,
     Frozen,
     LongFreeze,
@@ -37,6 +40,7 @@ pub enum WarningCode {
     DuplicateRequest,
     BaseRemoved,
     SchemaRemoved,
+    SchemaMissing,
     FilterRemoved,
     OverrideLost,
     Emptied,
@@ -103,6 +107,8 @@ impl WarningCode {
     /// The stable name that clients see.
     pub fn as_str(self) -> &'static str {
         match self {
+            Self::RolloutAborted => "rollout_aborted",
+            Self::EmptyDefault => "empty_default",
             Self::KillEnded => "kill_ended",
             Self::KillMissed => "kill_missed",
             Self::ChangeMissed => "change_missed",
@@ -110,6 +116,7 @@ impl WarningCode {
             Self::TermsDropped => "terms_dropped",
             Self::NothingScheduled => "nothing_scheduled",
             Self::NothingUndone => "nothing_undone",
+            Self::PartialRollback => "partial_rollback",
             Self::HarmRepeated => "harm_repeated",
             Self::Frozen => "frozen",
             Self::LongFreeze => "long_freeze",
@@ -121,6 +128,7 @@ impl WarningCode {
             Self::DuplicateRequest => "duplicate_request",
             Self::BaseRemoved => "base_removed",
             Self::SchemaRemoved => "schema_removed",
+            Self::SchemaMissing => "schema_missing",
             Self::FilterRemoved => "filter_removed",
             Self::OverrideLost => "override_lost",
             Self::Emptied => "emptied",

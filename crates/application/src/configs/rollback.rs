@@ -29,7 +29,7 @@ impl Configs {
     /// precondition `Absent`, a deleted config is recreated.
     ///
     /// While a rollout changes the config, the history lacks the change that the caller wants to take back. The rollback
-    /// is then refused; as an emergency change, it only aborts the rollout.
+    /// then only aborts the rollout, if it is an emergency change or the policies are automatic. Otherwise it is refused.
     pub async fn rollback(
         &self,
         ctx: &RequestContext,
@@ -70,7 +70,12 @@ impl Configs {
             .next()
             .map(|rollout| rollout.id.number);
         if let Some(number) = rolling {
-            let stable = view.state.config(&id).filter(|_| matches!(ctx.route, ChangeRoute::Emergency(_)));
+            let aborts = match ctx.route {
+                ChangeRoute::Emergency(_) => true,
+                ChangeRoute::Direct => view.state.grants_exemption(&[&id], self.replica.now()),
+                _ => false,
+            };
+            let stable = view.state.config(&id).filter(|_| aborts);
             let stable =
                 stable.ok_or_else(|| Error::Rejected(ReviewRefusal::RollbackOfCandidate(number).into()))?;
             let content =

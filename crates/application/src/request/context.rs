@@ -47,6 +47,8 @@ pub struct RequestContext {
     /// Whether a change is a dry run: all checks run, and nothing is committed.
     pub dry_run: bool,
     pub route: ChangeRoute,
+    /// `Back` if the caller has asked for a rollback or an undo. The use case sets it.
+    pub direction: domain::ChangeDirection,
     /// The resolved rights of a user; `None` for other actors.
     pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
@@ -84,6 +86,7 @@ impl RequestContext {
             request_id,
             dry_run: false,
             route: ChangeRoute::Direct,
+            direction: domain::ChangeDirection::Forward,
             user_rights: None,
             session: None,
             origin: Origin::default(),

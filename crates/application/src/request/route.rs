@@ -49,9 +49,9 @@ impl ChangeRoute {
 }
 
 impl RequestContext {
-    /// The context of an undo or a rollback. If that becomes a rollout, fewer measures can stop it.
+    /// The context of an undo or a rollback. It may need no stages; if it becomes a rollout, fewer measures can stop it.
     pub(crate) fn on_way_back(&self) -> Self {
-        let mut back = self.clone();
+        let mut back = Self { direction: ChangeDirection::Back, ..self.clone() };
         if let ChangeRoute::Propose(terms) = &mut back.route {
             terms.direction = ChangeDirection::Back;
         }

@@ -9,8 +9,9 @@ use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    ChangeKind, Command, ConfigKey, ConfigRevision, Content, EnvironmentId, Message, Permission,
-    Precondition, Resource, ReviewRefusal, Revision, RolloutAction, RolloutCommand, StageFindings, Version,
+    ChangeKind, ChangeRequest, Command, ConfigKey, ConfigRevision, Content, EnvironmentId, Message,
+    Permission, Precondition, Resource, ReviewRefusal, Revision, RolloutAction, RolloutCommand,
+    StageFindings, Version,
 };
 
 /// A rollback of an environment.
@@ -57,7 +58,7 @@ impl Transactions {
 
         let restore = || async {
             let diverged = self.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
-            self.stop_later_rollouts(ctx, &request).await?;
+            self.stop_later_rollouts(ctx, &request, &diverged.item).await?;
             let steps: Vec<Step> = diverged.item.into_iter().map(put_back).collect();
             if steps.is_empty() {
                 return Ok(unchanged(ctx, diverged.revision));
@@ -77,20 +78,31 @@ impl Transactions {
     }
 
     /// A rollout that began after the revision is a part of what the rollback takes back, but is in no history. An
-    /// emergency change aborts it; any other rollback is refused.
+    /// emergency change aborts it. Under automatic policies, so does a rollback without stages that writes one of its
+    /// keys. Any other rollback is refused.
     async fn stop_later_rollouts(
         &self,
         ctx: &RequestContext,
         request: &RestoreEnvironment,
+        diverged: &[DivergedConfig],
     ) -> Result<(), Error> {
         let state = self.replica.view(Freshness::STALE).await?.state;
         let selects = |key: &ConfigKey| key.as_str().starts_with(&request.prefix);
         require_first_step(ctx, &state, &request.id, selects)?;
+
+        // The commit of the rollback aborts such a rollout, or is refused.
+        let layers: Vec<_> = diverged.iter().map(|config| &config.id).collect();
+        let is_left_to_commit = |change: &ChangeRequest| {
+            ctx.route == ChangeRoute::Direct
+                && change.changed_layers().any(|layer| layers.contains(&layer))
+                && state.grants_exemption(&layers, self.replica.now())
+        };
         let later: Vec<_> = state
             .rollouts_changing(&request.id, selects)
             .filter(|change| {
                 change.rollout.as_ref().is_some_and(|rollout| rollout.revision > request.to_revision)
             })
+            .filter(|change| !is_left_to_commit(change))
             .map(|change| change.id.clone())
             .collect();
 

@@ -21,7 +21,7 @@ use super::writer::Writer;
 use crate::error::Error;
 use crate::ports::{Consistency, Freshness};
 use crate::request::RequestContext;
-use domain::{Command, ConfigId, DeletionRequest, Operation, ProjectName, Receipt, Rejection};
+use domain::{Command, ConfigId, DeletionRequest, Operation, ProjectName, Receipt, Rejection, ReviewRefusal};
 use std::sync::Arc;
 
 /// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
@@ -201,7 +201,14 @@ impl Attempts {
         // Every arm but the last allows a retry, and names what a hold would have to block for it to succeed.
         let scope = match rejection {
             Rejection::CheckOutdated(_) => None,
-            Rejection::Review(refusal) if **refusal == domain::ReviewRefusal::ContractsOutdated => None,
+            Rejection::Review(refusal)
+                if matches!(
+                    **refusal,
+                    ReviewRefusal::ContractsOutdated | ReviewRefusal::ExemptionOutdated
+                ) =>
+            {
+                None
+            }
             Rejection::LayersChanged(id) if is_transaction => Some(HoldScope::Project(id.project.clone())),
             Rejection::LayersChanged(id) => Some(HoldScope::Key(id.clone())),
             Rejection::TreeChanged(id) => Some(HoldScope::Project(id.project.clone())),

@@ -1,5 +1,7 @@
 //! The dry run of a write: its effects, what the policies demand of it, and whom it reaches.
 
+use super::exemption::AbortScope;
+use super::routes::exempted;
 use super::summary::visible_impact;
 use super::writer::{Writer, changes_something};
 use crate::candidates::{AffectedKeys, differing_keys};
@@ -10,7 +12,7 @@ use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext};
 use domain::{
     Authority, ChangeRequest, ChangeRequestId, Command, ContractResult, Permission, Readers, Receipt,
-    Resource, State,
+    Resource, StageExemption, State,
 };
 use std::sync::Arc;
 
@@ -20,22 +22,27 @@ impl Writer {
         &self,
         ctx: &RequestContext,
         command: Command,
+        exemption: Option<StageExemption>,
     ) -> Result<ChangeResult<Receipt>, Error> {
         // A proposal shows the effects of the change itself. Wrappers choose their own authority.
         let (shown, authority) = match ctx.route {
-            ChangeRoute::Propose(_) | ChangeRoute::Review(_) => (command.clone(), ctx.route.authority()),
-            _ => (self.routed(ctx, command.clone()), Authority::Own),
+            ChangeRoute::Propose(_) | ChangeRoute::Review(_) => {
+                (exempted(command.clone(), exemption), ctx.route.authority())
+            }
+            _ => (self.routed(ctx, command.clone(), exemption), Authority::Own),
         };
         let proposal = Arc::new(self.proposal(ctx, shown).await?);
         let mut preview = ChangePreview::new(&self.replica, ctx, &proposal, authority).await?;
         let mut contracts = self.previewed_contracts(ctx, &command, &preview).await?;
 
         // The preview ignores the locks of rollouts. A proposal meets them only when it is applied, and a rolling
-        // request must not be refused for its own.
+        // request must not be refused for its own. An exempt request will abort the rollouts instead.
         let view = &preview.before;
         let mut request = if let ChangeRoute::Review(id) = &ctx.route { view.state.change(id) } else { None };
-        let is_rolling_or_waiting = |own: &ChangeRequest| own.is_rolling() || own.awaited().next().is_some();
-        if !ctx.route.is_proposal() && !request.is_some_and(is_rolling_or_waiting) {
+        let meets_no_lock = |own: &ChangeRequest| {
+            own.is_rolling() || own.awaited().next().is_some() || own.exemption.is_some()
+        };
+        if !ctx.route.is_proposal() && !request.is_some_and(meets_no_lock) {
             view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
         }
 
@@ -50,13 +57,19 @@ impl Writer {
             proposal.at,
         );
         let mut impact = view.state.impact(&proposal, preview.events());
+        if let Some(scope) = AbortScope::of(ctx, &command, exemption) {
+            preview.result.warnings.extend(scope.warnings_at(&preview.after, preview.after.revision()));
+        }
 
         // The submission can be refused even if the change is valid, so it is previewed too.
         if self.becomes_request(ctx, &command) && changes_something(preview.events()) {
-            let (after, id) = self.previewed_submission(ctx, &preview.present, &command).await?;
+            let (after, id) = self.previewed_submission(ctx, &preview.present, &command, exemption).await?;
             if ctx.route.schedule().is_some() {
-                let watched =
-                    WatchedSchedule::before(ctx, &preview.present.state, &self.routed(ctx, command.clone()));
+                let watched = WatchedSchedule::before(
+                    ctx,
+                    &preview.present.state,
+                    &self.routed(ctx, command.clone(), None),
+                );
                 preview.result.warnings = watched.warnings(ctx, &after, proposal.at);
             }
             preview.after = after;
@@ -115,9 +128,10 @@ impl Writer {
         ctx: &RequestContext,
         view: &View,
         command: &Command,
+        exemption: Option<StageExemption>,
     ) -> Result<(State, ChangeRequestId), Error> {
         self.check_proposed_plan(ctx, command)?;
-        let submission = Arc::new(self.proposal(ctx, self.routed(ctx, command.clone())).await?);
+        let submission = Arc::new(self.proposal(ctx, self.routed(ctx, command.clone(), exemption)).await?);
         let (after, submitted) = apply_to_copy(ctx, view, &submission, Authority::Own).await?;
         match ChangeResult::of(&self.replica, ctx, submitted.outcome).await?.item {
             Receipt::ChangeRequest(id) => Ok((after, id)),

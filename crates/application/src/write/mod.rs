@@ -17,7 +17,7 @@
 //! 1. With an outcome. The command is on the disks of a majority, so every later leader has it.
 //! 2. With an error such as `NoLeader`. The command is in no log, and the client may send it again.
 //! 3. With `OutcomeUnknown`. A new leader may commit the command or drop it. The node does not propose it again, and
-//!    tells the client that the outcome is unknown. A failure while the node stops is just as uncertain.
+//!    tells the client that the outcome is unknown. A node that stops meanwhile gives the same answer.
 //!
 //! The client resolves the third case by a retry with the same idempotency key, on any node. The receipt of a change is
 //! stored under that key by the same log entry, so there is never a change without its receipt. [`Writer::replayed`]
@@ -32,6 +32,7 @@ mod attempts;
 mod dry_run;
 mod duplicate;
 mod exceptions;
+mod exemption;
 mod holds;
 mod intent;
 mod new_keys;

@@ -2,11 +2,14 @@
 //! request.
 
 use crate::request::{ChangeRoute, RequestContext};
-use domain::{ChangeCommand, Command, RequestTerms, Submission};
+use domain::{ChangeCommand, Command, RequestTerms, StageExemption, Submission};
 
 /// The command as its route proposes it. One that cannot be reviewed stays as it is.
-pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
-    if ctx.route == ChangeRoute::Direct || !command.is_reviewable() {
+pub(super) fn routed(ctx: &RequestContext, command: Command, exemption: Option<StageExemption>) -> Command {
+    if ctx.route == ChangeRoute::Direct {
+        return exempted(command, exemption);
+    }
+    if !command.is_reviewable() {
         return command;
     }
 
@@ -34,6 +37,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 direction: None,
                 rules_version: 0,
                 retries,
+                exemption,
             })
         }
         ChangeRoute::Emergency(reason) => {
@@ -48,4 +52,12 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
             findings: findings.clone(),
         },
     })
+}
+
+/// The command as a direct change, with the verdict that it needs no stages.
+pub(super) fn exempted(command: Command, exemption: Option<StageExemption>) -> Command {
+    match exemption {
+        Some(exemption) => Command::Change(ChangeCommand::Exempt { exemption, command: Box::new(command) }),
+        None => command,
+    }
 }

@@ -56,7 +56,7 @@ pub(crate) fn summary(
     ChangeSummary {
         ending,
         is_stale: ending.is_none() && state.is_stale(request),
-        locked_by: (ending.is_none() && !request.is_rolling())
+        locked_by: (ending.is_none() && !request.is_rolling() && request.exemption.is_none())
             .then(|| state.locking_rollout(request))
             .flatten(),
         lost_step: state.lost_step(request),

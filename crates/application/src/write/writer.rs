@@ -1,9 +1,10 @@
 //! The steps that all writes share.
 
+use super::exemption::{AbortScope, ExemptionVerdict};
 use super::outcome::WriteOutcome;
 use super::planned_state::PlannedState;
 use super::queues::WriteQueues;
-use super::routes::routed;
+use super::routes::{exempted, routed};
 use super::summary::summary;
 use crate::change_warnings::freeze_warnings;
 use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
@@ -21,7 +22,8 @@ use crate::secrets::WriteSealer;
 use domain::limits::{AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use domain::{
     Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
-    ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
+    ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, StageExemption,
+    WrappedSeed,
 };
 use std::sync::Arc;
 
@@ -158,8 +160,15 @@ impl Writer {
 
             let mut about_intent = self.intent_warnings(ctx, &command).await?;
             about_intent.extend(self.repetition_warning(ctx, &command).await?);
+            let ExemptionVerdict { exemption, only_aborts, warning } = self.exemption(ctx, &command).await?;
+            about_intent.extend(warning);
+
+            // A proposal that changes nothing makes no request, but a repeated kill must still abort the rollouts.
+            let direct =
+                only_aborts.then(|| Box::new(RequestContext { route: ChangeRoute::Direct, ..ctx.clone() }));
+            let ctx = direct.as_deref().unwrap_or(ctx);
             if ctx.dry_run {
-                let mut preview = Box::pin(self.dry_run(ctx, command)).await?;
+                let mut preview = Box::pin(self.dry_run(ctx, command, exemption)).await?;
                 add_warnings(&mut preview.warnings, about_intent);
                 return Ok(WriteOutcome::Changed(preview));
             }
@@ -180,7 +189,8 @@ impl Writer {
                 None
             };
 
-            let mut command = self.routed(ctx, command);
+            let aborts = AbortScope::of(ctx, &command, exemption);
+            let mut command = self.routed(ctx, command, exemption);
             // A change request meets the contracts again when it is applied.
             if let Some(verdicts) = verdicts.filter(|_| !self.is_planning && !ctx.route.is_proposal()) {
                 command =
@@ -194,6 +204,9 @@ impl Writer {
             // A replayed change met an earlier state.
             if matches!(changed.mode, CommitMode::Committed) {
                 changed.warnings.extend(about_documents);
+                if let Some(scope) = aborts {
+                    about_intent.extend(Box::pin(scope.warnings(&self.replica, &changed)).await);
+                }
             }
             add_warnings(&mut changed.warnings, about_intent);
             self.outcome(ctx, changed).await
@@ -265,8 +278,13 @@ impl Writer {
         self.contracts.verdicts(ctx, &self.replica, &proposal).await
     }
 
-    pub(super) fn routed(&self, ctx: &RequestContext, command: Command) -> Command {
-        if self.is_planning { command } else { routed(ctx, command) }
+    pub(super) fn routed(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+        exemption: Option<StageExemption>,
+    ) -> Command {
+        if self.is_planning { exempted(command, exemption) } else { routed(ctx, command, exemption) }
     }
 
     /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed. A new

@@ -147,6 +147,7 @@ impl Firm {
             retries: None,
             direction: None,
             rules_version: 0,
+            exemption: None,
         };
         self.apply(ctx, Command::Change(ChangeCommand::Submit(submission)));
     }

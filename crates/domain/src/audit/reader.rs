@@ -97,6 +97,7 @@ impl ChangeAction {
         use ChangeAction as A;
         match self {
             A::ChangeEmergency
+            | A::ChangeExempt
             | A::ProjectBound
             | A::ProjectCreate
             | A::ProjectDelete

@@ -316,6 +316,7 @@ change_actions! {
     ChangeApprove = "change.approve",
     ChangeComment = "change.comment",
     ChangeEmergency = "change.emergency",
+    ChangeExempt = "change.exempt",
     ChangeExpire = "change.expire",
     ChangePropose = "change.propose",
     ChangeReject = "change.reject",

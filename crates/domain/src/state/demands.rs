@@ -19,6 +19,8 @@ pub(crate) struct ChangeCase<'a> {
     pub(crate) request: Option<&'a ChangeRequest>,
     /// See [`Submission::has_cohort_rules`](crate::Submission::has_cohort_rules).
     pub(crate) has_cohort_rules: bool,
+    /// Whether it is a kill or a rollback that needs no stages under automatic policies.
+    pub(crate) is_exempt: bool,
 }
 
 impl<'a> ChangeCase<'a> {
@@ -31,6 +33,7 @@ impl<'a> ChangeCase<'a> {
             plan: request.plan.as_deref(),
             request: Some(request),
             has_cohort_rules: request.has_cohort_rules,
+            is_exempt: request.exemption.is_some(),
         }
     }
 
@@ -42,6 +45,7 @@ impl<'a> ChangeCase<'a> {
             subjects: subjects.iter().collect(),
             plain: if has_exceptions { state.plain_layers(events) } else { BTreeSet::new() },
             has_cohort_rules: state.header.active_version >= COHORT_FORMAT_VERSION,
+            is_exempt: state.is_exempt(events),
             ..Self::default()
         }
     }
@@ -77,7 +81,7 @@ impl State {
     }
 
     /// Whether some of these demands have a minimum plan, and all that have one come from automatic policies.
-    fn are_stages_automatic(&self, demands: &[PolicyDemand]) -> bool {
+    pub fn are_stages_automatic(&self, demands: &[PolicyDemand]) -> bool {
         let is_automatic = |demand: &PolicyDemand| {
             self.policy(&demand.environment).is_some_and(|policy| policy.rules.is_automatic())
         };
@@ -99,6 +103,10 @@ impl State {
 
         // A schema changes no document.
         if case.subjects.iter().all(|subject| matches!(subject, ChangeSubject::Schema(_))) {
+            minima.clear();
+        }
+        // The exemption is from the stages alone, so the approvals and the freezes below still hold.
+        if case.is_exempt && rules.is_automatic() {
             minima.clear();
         }
         // A new base changes documents, and cannot be staged. An approval stands in for the plan.

@@ -198,7 +198,7 @@ impl<'a> FlagBranches<'a> {
     }
 }
 
-fn kept_by_kill<'a>(rule: &'a JsonNode<'a>) -> Option<&'a JsonNode<'a>> {
+pub(crate) fn kept_by_kill<'a>(rule: &'a JsonNode<'a>) -> Option<&'a JsonNode<'a>> {
     match operands(rule, "if") {
         [JsonNode::Scalar(r#""killed""# | r#""killed, rule inherited""#), _, kept] => Some(kept),
         _ => None,
@@ -212,11 +212,11 @@ fn listed_values(condition: &JsonNode<'_>) -> Option<(String, BTreeSet<String>)>
 }
 
 /// Empty if the node is another operation.
-fn operands<'a>(node: &'a JsonNode<'a>, operator: &str) -> &'a [JsonNode<'a>] {
+pub(crate) fn operands<'a>(node: &'a JsonNode<'a>, operator: &str) -> &'a [JsonNode<'a>] {
     member(node, operator).map(items).unwrap_or_default()
 }
 
-fn member<'a>(node: &'a JsonNode<'a>, name: &str) -> Option<&'a JsonNode<'a>> {
+pub(crate) fn member<'a>(node: &'a JsonNode<'a>, name: &str) -> Option<&'a JsonNode<'a>> {
     let JsonNode::Object(members) = node else { return None };
     members.iter().find(|member| member.name() == name).map(|member| &member.value)
 }

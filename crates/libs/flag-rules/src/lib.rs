@@ -15,6 +15,7 @@ mod evaluation;
 mod fault;
 mod flag;
 mod functions;
+mod kill;
 mod operator;
 mod outcomes;
 mod reach;
@@ -35,6 +36,7 @@ pub use context::FlagContext;
 pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
+pub use kill::{begins_kill, is_plain_kill};
 pub use segment::{
     SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, refreshed_segments, segment_condition,
     segment_copies, segment_copies_bytes, segment_faults, with_segment_copies,

@@ -72,7 +72,7 @@ impl From<ReviewRefusal> for Problem {
             | R::StageHeld
             | R::StepOutdated => problem(Code::RolloutState),
             R::NoContract(_) => problem(Code::ContractNotFound),
-            R::ContractsOutdated => problem(Code::Contended),
+            R::ContractsOutdated | R::ExemptionOutdated => problem(Code::Contended),
         }
     }
 }

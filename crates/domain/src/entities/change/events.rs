@@ -37,7 +37,7 @@ pub enum ChangeEvent {
         ending: Ending,
         reason: Message,
     },
-    /// The events before this one are those of a request or an emergency change. Only receipts follow it.
+    /// The events before this one are those of a request, an emergency change or an exempt one. Only receipts follow it.
     Passed {
         label: ChangeLabel,
         #[serde(rename = "passage")]
@@ -60,7 +60,7 @@ pub struct ChangeBody {
 /// What the audit chain says about a request.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeLabel {
-    /// The number is 0 for an emergency change.
+    /// The number is 0 for a change without a request.
     pub id: ChangeRequestId,
     pub message: Message,
     pub environments: BTreeSet<EnvironmentName>,
@@ -170,6 +170,11 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                     ..AuditChange::new(ChangeAction::ChangeEmergency, &label.id.project)
                 }
             }
+            ChangeEvent::Passed { label, review_outcome: ReviewOutcome::Exempt { kind } } => AuditChange {
+                environments: Some(&label.environments),
+                kind: Some(kind.name()),
+                ..AuditChange::new(ChangeAction::ChangeExempt, &label.id.project)
+            },
             ChangeEvent::Passed { review_outcome: ReviewOutcome::Candidate { .. }, .. }
             | ChangeEvent::Removed { .. } => {
                 return None;
@@ -225,9 +230,13 @@ impl Commit {
     pub fn author(&self) -> &Actor {
         match review_outcome(&self.events) {
             Some((_, ReviewOutcome::Request { author, .. })) => author,
-            Some((_, ReviewOutcome::Emergency { .. } | ReviewOutcome::Candidate { .. })) | None => {
-                &self.actor
-            }
+            Some((
+                _,
+                ReviewOutcome::Emergency { .. }
+                | ReviewOutcome::Exempt { .. }
+                | ReviewOutcome::Candidate { .. },
+            ))
+            | None => &self.actor,
         }
     }
 

@@ -1,9 +1,10 @@
 //! Change requests: stored commands that wait for approvals or for their time. The commands themselves are in the
-//! archive. Emergency changes are here too, as the only other way through the gate.
+//! archive. Emergency changes, kills and rollbacks are here too, as the only other ways through the gate.
 
 mod commands;
 mod corrected;
 mod events;
+pub(crate) mod exemption;
 mod intent;
 mod missed;
 pub(crate) mod outcome;
@@ -78,6 +79,9 @@ pub struct ChangeRequest {
     /// See [`Submission::direction`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direction: Option<ChangeDirection>,
+    /// Why it needs no plan, as long as the policies are automatic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exemption: Option<crate::ExemptionKind>,
     /// See [`Submission::rules_version`].
     #[serde(default, skip_serializing_if = "is_zero")]
     pub rules_version: u32,

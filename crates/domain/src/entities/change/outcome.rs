@@ -15,6 +15,10 @@ pub enum ReviewOutcome {
     Emergency {
         reason: Reason,
     },
+    /// A kill or a rollback that was made directly, without the stages of an automatic policy.
+    Exempt {
+        kind: crate::ExemptionKind,
+    },
     /// Marks a document that a rollout serves before it is a version. Never stored.
     Candidate {
         number: u64,

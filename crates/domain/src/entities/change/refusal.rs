@@ -135,6 +135,9 @@ pub enum ReviewRefusal {
     /// As [`Self::RolloutRequired`], under automatic policies: the client may go on by itself.
     #[error("environment {} is protected by a rollout plan: a change needs a change request", .0.name)]
     AutomaticRolloutRequired(EnvironmentId),
+    /// The caller examines the change again and retries.
+    #[error("a document or a policy changed while the kill or the rollback was examined")]
+    ExemptionOutdated,
 }
 
 fn approvals(count: u32) -> String {

@@ -44,6 +44,9 @@ impl Decision<'_> {
         // permissions must be checked here, because it is applied with `Authority::Granted`.
         let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
         state.may_rebind(self.proposal, &planned)?;
+        if let Some(exemption) = submission.exemption {
+            state.require_exemption(exemption, &planned, at)?;
+        }
         check_window(*window, at)?;
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
 
@@ -107,6 +110,7 @@ impl Decision<'_> {
             has_cohort_rules: *has_cohort_rules,
             retries: *retries,
             direction: submission.direction,
+            exemption: submission.exemption.map(|exemption| exemption.kind),
             rules_version: submission.rules_version,
             follows,
         };
@@ -161,6 +165,7 @@ impl Decision<'_> {
                 plain: coverable.clone(),
                 plan,
                 request: None,
+                is_exempt: submission.exemption.is_some(),
                 has_cohort_rules: submission.has_cohort_rules,
             };
             self.state.impact_on(&case, self.proposal.at).demands

@@ -119,6 +119,7 @@ impl Command {
                 | ChangeCommand::Apply { command, .. }
                 | ChangeCommand::Finish { command, .. }
                 | ChangeCommand::Undo { command, .. }
+                | ChangeCommand::Exempt { command, .. }
                 | ChangeCommand::Emergency { command, .. },
             )
             | Self::Contract(crate::ContractCommand::Checked { command, .. }) => command.writes_mut(),

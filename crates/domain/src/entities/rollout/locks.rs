@@ -6,8 +6,8 @@ use super::events::RolloutStep;
 use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
-    ChangeRequest, ConfigId, EnvironmentId, Event, ProjectName, Rejection, ReviewOutcome, ReviewRefusal,
-    SchemaId, State,
+    ChangeEvent, ChangeRequest, ConfigId, EnvironmentId, Event, ProjectName, Rejection, ReviewOutcome,
+    ReviewRefusal, SchemaId, State,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -121,10 +121,17 @@ impl State {
             other => other.map(|(id, _)| id),
         };
 
+        // A kill or a rollback aborts them too, unless the policies have changed since it was proposed.
+        let is_exempt = self.is_exempt(events);
+        let is_aborted = |request: &ChangeRequest| {
+            let aborts = |event: &Event| matches!(event, Event::Change(ChangeEvent::Closed { label, .. }) if label.id == request.id);
+            is_exempt && events.iter().any(aborts)
+        };
+
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
         let rollouts = projects.into_iter().flat_map(|project| self.rollouts_of(project));
         // The end of a rollout writes the very layers that it has locked.
-        for request in rollouts.filter(|request| Some(&request.id) != own) {
+        for request in rollouts.filter(|request| Some(&request.id) != own && !is_aborted(request)) {
             let lock = RolloutLock::of(self, request);
             let is_blocked =
                 |event: &Event| locked_project(event) == Some(&request.id.project) && lock.blocks(event);
@@ -158,8 +165,8 @@ impl State {
             .collect()
     }
 
-    /// The rollouts that an emergency change or a guard's undo with these events aborts. Writing the stable document
-    /// again counts too.
+    /// The rollouts that an emergency change, an exempt one or a guard's undo with these events aborts. Writing the
+    /// stable document again counts too.
     pub(crate) fn overlapped<'a>(
         &'a self,
         project: &ProjectName,

@@ -36,10 +36,11 @@ pub fn circumstances(item: &HistoryItem) -> String {
     format!("{} by {}{message}", ago(&item.created_at), actor(item))
 }
 
-/// The change request with its approvers, or the reason of the emergency change.
+/// The change request with its approvers, the reason of the emergency change, or why the change took no stages.
 pub fn review(review: Option<&ReviewBody>) -> String {
     match review {
         Some(ReviewBody { emergency: Some(reason), .. }) => format!("emergency: {}", inert(reason)),
+        Some(ReviewBody { without_stages: Some(kind), .. }) => format!("{}, without stages", inert(kind)),
         Some(ReviewBody { change_request: Some(id), approved_by, .. }) if approved_by.is_empty() => {
             format!("request {id}")
         }

@@ -10,14 +10,13 @@ use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
+use crate::key_rollout::KeyRollout;
 use crate::output::note;
 use crate::secret::exposure;
 use clap::Args;
 use exact_json::JsonNode;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{
-    ChangeRequestBody, Code, ConfigBody, ConfigPut, HistoryItem, LayerModeBody, NoBody, RollbackBody,
-};
+use guardian_client::api::{Code, ConfigBody, ConfigPut, HistoryItem, LayerModeBody, NoBody, RollbackBody};
 use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -69,8 +68,9 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         return rollback.run(args.yes || change.review.only_proposes()).await;
     };
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
-    if let Some(id) = rollback.rollout().await {
-        return rollback.stop(id).await;
+    // The server has the same rule for a rollout that this does not find.
+    if let Some(rollout) = KeyRollout::find(invocation, key).await {
+        return rollback.stop(&rollout).await;
     }
     let done = match (args.version, &args.to) {
         (Some(version), _) => rollback.version(version).await,
@@ -131,33 +131,19 @@ struct ConfigRollback<'a> {
 }
 
 impl ConfigRollback<'_> {
-    /// The rollout that changes the config here. The server has the same rule for one that this does not find.
-    async fn rollout(&self) -> Option<u64> {
-        let call = self.invocation.project().ok()?.call(Method::GET, &["changes"]).query("state", "rolling");
-        let rolling =
-            call.query("environment", self.environment.name()).pages::<ChangeRequestBody>().all().await;
-        let has_key =
-            |request: &ChangeRequestBody| request.targets.iter().any(|target| target.name == self.key);
-        rolling.ok()?.into_iter().find(has_key).map(|request| request.id)
-    }
-
     /// During a rollout, the stable document is the one to return to. An earlier version would go too far.
-    async fn stop(&self, id: u64) -> Result {
-        let Self { invocation, key, args, .. } = *self;
-        let Some(reason) = &args.change.review.emergency else {
-            let message =
-                format!("the rollout of change request {id} changes {key}; nothing was rolled back");
-            return Err(Failure::new(exit::CONFLICT, message).advise(format!(
-                "to return its instances to the stable document: guardian change abort {id}"
-            )));
-        };
-        let text = format!("the rollout of change request {id}. {key} keeps its stable document.");
-        if args.change.dry_run {
-            return invocation.out.remark(&format!("Would abort {text}"));
+    async fn stop(&self, rollout: &KeyRollout<'_>) -> Result {
+        let key = self.key;
+        let change = &self.args.change;
+        if change.review.emergency.is_some() || rollout.yields_to(change) {
+            let result = format!("{key} keeps its stable document.");
+            return rollout.abort(change, &format!("{key} was rolled back"), &result).await;
         }
-        let call = invocation.project()?.call(Method::POST, &["changes", &id.to_string(), "abort"]);
-        let request: ChangeRequestBody = call.query("message", reason).json().await?;
-        invocation.out.value(&request, key, || format!("Aborted {text}"))
+
+        let id = rollout.id;
+        let message = format!("the rollout of change request {id} changes {key}; nothing was rolled back");
+        Err(Failure::new(exit::CONFLICT, message)
+            .advise(format!("to return its instances to the stable document: guardian change abort {id}")))
     }
 
     async fn version(&self, version: u64) -> Result {

@@ -12,6 +12,7 @@ use crate::complete;
 use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use crate::config::{suggest, written};
 use crate::invocation::{Confirmation, Invocation};
+use crate::key_rollout::KeyRollout;
 use crate::output::{inert, note};
 use crate::secret::mask::is_ciphertext;
 use clap::Args;
@@ -62,19 +63,53 @@ struct FlagChange<'a> {
 
 /// Serves one variant of an existing flag to everyone.
 pub async fn kill(invocation: &Invocation, KillArgs { variant, flag }: KillArgs) -> Result {
-    switch(invocation, &flag, FlagEdit::kill(variant)).await.map_err(|failure| match failure.code {
+    let Err(failure) = switch(invocation, &flag, FlagEdit::kill(variant)).await else { return Ok(()) };
+    match failure.code {
+        Some(Code::ConfigNotFound) => kill_candidate(invocation, &flag, failure).await,
         Some(Code::ChangeBreaksDocuments) => {
-            failure.advise("if another environment overrides the rule, kill the flag there first")
+            Err(failure.advise("if another environment overrides the rule, kill the flag there first"))
         }
-        _ => failure,
-    })
+        Some(Code::ApprovalRequired) => Err(with_quick_way(failure)),
+        _ => Err(failure),
+    }
+}
+
+/// A flag that only a rollout has brought has no stable document to kill, so the kill aborts that rollout.
+async fn kill_candidate(invocation: &Invocation, flag: &ChangedFlagArgs, missing: Failure) -> Result {
+    let key = &flag.key;
+    let Some(rollout) = KeyRollout::find(invocation, key).await else { return Err(missing) };
+    if !rollout.yields_to(&flag.change) {
+        let id = rollout.id;
+        return Err(missing.advise(format!(
+            "it is only a candidate so far; to stop its rollout: guardian change abort {id}"
+        )));
+    }
+
+    let result = format!("{key} existed only there, so applications use the default in their code.");
+    rollout.abort(&flag.change, &format!("{key} was killed"), &result).await
+}
+
+/// Adds to the refusal of a policy how a kill gets through at once.
+fn with_quick_way(refusal: Failure) -> Failure {
+    const AT_ONCE: &str = "to kill the flag at once, repeat the command with --emergency REASON";
+    let problem = refusal.problem.as_deref().filter(|problem| !problem.other.contains_key("automatic"));
+    let of_stages =
+        problem.filter(|problem| problem.other.get("approvals_needed").is_some_and(|needed| needed == 0));
+
+    match of_stages.and_then(|problem| problem.environment.clone()) {
+        Some(environment) => refusal.advise(format!(
+            "{AT_ONCE}; to roll the kill out, with --propose --wait. An automatic policy lets a kill pass without \
+             stages: guardian policy set {environment} --automatic --propose --wait"
+        )),
+        None => refusal.map_advice(|other| format!("{AT_ONCE}; {other}")),
+    }
 }
 
 /// Changes an existing flag.
 pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagEdit) -> Result {
     let is_made = !args.change.dry_run && !args.change.review.proposes();
     if is_made {
-        // The look at the result has the command to paste, and also follows a repeated kill, which may send nothing.
+        // The look at the result has the command to paste, and also follows a repeated kill, which changes nothing.
         warnings::omit("kill_missed");
     }
     if edit.ends_kill() {

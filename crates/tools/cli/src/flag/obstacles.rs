@@ -1,9 +1,10 @@
-//! Warns of what works against `flag on`, `off` or `kill`: other layers and scheduled requests. What the caller may not
-//! read is left out.
+//! Warns of what works against `flag on`, `off` or `kill`: other layers, rollouts and scheduled requests. What the
+//! caller may not read is left out.
 
 use super::heirs;
 use super::summary::FlagOutline;
 use crate::invocation::Invocation;
+use crate::key_rollout::KeyRollout;
 use crate::output::note;
 use guardian_client::api::{ChangeRequestBody, ChangeTargetBody};
 use guardian_client::{Method, ProjectClient};
@@ -26,6 +27,8 @@ pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
         let command = invocation.suggestion(&["flag", verb, key], name);
         note(&format!("warning: {name} overrides the flag, so it is {effect} there: {command}"));
     }
+    KeyRollout::warn(invocation, key).await;
+
     let layers = config.meta.layers.into_iter().flatten().map(|layer| layer.environment);
     let bases: Vec<_> = layers.filter(|name| name != here).collect();
     if verb != "on" {

@@ -26,6 +26,7 @@ fn submit(text: &str) -> Command {
         has_cohort_rules: false,
         direction: None,
         rules_version: 0,
+        exemption: None,
         retries: None,
         command,
         message: Message::default(),

@@ -1,0 +1,150 @@
+//! Kills and rollbacks, which automatic policies exempt from their stages. Approvals and freezes still hold.
+//!
+//! Only the documents show whether a change is one of these, and `decide` cannot read them. So the proposer recognises
+//! the change, and the state checks that nothing has changed which the proposer has read.
+
+use super::{ChangeEvent, ChangeLabel, ReviewOutcome, review_outcome};
+use crate::entities::rules::Decision;
+use crate::state::demands::ChangeCase;
+use crate::{
+    ChangeRequestId, ChangeSubject, Command, ConfigId, Event, Message, PolicyDemand, ProjectName, Rejection,
+    ReviewRefusal, Revision, State, Timestamp,
+};
+use serde::{Deserialize, Serialize};
+
+/// Why a change needs no stages.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ExemptionKind {
+    /// Every document that it changes is a flag that then serves its off variant, and is otherwise the same.
+    Kill,
+    /// It restores all configs of one recent change.
+    Rollback,
+}
+
+impl ExemptionKind {
+    /// The name in the API and in the audit.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Kill => "kill",
+            Self::Rollback => "rollback",
+        }
+    }
+}
+
+/// The proposer's verdict that a command needs no stages.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct StageExemption {
+    pub kind: ExemptionKind,
+    /// The revision at which it has read the layers of the command, and those near them.
+    pub checked: Revision,
+}
+
+impl State {
+    /// Whether a kill or a rollback of these layers needs no stages: it reaches an automatic policy, and no other policy
+    /// demands stages of it.
+    pub fn grants_exemption(&self, layers: &[&ConfigId], at: Timestamp) -> bool {
+        let subjects: Vec<_> = layers.iter().map(|&id| ChangeSubject::Config(id.clone())).collect();
+        let case = ChangeCase {
+            subjects: subjects.iter().collect(),
+            plain: layers.iter().copied().collect(),
+            ..ChangeCase::default()
+        };
+        let demands = self.impact_on(&case, at).demands;
+
+        let is_automatic = |demand: &PolicyDemand| {
+            self.policy(&demand.environment).is_some_and(|policy| policy.rules.is_automatic())
+        };
+        demands.iter().any(is_automatic)
+            && demands.iter().all(|demand| is_automatic(demand) || demand.min_plan.is_none())
+    }
+
+    /// Checks that the verdict about a command with these events still holds. `self` is the state before them.
+    pub(super) fn require_exemption(
+        &self,
+        exemption: StageExemption,
+        events: &[Event],
+        at: Timestamp,
+    ) -> Result<(), ReviewRefusal> {
+        let layers = written_layers(events);
+        // A new environment counts too, because the proposer has not seen its effective document.
+        let has_moved = |layer: &ConfigId| {
+            let linked = self.environment(&layer.environment_id()).map(crate::Environment::linked);
+            self.layer_changed(layer).max(linked) > Some(exemption.checked)
+        };
+
+        if self.grants_exemption(&layers, at) && !self.layers_near(layers).iter().any(has_moved) {
+            Ok(())
+        } else {
+            Err(ReviewRefusal::ExemptionOutdated)
+        }
+    }
+
+    /// Whether these events are those of a kill or a rollback, made directly or by a change request.
+    pub(crate) fn is_exempt(&self, events: &[Event]) -> bool {
+        review_outcome(events).is_some_and(|(id, outcome)| {
+            matches!(outcome, ReviewOutcome::Exempt { .. })
+                || self.change(id).is_some_and(|request| request.exemption.is_some())
+        })
+    }
+}
+
+impl Decision<'_> {
+    /// Applies a kill or a rollback directly. The command needs its own permissions, and still passes the gate.
+    pub(super) fn exempt(
+        &self,
+        exemption: StageExemption,
+        command: &Command,
+    ) -> Result<Vec<Event>, Rejection> {
+        if !command.writes_documents() {
+            return Err(ReviewRefusal::NotOfDocuments.into());
+        }
+        let (project, _) = super::commands::reviewable(command)?;
+        let mut events = self.events(command)?;
+        self.state.require_exemption(exemption, &events, self.proposal.at)?;
+
+        let environments = self.state.impact(self.proposal, &events).environments;
+        self.abort_for_exemption(exemption.kind, &project, &mut events);
+        if events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. })) {
+            return Ok(events);
+        }
+
+        let id = ChangeRequestId::of_emergency(project);
+        let label = ChangeLabel { id, message: Message::default(), environments };
+        let review_outcome = ReviewOutcome::Exempt { kind: exemption.kind };
+        events.push(Event::Change(ChangeEvent::Passed { label, review_outcome }));
+        Ok(events)
+    }
+
+    /// Aborts the rollouts that lock the written layers, even if no document changes: their candidates would undo the
+    /// kill or the rollback. If the policies no longer grant an exemption, the locks refuse the change instead.
+    pub(super) fn abort_for_exemption(
+        &self,
+        kind: ExemptionKind,
+        project: &ProjectName,
+        events: &mut Vec<Event>,
+    ) {
+        if !self.state.grants_exemption(&written_layers(events), self.proposal.at) {
+            return;
+        }
+
+        let reason = match kind {
+            ExemptionKind::Kill => "a flag that it changes was killed",
+            ExemptionKind::Rollback => "a config that it changes was rolled back",
+        };
+        for request in self.state.overlapped(project, events) {
+            self.abort(request, Message::parse(reason).expect("the reason is plain text"), events);
+        }
+    }
+}
+
+/// The layers that these events write or delete, or write again as they are.
+fn written_layers(events: &[Event]) -> Vec<&ConfigId> {
+    let layers = events.iter().filter_map(|event| match event {
+        Event::ConfigPut(new) => Some(&new.id),
+        Event::ConfigDeleted(gone) => Some(&gone.id),
+        Event::ConfigUnchanged { id, .. } => Some(id),
+        _ => None,
+    });
+    layers.collect()
+}

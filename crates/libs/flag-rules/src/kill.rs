@@ -1,0 +1,131 @@
+//! Compares a flag before and after a kill. The kill switch is the rule `{"if": ["killed", VARIANT, RULE]}`.
+
+use crate::branches::{has_kill_switch, is_killed, kept_by_kill, member, operands};
+use crate::walk::string;
+use exact_json::JsonNode;
+
+/// Whether `after` is `before` with nothing but a kill: it serves the variant `off`, or without one a variant that is
+/// `false`, and it keeps the rule and all other members. A flag that is killed in this way is its own kill.
+pub fn is_plain_kill(before: &JsonNode<'_>, after: &JsonNode<'_>) -> bool {
+    let has_one_operator =
+        matches!(member(after, "targeting"), Some(JsonNode::Object(operators)) if operators.len() == 1);
+    let keeps_rule = match (kept_rule(before), kept_rule(after)) {
+        (Some(old), Some(new)) => old.equals(new),
+        (old, new) => old.is_none() && new.is_none(),
+    };
+
+    is_killed(after)
+        && has_one_operator
+        && serves_off_variant(after)
+        && keeps_rule
+        && has_other_members(before, after)
+        && has_other_members(after, before)
+}
+
+/// Whether a change to a layer has killed the flag, with whichever variant. `before` is `None` for a new layer.
+pub fn begins_kill(before: Option<&JsonNode<'_>>, after: &JsonNode<'_>) -> bool {
+    let is_same_kill = |before: &JsonNode<'_>| {
+        kill_variant(before) == kill_variant(after) && is_killed(before) == is_killed(after)
+    };
+    has_kill_switch(after) && !before.is_some_and(is_same_kill)
+}
+
+fn kill_variant(flag: &JsonNode<'_>) -> Option<String> {
+    let rule = member(flag, "targeting").filter(|_| has_kill_switch(flag))?;
+    string(operands(rule, "if").get(1)?)
+}
+
+fn serves_off_variant(flag: &JsonNode<'_>) -> bool {
+    let Some((variants, served)) = member(flag, "variants").zip(kill_variant(flag)) else { return false };
+    match member(variants, "off") {
+        Some(_) => served == "off",
+        None => matches!(member(variants, &served), Some(JsonNode::Scalar("false"))),
+    }
+}
+
+/// The rule that applies once a kill has ended; `None` if there is none.
+fn kept_rule<'a>(flag: &'a JsonNode<'a>) -> Option<&'a JsonNode<'a>> {
+    let rule = member(flag, "targeting")?;
+    let kept = kept_by_kill(rule).unwrap_or(rule);
+    let is_empty = kept.is_null() || matches!(kept, JsonNode::Object(operators) if operators.is_empty());
+    (!is_empty).then_some(kept)
+}
+
+/// Whether `flag` has all members of `other` that a kill leaves alone.
+fn has_other_members(flag: &JsonNode<'_>, other: &JsonNode<'_>) -> bool {
+    let JsonNode::Object(members) = other else { return false };
+    members.iter().all(|wanted| {
+        let name = wanted.name();
+        ["state", "targeting"].contains(&&*name)
+            || member(flag, &name).is_some_and(|value| value.equals(&wanted.value))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn rule() -> Value {
+        json!({ "fractional": [["on", 25], ["off", 75]] })
+    }
+
+    fn kill(variant: &str, kept: &Value) -> Value {
+        json!({ "targeting": { "if": ["killed", variant, kept] } })
+    }
+
+    /// A flag with a rule, in which these members are replaced.
+    fn flag(edits: &[Value]) -> String {
+        let variants = json!({ "on": true, "off": false });
+        let mut flag =
+            json!({ "state": "ENABLED", "variants": variants, "defaultVariant": "off", "targeting": rule() });
+        for (name, value) in edits.iter().filter_map(Value::as_object).flatten() {
+            flag[name] = value.clone();
+        }
+        flag.to_string()
+    }
+
+    #[track_caller]
+    fn check(before: &[Value], after: &[Value], is_plain: bool) {
+        let before = flag(before);
+        let after = flag(after);
+        let parsed = |text| exact_json::parse(text).expect("JSON");
+        assert_eq!(is_plain_kill(&parsed(&before), &parsed(&after)), is_plain, "{before} {after}");
+    }
+
+    #[test]
+    fn a_plain_kill_serves_the_off_variant() {
+        let named = json!({ "variants": { "yes": true, "no": false } });
+        let both = json!({ "variants": { "no": false, "off": true } });
+        let colours = json!({ "variants": { "red": "red", "blue": "blue" } });
+
+        check(&[], &[kill("off", &rule())], true);
+        check(&[json!({ "state": "DISABLED" })], &[kill("off", &rule())], true);
+        check(&[json!({ "targeting": {} })], &[kill("off", &Value::Null)], true);
+        check(&[kill("off", &rule())], &[kill("off", &rule())], true);
+        check(&[kill("on", &rule())], &[kill("off", &rule())], true);
+        check(std::slice::from_ref(&named), &[named.clone(), kill("no", &rule())], true);
+
+        check(&[], &[], false);
+        check(&[], &[kill("on", &rule())], false);
+        check(&[], &[kill("off", &rule()), json!({ "state": "DISABLED" })], false);
+        check(std::slice::from_ref(&named), &[named.clone(), kill("yes", &rule())], false);
+        check(std::slice::from_ref(&both), &[both.clone(), kill("no", &rule())], false);
+        check(std::slice::from_ref(&colours), &[colours.clone(), kill("red", &rule())], false);
+    }
+
+    #[test]
+    fn a_plain_kill_changes_nothing_else() {
+        let described = json!({ "description": "the new cart" });
+        let killed = || kill("off", &rule());
+
+        check(&[], &[kill("off", &json!({ "fractional": [["on", 100]] }))], false);
+        check(&[], &[kill("off", &Value::Null)], false);
+        check(&[json!({ "targeting": {} })], &[killed()], false);
+        check(&[], &[killed(), json!({ "variants": { "on": true, "off": true } })], false);
+        check(&[], &[killed(), json!({ "defaultVariant": "on" })], false);
+        check(&[], &[killed(), described.clone()], false);
+        check(&[described], &[killed()], false);
+        check(&[], &[json!({ "targeting": { "if": ["killed", "off", rule()], "var": "plan" } })], false);
+    }
+}
