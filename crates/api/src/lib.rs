@@ -74,7 +74,7 @@ pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
     SessionBody, UserCallerBody, UserLockBody,
 };
-pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectUndoBody};
+pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, SuspectUndoBody};
 pub use api_key::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
     PERMISSIONS,

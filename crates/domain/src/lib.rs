@@ -61,8 +61,8 @@ pub use entities::alert::harm::{
 };
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{ApiKey, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
-pub use entities::change::exemption::{ExemptionKind, StageExemption};
-pub use entities::change::outcome::ReviewOutcome;
+pub use entities::change::exemption::StageExemption;
+pub use entities::change::outcome::{ExemptionKind, ReviewOutcome};
 pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget, EarlierStep, ScheduledVersion};
 pub use entities::change::{
@@ -102,7 +102,7 @@ pub use entities::rollout::commands::{CohortPlacement, RolloutAction, RolloutCom
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
 pub use entities::rollout::findings::{
     CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict, SignalResult,
-    SignalVerdict, StageFindings, TimedValue,
+    SignalVerdict, StageFindings, TimedValue, UntestedGuard,
 };
 
 pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
@@ -111,7 +111,6 @@ pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
 };
 pub use entities::rollout::stop_code::StopCode;
-pub use entities::rollout::untested::UntestedGuard;
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };

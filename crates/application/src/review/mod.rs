@@ -15,7 +15,9 @@ pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
-pub use visible_alert::{SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect};
+pub use visible_alert::{
+    RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect,
+};
 
 use crate::cohorts::Cohorts;
 use crate::commit::{ChangeResult, Committer};

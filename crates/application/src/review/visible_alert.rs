@@ -3,8 +3,8 @@
 use crate::request::RequestContext;
 use domain::access::authorize;
 use domain::{
-    Alert, AlertState, ConfigId, EarlierLayer, Permission, Resource, Revision, State, SuspectChange,
-    Timestamp, Version,
+    Alert, AlertState, ChangeRequest, ChangeRequestId, ConfigId, EarlierLayer, Permission, Resource,
+    Revision, State, SuspectChange, Timestamp, Version,
 };
 use std::collections::BTreeSet;
 
@@ -24,6 +24,24 @@ pub struct VisibleHarm {
     pub changes: Vec<VisibleSuspect>,
     pub changes_total: usize,
     pub is_truncated: bool,
+    /// The newest first.
+    pub requests: Vec<SuspectRequest>,
+    /// The change request that is the only suspect.
+    pub only_request: Option<u64>,
+}
+
+#[derive(Clone, Debug)]
+pub struct SuspectRequest {
+    pub id: ChangeRequestId,
+    /// `None` if it is not needed or would not help, or if the caller may not read the request.
+    pub remedy: Option<RequestRemedy>,
+}
+
+/// The step that takes a change request back.
+#[derive(Clone, Copy, Debug)]
+pub enum RequestRemedy {
+    Abort,
+    Undo,
 }
 
 #[derive(Clone, Debug)]
@@ -55,15 +73,59 @@ impl VisibleAlert {
             VisibleSuspect { change, is_in_force, undo }
         };
 
+        let shown_request = |number, changes: &[SuspectChange]| {
+            let id = ChangeRequestId { project: alert.id.project.clone(), number };
+            let request = state.visible_change(ctx.principal(), &id, now).ok();
+            let remedy = request.and_then(|request| RequestRemedy::of(request, changes, state));
+            SuspectRequest { id, remedy: remedy.filter(|_| alert.state != AlertState::Resolved) }
+        };
+
         let mut alert = alert.clone();
         let harm = alert.cause.harm.take().map(|harm| VisibleHarm {
             symptoms: harm.symptoms.values().map(|symptom| symptom.code().name()).collect(),
             revisions: harm.revisions(),
             changes_total: harm.changes.len(),
             is_truncated: harm.is_truncated,
+            requests: harm
+                .requests()
+                .into_iter()
+                .rev()
+                .map(|number| shown_request(number, &harm.changes))
+                .collect(),
+            only_request: harm.only_request(),
             changes: harm.changes.into_iter().filter(may_read).map(shown).collect(),
         });
         Self { alert, harm }
+    }
+}
+
+impl SuspectRequest {
+    pub fn command(&self) -> Option<String> {
+        let action = match self.remedy? {
+            RequestRemedy::Abort => "rollout abort",
+            RequestRemedy::Undo => "change undo",
+        };
+        Some(format!("guardian {action} {} --project {}", self.id.number, self.id.project))
+    }
+}
+
+impl RequestRemedy {
+    fn of(request: &ChangeRequest, changes: &[SuspectChange], state: &State) -> Option<Self> {
+        if request.is_rolling() {
+            return Some(Self::Abort);
+        }
+
+        // If the harm began with an earlier change of the same key, the undo would only bring that back.
+        let restores = |change: &SuspectChange| {
+            let target = request.targets.iter().find(|target| target.layer() == Some(&change.id));
+            target.is_some_and(|target| match change.earlier {
+                EarlierLayer::Absent => target.version == 0,
+                EarlierLayer::Version(good) => target.version == good.0,
+                EarlierLayer::Pruned => false,
+            })
+        };
+        let mut own = changes.iter().filter(|change| change.request == Some(request.id.number));
+        (state.require_undoable(request).is_ok() && own.all(restores)).then_some(Self::Undo)
     }
 }
 

@@ -1,8 +1,8 @@
 //! Bodies of alerts.
 
-use application::{SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect};
+use application::{RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect};
 use domain::ConfigId;
-use guardian_api::{AlertBody, HarmBody, SuspectChangeBody, SuspectUndoBody};
+use guardian_api::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, SuspectUndoBody};
 use std::collections::BTreeMap;
 
 pub(crate) fn alert_body(shown: &VisibleAlert) -> AlertBody {
@@ -13,7 +13,7 @@ pub(crate) fn alert_body(shown: &VisibleAlert) -> AlertBody {
         state: alert.state.name().to_owned(),
         environment: alert.cause.environment.as_ref().map(ToString::to_string),
         webhook: alert.cause.webhook,
-        change_request: alert.cause.change,
+        change_request: alert.cause.change.or_else(|| shown.harm.as_ref()?.only_request),
         message: alert.cause.message.clone(),
         actor: alert.actor.to_string(),
         count: alert.count,
@@ -33,6 +33,19 @@ fn harm_body(harm: &VisibleHarm) -> HarmBody {
         changes: harm.changes.iter().map(suspect_body).collect(),
         changes_total: harm.changes_total as u64,
         truncated: harm.is_truncated,
+        change_requests: harm.requests.iter().map(request_body).collect(),
+    }
+}
+
+fn request_body(request: &SuspectRequest) -> SuspectRequestBody {
+    let action = request.remedy.map(|remedy| match remedy {
+        RequestRemedy::Abort => "abort",
+        RequestRemedy::Undo => "undo",
+    });
+    SuspectRequestBody {
+        id: request.id.number,
+        action: action.map(str::to_owned),
+        command: request.command(),
     }
 }
 
@@ -43,6 +56,7 @@ fn suspect_body(suspect: &VisibleSuspect) -> SuspectChangeBody {
         key: change.id.key.to_string(),
         revision: change.revision.0,
         version: change.version.0,
+        change_request: change.request,
         changed_again: !suspect.is_in_force,
         undo: suspect.undo.map(|undo| undo_body(undo, &change.id)),
     }

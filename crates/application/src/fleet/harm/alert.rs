@@ -1,9 +1,11 @@
-//! The content of the alert. Its message names revisions but no key, because more people read alerts than configs.
+//! The content of the alert. Its message names revisions and change requests but no key, because more people read
+//! alerts than configs.
 
 use super::timeline::bad_share;
 use domain::limits::CHANGES_PER_ALERT_MAX;
 use domain::{ChangeHarm, HarmSymptom, RateRise, SuspectChange};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// A layer that is already listed keeps its entry, whose earlier version is from before all of the harm.
 pub(super) fn add_suspects(harm: &mut ChangeHarm, mut suspects: Vec<SuspectChange>) {
@@ -14,14 +16,13 @@ pub(super) fn add_suspects(harm: &mut ChangeHarm, mut suspects: Vec<SuspectChang
     harm.changes.sort_by_key(|change| Reverse(change.revision));
 }
 
-/// Describes the symptom of one of the harmed service groups.
-pub(super) fn message(harm: &ChangeHarm, service: Option<&str>, symptom: &HarmSymptom) -> String {
-    let revisions: Vec<_> = harm.revisions().iter().map(ToString::to_string).collect();
-    let changes = match revisions.as_slice() {
-        [only] => format!("the change at revision {only}"),
-        several => format!("the changes at revisions {}", several.join(", ")),
-    };
-
+/// Describes the symptom of one of the harmed service groups. A *neighbour* has received none of the changes.
+pub(super) fn message(
+    harm: &ChangeHarm,
+    service: Option<&str>,
+    symptom: &HarmSymptom,
+    is_neighbour: bool,
+) -> String {
     let service = service.unwrap_or("a service");
     let effect = match symptom {
         HarmSymptom::FailedWork { signal, rise } => {
@@ -33,10 +34,30 @@ pub(super) fn message(harm: &ChangeHarm, service: Option<&str>, symptom: &HarmSy
         HarmSymptom::RepeatedExits { .. } => format!("processes of {service} exited again and again"),
     };
 
+    let requests = harm.requests();
+    let revisions = harm.direct_revisions();
+    let named = [
+        listed("change request", "change requests", &requests),
+        listed("the change at revision", "the changes at revisions", &revisions),
+    ];
+    let changes = named.into_iter().flatten().collect::<Vec<_>>().join(" and ");
+    let sentence = if is_neighbour {
+        let verdict = if requests.len() + revisions.len() == 1 { "is a suspect" } else { "are suspects" };
+        format!("{effect}; {changes} reached another service just before, and {verdict}")
+    } else {
+        format!("{effect} after {changes}")
+    };
+
     match harm.symptoms.len() {
-        1 => format!("{effect} after {changes}"),
-        count => format!("{effect} after {changes}; {count} service groups are affected"),
+        1 => sentence,
+        count => format!("{sentence}; {count} service groups are affected"),
     }
+}
+
+fn listed(singular: &str, plural: &str, numbers: &BTreeSet<impl ToString>) -> Option<String> {
+    let numbers: Vec<_> = numbers.iter().map(ToString::to_string).collect();
+    let noun = if numbers.len() == 1 { singular } else { plural };
+    (!numbers.is_empty()).then(|| format!("{noun} {}", numbers.join(", ")))
 }
 
 fn rose(rise: RateRise) -> String {

@@ -1,23 +1,35 @@
 //! The service groups of one environment, and the one alert that they share.
 
 use super::alert::{add_suspects, message};
-use super::group::{HarmRound, WatchedGroup};
+use super::changes::{changed_layers, note_ignored};
+use super::group::{HarmRound, RoundInterval, WatchedGroup};
 use super::recovery::GroupCondition;
-use super::suspects::{changed_layers, suspects};
+use super::requests::EnvironmentRequests;
+use super::suspects::{names_requests, suspects};
 use super::timeline::{SPANS, WATCHED_FOR};
+use super::waves::RolloutWaves;
 use crate::error::Error;
 use crate::ports::View;
 use domain::limits::CHANGES_PER_ALERT_MAX;
-use domain::{Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, EnvironmentId, KeyFilter, State};
+use domain::{
+    Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, ConfigKey, EnvironmentId, KeyFilter, State,
+};
 use rollout_rules::{InstanceHistory, SteadyTime};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
+
+/// An instance whose harm shows later than this after an abort is not taken for a victim of that rollout.
+const VICTIMS_SHOW_WITHIN: Duration = Duration::from_mins(1);
 
 pub(super) struct WatchedEnvironment {
     pub(super) id: EnvironmentId,
     first_seen: SteadyTime,
     round: HarmRound,
     groups: BTreeMap<CohortTag, WatchedGroup>,
+    waves: RolloutWaves,
+    /// The last round that saw the abort of a rollout.
+    aborted_at: Option<SteadyTime>,
 }
 
 /// What the instances of a service group have in common.
@@ -31,18 +43,40 @@ struct ReaderKind {
 
 impl WatchedEnvironment {
     pub(super) fn new(id: EnvironmentId, round: HarmRound) -> Self {
-        Self { id, first_seen: round.at, round, groups: BTreeMap::new() }
+        Self {
+            id,
+            first_seen: round.at,
+            round,
+            groups: BTreeMap::new(),
+            waves: RolloutWaves::default(),
+            aborted_at: None,
+        }
     }
 
     /// Takes note of the changes and the reports since the last round.
-    pub(super) fn follow(&mut self, state: &State, instances: Vec<InstanceHistory>, round: HarmRound) {
+    pub(super) async fn follow(&mut self, view: &View, instances: Vec<InstanceHistory>, round: HarmRound) {
         let last = std::mem::replace(&mut self.round, round);
-        let changed = changed_layers(state, &self.id, last.revision);
+        let requests = EnvironmentRequests { state: &view.state, environment: &self.id };
+
+        // A change that reaches no instance is no suspect, not even for a neighbour.
+        let mut changed = changed_layers(&view.state, &self.id, last.revision);
+        changed.retain(|layer| self.groups.values().any(|group| group.reads.covers(&layer.id.key)));
+        note_ignored(view, requests, &mut changed).await;
+        let mut waves = self.waves.follow(&instances, requests);
+        waves.retain(|_| names_requests(&view.state));
         for group in self.groups.values_mut() {
-            if changed.iter().any(|layer| group.reads.covers(&layer.key)) {
-                group.watch(last);
+            group.note_ended_rollouts(requests);
+            group.watch_layers(last, &changed);
+            for request in &waves {
+                group.watch_wave(last, request);
             }
         }
+
+        if requests.has_abort_after(last.revision) {
+            self.aborted_at = Some(round.at);
+        }
+        let follows_abort = self.aborted_at.is_some_and(|at| round.at.since(at) <= VICTIMS_SHOW_WITHIN);
+        let interval = RoundInterval { last_at: last.at, now: round.at, follows_abort };
 
         let mut by_kind: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for instance in instances {
@@ -53,7 +87,7 @@ impl WatchedEnvironment {
             let tag = kind.tag();
             let mut group =
                 known.remove(&tag).unwrap_or_else(|| WatchedGroup::new(kind.service, kind.reads, round.at));
-            group.follow(&instances, last.at, round.at);
+            group.follow(&instances, requests, interval);
             self.groups.insert(tag, group);
         }
     }
@@ -64,22 +98,33 @@ impl WatchedEnvironment {
         view: &View,
         mut harm: ChangeHarm,
     ) -> Result<Option<AlertCause>, Error> {
+        let requests = EnvironmentRequests { state: &view.state, environment: &self.id };
+        let readers: Vec<_> = self.groups.values().map(|group| group.reads.clone()).collect();
         let mut text = None;
-        for (tag, group) in &mut self.groups {
+        for (tag, group) in self.groups.iter_mut().filter(|(_, group)| !group.changes.is_empty()) {
             if harm.symptoms.contains_key(tag) || harm.symptoms.len() >= CHANGES_PER_ALERT_MAX {
                 continue;
             }
-            let Some(finding) = group.finding(self.round) else { continue };
-            let suspects = suspects(view, &self.id, &group.reads, &finding).await?;
-            if suspects.is_empty() {
+            let reported = requests.reported_until(&group.reads);
+            let Some(finding) = group.finding(self.round, reported) else { continue };
+
+            let is_read = |key: &ConfigKey| group.reads.covers(key);
+            let is_nearby = |key: &ConfigKey| !is_read(key) && readers.iter().any(|reads| reads.covers(key));
+            let read = suspects(view, &self.id, finding.read, reported, is_read).await?;
+            let nearby = suspects(view, &self.id, finding.nearby, reported, is_nearby).await?;
+            if read.is_empty() && nearby.is_empty() && finding.rollouts.is_empty() {
                 // The change was taken back already, and its rollback must not get the blame.
                 group.stop_watching();
                 continue;
             }
 
-            add_suspects(&mut harm, suspects);
+            // The keys that the group reads come first, in case the alert cannot list all.
+            let is_neighbour = read.is_empty();
+            add_suspects(&mut harm, read);
+            add_suspects(&mut harm, nearby);
+            harm.rollouts.extend(finding.rollouts);
             harm.symptoms.insert(*tag, finding.symptom.clone());
-            text = Some(message(&harm, group.service.as_deref(), &finding.symptom));
+            text = Some(message(&harm, group.service.as_deref(), &finding.symptom, is_neighbour));
         }
 
         let cause =
@@ -90,7 +135,9 @@ impl WatchedEnvironment {
     /// Whether every group has recovered. One that shows nothing counts only once the changes are no longer in force.
     pub(super) fn is_over(&self, harm: &ChangeHarm, state: &State) -> bool {
         let now = self.round.at;
-        let is_in_force = harm.changes.iter().any(|change| change.is_in_force(state));
+        let requests = EnvironmentRequests { state, environment: &self.id };
+        let is_in_force = harm.changes.iter().any(|change| change.is_in_force(state))
+            || harm.rollouts.iter().any(|number| requests.is_in_force(*number));
         harm.symptoms.iter().all(|(tag, symptom)| {
             match self.groups.get(tag).map(|group| group.condition(symptom, is_in_force, now)) {
                 Some(GroupCondition::Recovered) => true,

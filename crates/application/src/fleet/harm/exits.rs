@@ -2,6 +2,7 @@
 //!
 //! A deploy or a scale-in ends each old process once, and the new ones stay. A harmful change also ends the new ones.
 
+use super::requests::{CandidateSet, EnvironmentRequests};
 use super::timeline::WATCHED_FOR;
 use domain::{CohortTag, HarmSymptom};
 use rollout_rules::{EndKind, InstanceHistory, ProcessSpan, SteadyTime};
@@ -17,11 +18,12 @@ const PAST_MIN: Duration = Duration::from_secs(15);
 /// So many processes must have started and left one after the other. Three deploys in a row cause two.
 const GENERATIONS_MIN: usize = 3;
 
-#[derive(Clone, Copy)]
 struct ProcessExit {
     began: SteadyTime,
     at: SteadyTime,
     kind: EndKind,
+    /// The end of a process with a candidate counts against its rollout instead, until that is applied.
+    candidates: CandidateSet,
 }
 
 #[derive(Default)]
@@ -34,9 +36,9 @@ pub(super) struct GroupExits {
 
 impl ProcessExit {
     fn of(process: &ProcessSpan) -> Option<Self> {
-        // The end of a process with a candidate counts against its rollout instead.
-        let end = process.end.filter(|end| end.kind != EndKind::Suspected && !process.holds_a_candidate())?;
-        Some(Self { began: process.began, at: end.at, kind: end.kind })
+        let end = process.end.filter(|end| end.kind != EndKind::Suspected)?;
+        let held = process.attempts.iter().filter(|(_, attempt)| attempt.is_held).map(|(number, _)| *number);
+        Some(Self { began: process.began, at: end.at, kind: end.kind, candidates: held.collect() })
     }
 
     fn is_crash(&self) -> bool {
@@ -45,7 +47,12 @@ impl ProcessExit {
 }
 
 impl GroupExits {
-    pub(super) fn follow(&mut self, instances: &[InstanceHistory], now: SteadyTime) {
+    pub(super) fn follow(
+        &mut self,
+        instances: &[InstanceHistory],
+        requests: EnvironmentRequests<'_>,
+        now: SteadyTime,
+    ) {
         for instance in instances.iter().filter(|instance| !instance.is_node_unheard) {
             let recorded_from = instance.processes.iter().map(|process| process.began).min();
             let exits = self.exits.entry(instance.tag).or_default();
@@ -53,7 +60,13 @@ impl GroupExits {
             exits.extend(instance.processes.iter().filter_map(ProcessExit::of));
         }
         self.exits.retain(|_, exits| {
-            exits.retain(|exit| now.since(exit.at) < 2 * WATCHED_FOR);
+            exits.retain_mut(|exit| {
+                let Some(rolling) = requests.still_rolling(exit.candidates.iter().copied()) else {
+                    return false;
+                };
+                exit.candidates = rolling;
+                now.since(exit.at) < 2 * WATCHED_FOR
+            });
             !exits.is_empty()
         });
 
@@ -66,8 +79,9 @@ impl GroupExits {
         self.running.iter().filter(|began| **began <= time).count()
     }
 
-    pub(super) fn first_after(&self, time: SteadyTime) -> Option<SteadyTime> {
-        self.between(time, SteadyTime::NEVER).map(|exit| exit.at).min()
+    pub(super) fn first_after(&self, time: SteadyTime, counts_shutdowns: bool) -> Option<SteadyTime> {
+        let exits = self.between(time, SteadyTime::NEVER).filter(|exit| counts_shutdowns || exit.is_crash());
+        exits.map(|exit| exit.at).min()
     }
 
     /// `size` is the number of processes that ran before the change. The past begins at `known_from`.
@@ -84,7 +98,7 @@ impl GroupExits {
         let usual_rate = |counts: fn(&ProcessExit) -> bool| {
             let rate = |span: Duration| {
                 let span = span.min(changed.since(known_from));
-                per_hour(self.between(changed - span, changed).filter(counts).count(), span)
+                per_hour(self.between(changed - span, changed).filter(|exit| counts(exit)).count(), span)
             };
             rate(WATCHED_FOR).max(rate(RATE_SPAN_MIN))
         };
@@ -93,8 +107,8 @@ impl GroupExits {
         // Old processes that fell silent and were replaced may have been killed by a deploy.
         let has_halved = 2 * self.running.len() <= size;
         let is_telling =
-            |exit: &ProcessExit| exit.kind != EndKind::Silence || exit.began > changed || has_halved;
-        let crashes = self.between(changed, now).filter(ProcessExit::is_crash).filter(is_telling).count();
+            |exit: &&ProcessExit| exit.kind != EndKind::Silence || exit.began > changed || has_halved;
+        let crashes = self.between(changed, now).filter(|exit| exit.is_crash()).filter(is_telling).count();
         let crashes_min = if self.running.is_empty() { size.min(2) } else { (size / 10).max(2) };
         let usual_per_hour = usual_rate(ProcessExit::is_crash);
         if crashes >= crashes_min && rate(crashes) > USUAL_FACTOR * usual_per_hour {
@@ -104,7 +118,7 @@ impl GroupExits {
         // Short jobs come and go beside processes that stay.
         let have_old_ones_left = 2 * self.running_since(changed) <= size;
         // A life that is longer than the known past may be the usual one.
-        let is_young = |exit: &ProcessExit| {
+        let is_young = |exit: &&ProcessExit| {
             exit.began > changed && exit.at.since(exit.began) < changed.since(known_from)
         };
         let young: Vec<_> = self.between(changed, now).filter(is_young).collect();
@@ -126,8 +140,9 @@ impl GroupExits {
         per_hour(count, span) <= 2 * usual_per_hour
     }
 
-    fn between(&self, from: SteadyTime, until: SteadyTime) -> impl Iterator<Item = ProcessExit> {
-        self.exits.values().flatten().copied().filter(move |exit| exit.at > from && exit.at <= until)
+    fn between(&self, from: SteadyTime, until: SteadyTime) -> impl Iterator<Item = &ProcessExit> {
+        let stable = self.exits.values().flatten().filter(|exit| exit.candidates.is_empty());
+        stable.filter(move |exit| exit.at > from && exit.at <= until)
     }
 }
 
@@ -136,7 +151,7 @@ fn per_hour(count: usize, span: Duration) -> u64 {
 }
 
 /// The length of the longest series of processes in which each began after the end of the one before.
-fn generations(mut exits: Vec<ProcessExit>) -> usize {
+fn generations(mut exits: Vec<&ProcessExit>) -> usize {
     exits.sort_by_key(|exit| exit.at);
     exits.dedup_by(|later, earlier| later.began < earlier.at);
     exits.len()

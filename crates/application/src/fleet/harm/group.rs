@@ -1,16 +1,15 @@
 //! One service group: its recent work and exits, and the changes that are being watched in it.
 
+use super::changes::ChangedLayer;
 use super::exits::GroupExits;
-use super::symptoms::{EarlierWork, RecentWork};
-use super::timeline::{GroupWork, SPANS, WATCHED_FOR, WorkTimeline};
-use domain::{CohortTag, HarmSymptom, KeyFilter, Revision};
+use super::finding::REMEMBERED_FOR;
+use super::requests::{CandidateSet, EnvironmentRequests, candidates_of, ignored_by};
+use super::symptoms::EarlierWork;
+use super::timeline::{GroupWork, WorkTimeline};
+use domain::{ChangeRequest, CohortTag, KeyFilter, Measure, Revision};
 use rollout_rules::{InstanceHistory, InstanceReport, SteadyTime};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
-
-/// A version counts as good if it was written at least this long before the harm showed.
-const PROVEN_AFTER: Duration = Duration::from_secs(30);
 
 /// One look of the leader at an environment.
 #[derive(Clone, Copy)]
@@ -19,34 +18,54 @@ pub(super) struct HarmRound {
     pub(super) revision: Revision,
 }
 
+/// The time between two rounds.
+#[derive(Clone, Copy)]
+pub(super) struct RoundInterval {
+    pub(super) last_at: SteadyTime,
+    pub(super) now: SteadyTime,
+    /// Whether a rollout was aborted so recently that its victims may only now begin to show.
+    pub(super) follows_abort: bool,
+}
+
 pub(super) struct WatchedGroup {
     /// Its label `service`.
     pub(super) service: Option<String>,
     pub(super) reads: Arc<KeyFilter>,
     pub(super) first_seen: SteadyTime,
+    /// The work with the stable configs.
     pub(super) timeline: WorkTimeline,
     pub(super) exits: GroupExits,
     /// The past before this time is unknown, or belongs to a harm that is over.
-    known_from: SteadyTime,
+    pub(super) known_from: SteadyTime,
+    /// The oldest first.
+    pub(super) changes: Vec<RecentChange>,
+    /// The work with candidates. Its harm is a matter for their rollouts, but once they are applied, it is the past.
+    with_candidates: BTreeMap<CandidateSet, WorkTimeline>,
+    /// The instances that have not recovered from an aborted rollout.
+    victims: BTreeSet<CohortTag>,
     /// The reports up to which work is counted.
     counted: BTreeMap<CohortTag, Arc<InstanceReport>>,
-    /// The oldest first.
-    changes: Vec<RecentChange>,
 }
 
-/// The writes between two rounds.
-struct RecentChange {
-    before: HarmRound,
-    work: EarlierWork,
-    processes: usize,
+/// The writes between two rounds, or a wave.
+pub(super) struct RecentChange {
+    pub(super) contact: ChangeContact,
+    pub(super) before: HarmRound,
+    /// The revision of the last write or step.
+    pub(super) newest: Revision,
+    pub(super) ignored: BTreeSet<Measure>,
+    pub(super) work: EarlierWork,
+    pub(super) processes: usize,
 }
 
-pub(super) struct HarmFinding {
-    pub(super) symptom: HarmSymptom,
-    /// The changes after this revision may be the cause.
-    pub(super) after: Revision,
-    /// The versions up to this revision have run well for a while.
-    pub(super) proven: Revision,
+/// How a change can affect a service group.
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub(super) enum ChangeContact {
+    Read,
+    /// Only other groups read its keys.
+    Nearby,
+    /// The rollout of this change request has reached more instances of other groups.
+    Wave(u64),
 }
 
 impl WatchedGroup {
@@ -58,69 +77,79 @@ impl WatchedGroup {
             timeline: WorkTimeline::default(),
             exits: GroupExits::default(),
             known_from: now,
-            counted: BTreeMap::new(),
             changes: Vec::new(),
+            with_candidates: BTreeMap::new(),
+            victims: BTreeSet::new(),
+            counted: BTreeMap::new(),
         }
     }
 
-    /// Keeps the past for a change after this round. Must be called before [`Self::follow`].
-    pub(super) fn watch(&mut self, before: HarmRound) {
-        let work = EarlierWork::before(&self.timeline, before.at);
-        self.changes.push(RecentChange { before, work, processes: self.exits.running_since(before.at) });
+    /// Makes the work with applied candidates a part of the past, and drops that with aborted ones. Must be called
+    /// before a change is watched.
+    pub(super) fn note_ended_rollouts(&mut self, requests: EnvironmentRequests<'_>) {
+        for (candidates, work) in std::mem::take(&mut self.with_candidates) {
+            if let Some(rolling) = requests.still_rolling(candidates) {
+                self.timeline_with(rolling).append(work);
+            }
+        }
+        self.changes.retain(|change| match change.contact {
+            ChangeContact::Wave(number) => requests.is_in_force(number),
+            ChangeContact::Read | ChangeContact::Nearby => true,
+        });
     }
 
-    /// Takes note of what has happened since the round at `last_at`.
-    pub(super) fn follow(&mut self, instances: &[InstanceHistory], last_at: SteadyTime, now: SteadyTime) {
+    /// Keeps the past for the layers that have changed after this round. Must be called before [`Self::follow`].
+    pub(super) fn watch_layers(&mut self, before: HarmRound, layers: &[ChangedLayer]) {
+        let (read, nearby): (Vec<_>, Vec<_>) =
+            layers.iter().partition(|layer| self.reads.covers(&layer.id.key));
+        for (contact, layers) in [(ChangeContact::Read, read), (ChangeContact::Nearby, nearby)] {
+            if let Some(newest) = layers.iter().map(|layer| layer.revision).max() {
+                let ignored = layers.iter().flat_map(|layer| &layer.ignored).copied().collect();
+                self.watch(contact, before, newest, ignored);
+            }
+        }
+    }
+
+    /// The same for a wave.
+    pub(super) fn watch_wave(&mut self, before: HarmRound, request: &ChangeRequest) {
+        let newest = request.rollout.as_ref().map_or(before.revision, |rollout| rollout.stepped);
+        self.watch(ChangeContact::Wave(request.id.number), before, newest, ignored_by(request).collect());
+    }
+
+    /// Takes note of what has happened since the last round.
+    pub(super) fn follow(
+        &mut self,
+        instances: &[InstanceHistory],
+        requests: EnvironmentRequests<'_>,
+        interval: RoundInterval,
+    ) {
+        let RoundInterval { last_at, now, follows_abort } = interval;
         if self.counted.is_empty() {
             // The records of processes reach back to before this leader.
             let processes = instances.iter().flat_map(|instance| &instance.processes);
             self.known_from = processes.map(|process| process.began).fold(now, SteadyTime::min);
         }
 
-        let mut work = GroupWork::default();
-        for instance in instances {
-            let report = instance.report();
-            let earlier =
-                self.counted.get(&instance.tag).map(Arc::as_ref).filter(|old| old.boot_id == report.boot_id);
-            let has_news = match earlier {
-                Some(earlier) => !std::ptr::eq(earlier, report),
-                None => instance.processes.last().is_some_and(|process| process.began > last_at),
-            };
-            // The harm of a candidate is a matter for its rollout.
-            let is_in_rollout =
-                instance.is_victim || has_candidate(report) || earlier.is_some_and(has_candidate);
-            if has_news && !is_in_rollout {
-                work.add(&GroupWork::of_process(earlier, report));
-            }
-        }
+        // An instance that once had an aborted candidate looks like a victim at any later harm too.
+        let victims = instances
+            .iter()
+            .filter(|instance| instance.is_victim && (follows_abort || self.victims.contains(&instance.tag)));
+        self.victims = victims.map(|instance| instance.tag).collect();
 
+        for (candidates, work) in self.new_work(instances, requests, last_at) {
+            self.timeline_with(candidates).push(now, work);
+        }
         self.counted =
             instances.iter().map(|instance| (instance.tag, instance.latest.report.clone())).collect();
-        self.timeline.push(now, work);
-        self.exits.follow(instances, now);
-        self.changes.retain(|change| last_at.since(change.before.at) <= WATCHED_FOR);
-    }
+        self.exits.follow(instances, requests, now);
 
-    /// The harm since the oldest change before which the group was better.
-    pub(super) fn finding(&self, round: HarmRound) -> Option<HarmFinding> {
-        let oldest = self.changes.first()?.before.at;
-        let spans = SPANS.into_iter().filter(|span| round.at - *span >= oldest);
-        let recent: Vec<_> = spans.map(|span| RecentWork::of(&self.timeline, round.at, span)).collect();
-
-        self.changes.iter().find_map(|change| {
-            let HarmRound { at: changed, revision: after } = change.before;
-            let finding_of = |symptom, began: SteadyTime| {
-                let mut rounds = self.changes.iter().map(|watched| watched.before);
-                let unproven = rounds.find(|before| before.at > began - PROVEN_AFTER);
-                HarmFinding { symptom, after, proven: unproven.unwrap_or(round).revision.max(after) }
-            };
-
-            if let Some(symptom) = self.exits.symptom(self.known_from, changed, change.processes, round.at) {
-                return Some(finding_of(symptom, self.exits.first_after(changed).unwrap_or(changed)));
-            }
-            let mut since_change = recent.iter().filter(|work| work.began >= changed);
-            since_change.find_map(|work| Some(finding_of(work.symptom(&change.work)?, work.began)))
-        })
+        // A rollout judges the groups that it has reached, also by their stable instances.
+        let held: CandidateSet =
+            instances.iter().flat_map(|instance| candidates_of(instance.report())).collect();
+        self.changes.retain(|change| {
+            let is_reached = matches!(change.contact, ChangeContact::Wave(number) if held.contains(&number));
+            !is_reached && now.since(change.before.at) <= REMEMBERED_FOR
+        });
     }
 
     pub(super) fn stop_watching(&mut self) {
@@ -131,10 +160,52 @@ impl WatchedGroup {
     pub(super) fn forget_until(&mut self, time: SteadyTime) {
         self.known_from = time;
         self.timeline.forget_until(time);
+        self.with_candidates.values_mut().for_each(|timeline| timeline.forget_until(time));
         self.changes.retain(|change| change.before.at > time);
     }
-}
 
-fn has_candidate(report: &InstanceReport) -> bool {
-    !report.changes.is_empty() || !report.vitals.pending.is_empty()
+    fn watch(
+        &mut self,
+        contact: ChangeContact,
+        before: HarmRound,
+        newest: Revision,
+        ignored: BTreeSet<Measure>,
+    ) {
+        let work = EarlierWork::before(&self.timeline, before.at);
+        let processes = self.exits.running_since(before.at);
+        self.changes.push(RecentChange { contact, before, newest, ignored, work, processes });
+    }
+
+    /// The work since the round at `last_at`, by the candidates with which it was done.
+    fn new_work(
+        &self,
+        instances: &[InstanceHistory],
+        requests: EnvironmentRequests<'_>,
+        last_at: SteadyTime,
+    ) -> BTreeMap<CandidateSet, GroupWork> {
+        let mut work: BTreeMap<_, GroupWork> = BTreeMap::new();
+        for instance in instances.iter().filter(|instance| !self.victims.contains(&instance.tag)) {
+            let report = instance.report();
+            let earlier =
+                self.counted.get(&instance.tag).map(Arc::as_ref).filter(|old| old.boot_id == report.boot_id);
+            let has_news = match earlier {
+                Some(earlier) => !std::ptr::eq(earlier, report),
+                None => instance.processes.last().is_some_and(|process| process.began > last_at),
+            };
+
+            let held = earlier.into_iter().chain([report]).flat_map(candidates_of);
+            if has_news && let Some(candidates) = requests.still_rolling(held) {
+                work.entry(candidates).or_default().add(&GroupWork::of_process(earlier, report));
+            }
+        }
+        work
+    }
+
+    fn timeline_with(&mut self, candidates: CandidateSet) -> &mut WorkTimeline {
+        if candidates.is_empty() {
+            &mut self.timeline
+        } else {
+            self.with_candidates.entry(candidates).or_default()
+        }
+    }
 }

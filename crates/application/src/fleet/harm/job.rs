@@ -1,4 +1,4 @@
-//! The leader's job that watches the changes without stages, and commits their alerts.
+//! The leader's job that watches the changes, and commits their alerts.
 
 use super::environment::WatchedEnvironment;
 use super::group::HarmRound;
@@ -93,7 +93,7 @@ impl Job for HarmJob {
                 let instances = table.histories(state, &id);
                 let watched =
                     self.watched.entry(id.clone()).or_insert_with(|| WatchedEnvironment::new(id, round));
-                watched.follow(state, instances, round);
+                watched.follow(&view, instances, round).await;
 
                 // One project that fails must not hold up the others.
                 match self.fleet.update_harm_alert(&view, watched).await {

@@ -2,7 +2,7 @@
 //! those of rollouts.
 
 use super::timeline::{GroupWork, WATCHED_FOR, WorkTimeline, bad_share};
-use domain::{HarmSymptom, RateRise};
+use domain::{HarmSymptom, Measure, RateRise};
 use rollout_rules::{SteadyTime, WorkSample, fails_more_than};
 use std::time::Duration;
 
@@ -23,6 +23,8 @@ pub(super) struct EarlierWork {
 /// The work in a span that ends now. Harm must show in both halves, so that one burst opens no alert.
 pub(super) struct RecentWork {
     pub(super) began: SteadyTime,
+    /// Harm that began later would be too weak in the first half.
+    pub(super) latest_onset: SteadyTime,
     whole: GroupWork,
     halves: [GroupWork; 2],
 }
@@ -42,22 +44,28 @@ impl RecentWork {
         let half = span / 2;
         Self {
             began: now - span,
+            latest_onset: now - span + span / 3,
             whole: timeline.before(now, span),
             halves: [timeline.before(now - half, half), timeline.before(now, half)],
         }
     }
 
-    pub(super) fn symptom(&self, earlier: &EarlierWork) -> Option<HarmSymptom> {
+    pub(super) fn symptom(
+        &self,
+        earlier: &EarlierWork,
+        is_judged: impl Fn(Measure) -> bool,
+    ) -> Option<HarmSymptom> {
         let usual = &earlier.usual;
-        if self.began_to(WorkSample::hangs_compared_with, earlier) {
+        if self.began_to(WorkSample::hangs_compared_with, earlier) && is_judged(Measure::Hang) {
             Some(HarmSymptom::Hang { usual_per_hour: usual.finished_per_hour() })
-        } else if self.began_to(WorkSample::floods_compared_with, earlier) {
+        } else if self.began_to(WorkSample::floods_compared_with, earlier) && is_judged(Measure::ClientErrors)
+        {
             Some(HarmSymptom::ClientErrors(RateRise {
                 before: usual.client_errors(),
                 after: self.whole.client_errors(),
             }))
         } else {
-            self.failed_work(earlier)
+            self.failed_work(earlier).filter(|_| is_judged(Measure::Errors))
         }
     }
 

@@ -2,7 +2,6 @@
 
 use domain::{EventCounts, Measure, SignalCounts};
 use rollout_rules::{InstanceReport, SteadyTime, WorkSample};
-use std::collections::VecDeque;
 use std::time::Duration;
 
 /// How long a change is watched, and how much of the past is kept.
@@ -21,9 +20,9 @@ pub(super) struct GroupWork {
     pub(super) sample: WorkSample,
 }
 
-/// The work, by the time at which the leader took note of it; the oldest first.
+/// The work, by the time at which the leader took note of it.
 #[derive(Default)]
-pub(super) struct WorkTimeline(VecDeque<(SteadyTime, GroupWork)>);
+pub(super) struct WorkTimeline(Vec<(SteadyTime, GroupWork)>);
 
 impl GroupWork {
     /// The work of one process since its earlier report, or else since its start.
@@ -74,8 +73,12 @@ impl WorkTimeline {
     pub(super) fn push(&mut self, now: SteadyTime, work: GroupWork) {
         self.forget_until(now - WATCHED_FOR);
         if work.sample.elapsed_ms > 0 || !work.signals.is_empty() {
-            self.0.push_back((now, work));
+            self.0.push((now, work));
         }
+    }
+
+    pub(super) fn append(&mut self, other: Self) {
+        self.0.extend(other.0);
     }
 
     pub(super) fn forget_until(&mut self, time: SteadyTime) {

@@ -1,12 +1,16 @@
-//! Fixture: four instances of the service `checkout` in `prod`, which inherits the config `k` from `default`.
+//! Fixture: four instances of the service `checkout` in `prod`, which inherits the config `k` from `default`, and
+//! two of the service `billing`, which does not read it. A leader watches them, and runs their rollouts.
 
 use crate::fleet::members::report;
-use crate::world::{World, environment, page, project};
-use application::fleet::InstanceReport;
+use crate::world::{World, config, content, environment, page, project};
+use application::fleet::{CandidateVerdict, InstanceReport};
 use application::jobs::{Job, JobBoard, JobTime};
 use application::ports::{Clock as _, Freshness};
-use application::{KeyFilter, RequestContext, VisibleAlert, VisibleHarm};
-use domain::{AlertState, LabelName, LabelValue};
+use application::{KeyFilter, RequestContext, Step, SuspectRequest, Transact, VisibleAlert, VisibleHarm};
+use domain::{
+    AlertKind, AlertState, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, CohortTag, Ending,
+    GuardState, InstanceName, LabelName, LabelValue, Message, Precondition, RequestTerms, RolloutPlan,
+};
 use std::time::Duration;
 
 /// What every instance does in ten seconds.
@@ -23,17 +27,26 @@ pub enum Conduct {
     Silent,
     /// It restarts without a word.
     Restarts,
+    /// Each instance leaves in turn, and is replaced, once every 40 seconds.
+    RecyclesOne,
     /// Here and below, an instance with another id takes its place.
     ReportsCrash,
     Leaves,
     IsKilled,
 }
 
+impl Conduct {
+    pub fn fails_if(is_harmed: bool) -> Self {
+        if is_harmed { Self::FailsAFifth } else { Self::Works }
+    }
+}
+
 pub struct Shop {
     pub world: World,
     pub term: u64,
     pub has_measures: bool,
-    job: Box<dyn Job>,
+    jobs: [Box<dyn Job>; 2],
+    uptime: Duration,
     instances: Vec<InstanceReport>,
     starts: u64,
 }
@@ -42,30 +55,124 @@ fn label(name: &str) -> LabelName {
     LabelName::parse(name).expect("a name")
 }
 
+pub fn is_billing(instance: &InstanceReport) -> bool {
+    !instance.reads.covers(&config("k").key)
+}
+
+fn request_id(number: u64) -> ChangeRequestId {
+    ChangeRequestId { project: project("p"), number }
+}
+
 impl Shop {
-    /// The instances have worked for two minutes. They read the keys that begin with `k`.
+    /// The instances have worked for two minutes. Those of `checkout` read the keys that begin with `k`.
     pub async fn new() -> Box<Self> {
         let world = Box::pin(World::layered()).await;
         Box::pin(world.put("k", "1")).await;
-        let job = world.test.application.fleet.harm_job();
-        let mut shop =
-            Box::new(Self { world, term: 1, has_measures: true, job, instances: Vec::new(), starts: 0 });
-        shop.instances = (0..4).map(|_| shop.start()).collect();
+        let jobs = [world.test.application.rollouts.job(), world.test.application.fleet.harm_job()];
+        let mut shop = Box::new(Self {
+            world,
+            term: 1,
+            has_measures: true,
+            jobs,
+            uptime: Duration::ZERO,
+            instances: Vec::new(),
+            starts: 0,
+        });
+        shop.instances = (0..6).map(|at| shop.start(at >= 4)).collect();
         shop.pass(120, Conduct::Works).await;
         shop
     }
 
+    /// Meanwhile, `billing` works.
     pub async fn pass(&mut self, seconds: u64, conduct: Conduct) {
+        self.pass_each(seconds, |instance| if is_billing(instance) { Conduct::Works } else { conduct }).await;
+    }
+
+    /// Meanwhile, `checkout` works.
+    pub async fn pass_in_billing(&mut self, seconds: u64, conduct: Conduct) {
+        self.pass_each(seconds, |instance| if is_billing(instance) { conduct } else { Conduct::Works }).await;
+    }
+
+    pub async fn pass_each(&mut self, seconds: u64, conduct_of: impl Fn(&InstanceReport) -> Conduct) {
+        let rested = Duration::from_secs(10);
         for _ in 0..seconds / 10 {
             self.world.test.clock.advance(10_000);
+            self.uptime += rested;
             for at in 0..self.instances.len() {
-                self.instances[at] = Box::pin(self.act(self.instances[at].clone(), conduct)).await;
+                let instance = self.instances[at].clone();
+                let conduct = match conduct_of(&instance) {
+                    Conduct::RecyclesOne if self.uptime.as_secs() % 40 == 10 * at as u64 => Conduct::Leaves,
+                    conduct => conduct,
+                };
+                self.instances[at] = Box::pin(self.act(instance, conduct)).await;
             }
 
             let now = self.world.test.clock.now();
-            let time = JobTime { now, uptime: Duration::ZERO, rested: Duration::ZERO, term: Some(self.term) };
-            self.job.run(time, &JobBoard::default().add("job")).await.expect("the job succeeds");
+            let time = JobTime { now, uptime: self.uptime, rested, term: Some(self.term) };
+            for job in &mut self.jobs {
+                if job.due(time).await == Some(Duration::ZERO) {
+                    Box::pin(job.run(time, &JobBoard::default().add("job"))).await.expect("the job succeeds");
+                }
+            }
         }
+    }
+
+    /// Submits and applies a request that writes these documents in `default`.
+    pub async fn request(&self, documents: &[(&str, &str)], plan: Option<RolloutPlan>) {
+        let put = |(key, text): &(&str, &str)| Step::Put {
+            id: config(key),
+            content: content(text),
+            mode: None,
+            binding: BindingChange::Keep,
+            expected: Precondition::Any,
+            kind: ChangeKind::Update,
+        };
+        let transact = Transact { steps: documents.iter().map(put).collect(), message: Message::default() };
+        let terms = RequestTerms { plan, ..RequestTerms::default() };
+
+        let test = &self.world.test;
+        let changes = &test.application.changes;
+        Box::pin(changes.submit(&test.admin, transact, terms)).await.expect("submitted");
+        let id = test.node.state().changes(&project("p")).next_back().expect("it exists").id.clone();
+        Box::pin(changes.apply(&test.admin, &id)).await.expect("applied");
+    }
+
+    /// Starts the first rollout, and lets time pass until it has admitted an instance.
+    pub async fn roll_out(&mut self, documents: &[(&str, &str)], plan: RolloutPlan) {
+        self.request(documents, Some(plan)).await;
+        while self.canary().is_none() {
+            assert_eq!(self.ending(1), None);
+            self.pass(10, Conduct::Works).await;
+        }
+    }
+
+    /// Lets time pass until the rollout is applied.
+    pub async fn finish(&mut self, number: u64, conduct: Conduct) {
+        while self.ending(number).is_none() {
+            self.pass(10, conduct).await;
+        }
+        let end = self.stored(number).end.expect("it has ended");
+        assert_eq!(end.ending, Ending::Applied, "{}", end.reason.as_str());
+    }
+
+    pub async fn abort(&self, number: u64) {
+        let test = &self.world.test;
+        Box::pin(test.application.rollouts.abort(&test.admin, &request_id(number))).await.expect("aborted");
+    }
+
+    pub fn ending(&self, number: u64) -> Option<Ending> {
+        self.stored(number).end.map(|end| end.ending)
+    }
+
+    pub fn guard(&self, number: u64) -> GuardState {
+        self.stored(number).guard().expect("a guard").state
+    }
+
+    /// The first instance that the first rollout has admitted.
+    pub fn canary(&self) -> Option<InstanceName> {
+        let request = self.stored(1);
+        let member = self.instances.iter().find(|instance| self.has_candidate(instance, &request));
+        Some(member?.identity.name.clone())
     }
 
     pub async fn alerts_for(&self, ctx: &RequestContext) -> Vec<VisibleAlert> {
@@ -78,12 +185,25 @@ impl Shop {
     }
 
     /// Of all alerts, the newest first.
+    pub async fn kinds(&self) -> Vec<AlertKind> {
+        self.alerts_for(&self.world.test.admin).await.iter().map(|shown| shown.alert.cause.kind).collect()
+    }
+
+    /// Of the alerts about harm, the newest first.
     pub async fn states(&self) -> Vec<AlertState> {
-        self.alerts_for(&self.world.test.admin).await.iter().map(|shown| shown.alert.state).collect()
+        self.harm_alerts().await.iter().map(|shown| shown.alert.state).collect()
     }
 
     pub async fn harm(&self) -> VisibleHarm {
-        self.alerts_for(&self.world.test.admin).await.remove(0).harm.expect("an alert about harm")
+        self.harm_alerts().await.remove(0).harm.expect("an alert about harm")
+    }
+
+    pub async fn message(&self) -> String {
+        self.harm_alerts().await.remove(0).alert.cause.message
+    }
+
+    pub async fn request_commands(&self) -> Vec<String> {
+        self.harm().await.requests.iter().filter_map(SuspectRequest::command).collect()
     }
 
     pub async fn commands(&self) -> Vec<String> {
@@ -95,25 +215,46 @@ impl Shop {
             .collect()
     }
 
-    fn start(&mut self) -> InstanceReport {
+    async fn harm_alerts(&self) -> Vec<VisibleAlert> {
+        let mut alerts = self.alerts_for(&self.world.test.admin).await;
+        alerts.retain(|shown| shown.harm.is_some());
+        alerts
+    }
+
+    fn stored(&self, number: u64) -> ChangeRequest {
+        self.world.test.node.state().change(&request_id(number)).expect("it exists").clone()
+    }
+
+    fn has_candidate(&self, instance: &InstanceReport, request: &ChangeRequest) -> bool {
+        let identity = &instance.identity;
+        let tag =
+            CohortTag::of_instance(&environment("prod").name, &self.world.test.admin.actor, &identity.name);
+        !is_billing(instance) && request.covers(tag, &identity.name, &identity.labels, false)
+    }
+
+    fn start(&mut self, is_billing: bool) -> InstanceReport {
         self.starts += 1;
         let id = format!("web-{}", self.starts);
-        let mut new = InstanceReport { reads: KeyFilter::prefix("k").into(), ..report(&id, &id) };
+        let (service, prefix) = if is_billing { ("billing", "invoices") } else { ("checkout", "k") };
+        let mut new = InstanceReport { reads: KeyFilter::prefix(prefix).into(), ..report(&id, &id) };
         std::sync::Arc::make_mut(&mut new.identity.labels)
-            .insert(label("service"), LabelValue::parse("checkout").expect("a value"));
+            .insert(label("service"), LabelValue::parse(service).expect("a value"));
         new
     }
 
     async fn act(&mut self, mut instance: InstanceReport, conduct: Conduct) -> InstanceReport {
+        let is_billing = is_billing(&instance);
         match conduct {
             Conduct::Silent => return instance,
-            Conduct::Restarts => instance = InstanceReport { identity: instance.identity, ..self.start() },
+            Conduct::Restarts => {
+                instance = InstanceReport { identity: instance.identity, ..self.start(is_billing) }
+            }
             Conduct::ReportsCrash | Conduct::Leaves | Conduct::IsKilled => {
                 instance.vitals.crash =
                     matches!(conduct, Conduct::ReportsCrash).then(|| "no pool".to_owned());
                 instance.vitals.is_stopping = matches!(conduct, Conduct::Leaves);
                 self.send(instance).await;
-                instance = self.start();
+                instance = self.start(is_billing);
             }
             _ => {}
         }
@@ -125,6 +266,10 @@ impl Shop {
     async fn send(&self, mut instance: InstanceReport) {
         instance.vitals.measures.take_if(|_| !self.has_measures);
         let test = &self.world.test;
+        let state = test.node.state();
+        let candidates = state.rollouts().filter(|request| self.has_candidate(&instance, request));
+        instance.changes = candidates.map(|request| (request.id.number, CandidateVerdict::Applied)).collect();
+        instance.applied = state.revision();
         test.application.fleet.report(&test.admin, &environment("prod"), instance).await.expect("accepted");
     }
 }

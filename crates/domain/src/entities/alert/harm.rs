@@ -1,6 +1,7 @@
-//! What the alert about harm after a change without stages records: enough to take the change back, and for any leader
-//! to see the recovery. The audit and webhooks get only the alert's message, which names no key.
+//! What the alert about harm after a change records: enough to take the change back, and for any leader to see the
+//! recovery. The audit and webhooks get only the alert's message, which names no key.
 
+use crate::limits::{AUTOMATIC_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use crate::{
     CohortTag, ConfigId, Digest, EventCounts, LabelName, LayerMode, Revision, State, StopCode, Version,
 };
@@ -15,6 +16,9 @@ pub struct ChangeHarm {
     pub changes: Vec<SuspectChange>,
     /// Whether there were more changes than an alert lists.
     pub is_truncated: bool,
+    /// The change requests whose rollouts reached more instances shortly before the harm.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub rollouts: BTreeSet<u64>,
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -53,6 +57,9 @@ pub struct SuspectChange {
     /// `None` for a deletion.
     pub written: Option<LayerContent>,
     pub earlier: EarlierLayer,
+    /// The change request that made the version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<u64>,
 }
 
 /// What is equal in two layers that give the same document.
@@ -74,6 +81,26 @@ pub enum EarlierLayer {
 impl ChangeHarm {
     pub fn revisions(&self) -> BTreeSet<Revision> {
         self.changes.iter().map(|change| change.revision).collect()
+    }
+
+    /// The numbers of all suspected change requests.
+    pub fn requests(&self) -> BTreeSet<u64> {
+        self.changes.iter().filter_map(|change| change.request).chain(self.rollouts.iter().copied()).collect()
+    }
+
+    /// The revisions of the suspects that no change request has made.
+    pub fn direct_revisions(&self) -> BTreeSet<Revision> {
+        self.changes.iter().filter(|change| change.request.is_none()).map(|change| change.revision).collect()
+    }
+
+    /// The change request that is the only suspect.
+    pub fn only_request(&self) -> Option<u64> {
+        let requests = self.requests();
+        requests.first().copied().filter(|_| requests.len() == 1 && self.direct_revisions().is_empty())
+    }
+
+    pub(super) fn format_version(&self) -> u32 {
+        if self.requests().is_empty() { MEASURE_FORMAT_VERSION } else { AUTOMATIC_FORMAT_VERSION }
     }
 }
 

@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
-use guardian_client::api::{AlertBody, SuspectChangeBody};
+use guardian_client::api::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody};
 use guardian_toolkit::failure::Result;
 
 /// `guardian alert`.
@@ -79,7 +79,9 @@ fn subject(alert: &AlertBody) -> String {
 fn harm_text(invocation: &Invocation, alert: &AlertBody) -> Option<String> {
     let harm = alert.harm.as_ref().filter(|_| alert.state != "resolved")?;
     let mut lines = vec![format!("\nAlert {}: {}.", alert.id, inert(&alert.message))];
-    lines.extend(harm.changes.iter().map(|change| suspect_text(invocation, change)));
+    lines.extend(harm.change_requests.iter().filter_map(|request| request_text(invocation, request, harm)));
+    let others = harm.changes.iter().filter(|change| !is_undone_with_its_request(change, harm));
+    lines.extend(others.map(|change| suspect_text(invocation, change)));
 
     if harm.changes_total > harm.changes.len() as u64 {
         lines.push("  Configs that you may not read were changed.".to_owned());
@@ -89,6 +91,28 @@ fn harm_text(invocation: &Invocation, alert: &AlertBody) -> Option<String> {
         lines.push(format!("  More configs were changed: {log}"));
     }
     Some(lines.join("\n"))
+}
+
+/// A request is taken back as a whole, because a rollback of only some of its keys can need stages.
+fn is_undone_with_its_request(change: &SuspectChangeBody, harm: &HarmBody) -> bool {
+    let mut requests = harm.change_requests.iter();
+    requests.any(|request| Some(request.id) == change.change_request && request.command.is_some())
+}
+
+fn request_text(invocation: &Invocation, request: &SuspectRequestBody, harm: &HarmBody) -> Option<String> {
+    let command = invocation.hints.complete(&inert(request.command.as_ref()?));
+    let own = harm.changes.iter().filter(|change| change.change_request == Some(request.id));
+    let configs: Vec<_> =
+        own.map(|change| format!("{} in {}", inert(&change.key), inert(&change.environment))).collect();
+
+    let what = if request.action.as_deref() == Some("abort") {
+        "is still rolling out".to_owned()
+    } else if configs.is_empty() {
+        "was applied".to_owned()
+    } else {
+        format!("changed {}", configs.join(", "))
+    };
+    Some(format!("  Change request {} {what}. To take that back:\n    {command}", request.id))
 }
 
 fn suspect_text(invocation: &Invocation, change: &SuspectChangeBody) -> String {
