@@ -85,7 +85,7 @@ impl<'a> ExaminedDocument<'a> {
             .collect()
     }
 
-    fn is_unbound_flag(&self) -> bool {
+    pub(super) fn is_unbound_flag(&self) -> bool {
         !self.is_bound && has_flag_shape(&self.root)
     }
 

@@ -3,6 +3,7 @@
 use super::documents::ExaminedDocument;
 use super::edits::{CONFIG_COST_BYTES, LayerEdits};
 use super::inheritance::{change_summary, renamed_layers};
+use super::other_environments::OtherEnvironments;
 use super::rollbacks::idle_rollback;
 use super::stack::{EditedStack, UnreadableStack};
 use super::words::ShortList;
@@ -81,6 +82,7 @@ struct ChangeExamination<'a> {
 impl ChangeExamination<'_> {
     fn run(mut self) -> Vec<ChangeWarning> {
         self.warnings.extend(self.removed_base());
+        self.compare_environments(|others| others.empty_default());
         for (key, origins) in self.edits.origins(&self.view.state) {
             if !self.examine_key(&key, &origins) {
                 self.warnings.push(incomplete("the change is too large to examine all of its documents"));
@@ -168,6 +170,13 @@ impl ChangeExamination<'_> {
         let new_content = new_stack.document(self.view)?;
         let after = ExaminedDocument::new(new_content.as_ref(), &new_stack);
 
+        // A lost schema and a flag without its schema have warnings of their own.
+        let is_written = matches!(self.edits.layers.get(id), Some(Some(_)));
+        let is_unchecked = !old_stack.is_bound && !new_stack.is_bound;
+        if is_written && is_unchecked && after.as_ref().is_some_and(|after| !after.is_unbound_flag()) {
+            self.compare_environments(|others| others.missing_schema(id));
+        }
+
         let is_layered = state.has_bases(&id.project) || !self.edits.layers.contains_key(id);
         let is_compared = is_layered && (self.occasion == WarningOccasion::Preview || new_stack.lacks_base());
         let is_about_flag = old_stack.is_flag || expects_kill;
@@ -179,7 +188,6 @@ impl ChangeExamination<'_> {
         let old_content = old_stack.document(self.view)?;
         let before = ExaminedDocument::new(old_content.as_ref(), &old_stack);
         let edit = self.edits.layers.get(id);
-        let is_written = matches!(edit, Some(Some(_)));
         self.warnings.extend(after.iter().flat_map(|after| after.warnings(id, before.as_ref(), is_written)));
 
         let is_killed = after.as_ref().is_some_and(ExaminedDocument::is_killed);
@@ -237,6 +245,13 @@ impl ChangeExamination<'_> {
             );
             self.warn(WarningCode::OverrideLost, &new, message);
         }
+    }
+
+    fn compare_environments(&mut self, find: impl FnOnce(&OtherEnvironments<'_>) -> Option<ChangeWarning>) {
+        let may_read = |id: &ConfigId| self.may_read(id);
+        let warning =
+            find(&OtherEnvironments { state: &self.view.state, edits: self.edits, may_read: &may_read });
+        self.warnings.extend(warning);
     }
 
     fn may_read(&self, id: &ConfigId) -> bool {

@@ -8,6 +8,7 @@ mod edits;
 mod examination;
 mod freezes;
 mod inheritance;
+mod other_environments;
 mod rollbacks;
 mod stack;
 mod targeting;

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// The environment that every new project starts with.
-const FIRST_ENVIRONMENT: &str = "default";
+pub const FIRST_ENVIRONMENT: &str = "default";
 
 impl<'a> EntityCommand<'a> for ProjectCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {

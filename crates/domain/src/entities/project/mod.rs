@@ -6,6 +6,8 @@ mod quotas;
 mod suspension;
 pub(crate) mod usage;
 
+pub use commands::FIRST_ENVIRONMENT;
+
 use crate::{
     ConfigKey, DisplayName, KeptField, KeptFields, LayersHold, ProjectName, Quotas, Reason, Retention,
     Revision, Timestamp,
