@@ -82,7 +82,8 @@ struct ChangeExamination<'a> {
 impl ChangeExamination<'_> {
     fn run(mut self) -> Vec<ChangeWarning> {
         self.warnings.extend(self.removed_base());
-        self.compare_environments(|others| others.empty_default());
+        let warning = self.other_environments().empty_default();
+        self.warnings.extend(warning);
         for (key, origins) in self.edits.origins(&self.view.state) {
             if !self.examine_key(&key, &origins) {
                 self.warnings.push(incomplete("the change is too large to examine all of its documents"));
@@ -174,7 +175,8 @@ impl ChangeExamination<'_> {
         let is_written = matches!(self.edits.layers.get(id), Some(Some(_)));
         let is_unchecked = !old_stack.is_bound && !new_stack.is_bound;
         if is_written && is_unchecked && after.as_ref().is_some_and(|after| !after.is_unbound_flag()) {
-            self.compare_environments(|others| others.missing_schema(id));
+            let warning = self.other_environments().missing_schema(id);
+            self.warnings.extend(warning);
         }
 
         let is_layered = state.has_bases(&id.project) || !self.edits.layers.contains_key(id);
@@ -247,11 +249,12 @@ impl ChangeExamination<'_> {
         }
     }
 
-    fn compare_environments(&mut self, find: impl FnOnce(&OtherEnvironments<'_>) -> Option<ChangeWarning>) {
-        let may_read = |id: &ConfigId| self.may_read(id);
-        let warning =
-            find(&OtherEnvironments { state: &self.view.state, edits: self.edits, may_read: &may_read });
-        self.warnings.extend(warning);
+    fn other_environments(&self) -> OtherEnvironments<'_> {
+        OtherEnvironments {
+            state: &self.view.state,
+            edits: self.edits,
+            may_read: Box::new(|id| self.may_read(id)),
+        }
     }
 
     fn may_read(&self, id: &ConfigId) -> bool {

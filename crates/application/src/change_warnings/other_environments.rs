@@ -12,7 +12,7 @@ const KEYS_COMPARED_MAX: usize = 100;
 pub(super) struct OtherEnvironments<'a> {
     pub(super) state: &'a State,
     pub(super) edits: &'a LayerEdits,
-    pub(super) may_read: &'a dyn Fn(&ConfigId) -> bool,
+    pub(super) may_read: Box<dyn Fn(&ConfigId) -> bool + 'a>,
 }
 
 impl OtherEnvironments<'_> {
