@@ -114,6 +114,11 @@ impl FleetTable {
             request
                 .is_some_and(|request| request.is_undone() || (request.end.is_some() && was_aborted(number)))
         };
+        let undone_at = state
+            .harmful_changes(&environment.project)
+            .filter(|request| request.is_undone() && request.environments.contains(&environment.name))
+            .filter_map(|request| Some(request.guard()?.revision))
+            .max();
 
         self.collect(state, environment, |mut seen, row, now| {
             let arrival = row.record.last.as_ref()?.arrival;
@@ -134,7 +139,11 @@ impl FleetTable {
                 latest: seen,
                 tag: row.tag,
                 processes,
-                earlier_counters: row.record.marks.as_ref().map(|marks| marks.earlier_counters(was_aborted)),
+                earlier_counters: row
+                    .record
+                    .marks
+                    .as_ref()
+                    .map(|marks| marks.earlier_counters(was_aborted, undone_at)),
                 is_node_unheard: is_unheard,
                 known_until: node_heard.copied().unwrap_or(now),
                 work: row.record.work.clone(),
