@@ -2,6 +2,7 @@
 
 use super::evidence::StageEvidence;
 use crate::observations::{NewerGuards, RolloutMoment};
+use crate::survey::ClassifiedInstance;
 use crate::thresholds::guards::{FRESH_JUDGEMENT_TIME, NEWER_GUARD_WAIT};
 use crate::time::SteadyTime;
 use crate::verdict::{HoldReason, StageVerdict};
@@ -40,4 +41,17 @@ pub(super) fn judges_afresh(evidence: &StageEvidence<'_>) -> bool {
     evidence.survey.last_stop.is_some_and(|stop| {
         moment.now < (stop.recovered_at + FRESH_JUDGEMENT_TIME).min(moment.guard_end() + moment.timeout())
     })
+}
+
+/// Whether an instance fails under a newer candidate. If it still fails after the abort of that rollout, the guarded change
+/// is the cause, so the guard must not pass yet.
+pub(super) fn awaits_newer_rollout(evidence: &StageEvidence<'_>) -> bool {
+    let moment = evidence.moment;
+    let fails_with_other = |instance: &ClassifiedInstance| {
+        let mut others = instance.report().candidates().filter(|number| *number != moment.candidate());
+        let work = instance.history.work.as_ref();
+        instance.other_changes.explain_present
+            && work.is_some_and(|work| others.any(|number| work.is_worse_than_before(number)))
+    };
+    moment.now < moment.guard_end() + moment.timeout() && evidence.survey.instances().any(fails_with_other)
 }

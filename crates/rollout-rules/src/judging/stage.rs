@@ -6,7 +6,7 @@ use super::evidence::StageEvidence;
 use super::failed_instances::GroupFailures;
 use super::group_verdict::GroupVerdict;
 use super::metric_checks::CheckMemory;
-use super::newer_guards::judges_afresh;
+use super::newer_guards::{awaits_newer_rollout, judges_afresh};
 use super::timeout::WaitMemory;
 use crate::observations::RolloutMoment;
 use crate::time::{SteadyTime, seconds};
@@ -30,6 +30,7 @@ const STAGE_RULES: &[StageRule] = &[
     |facts, _| is_admitting(facts.evidence).then_some(Hold(HoldReason::Admitting)),
     |facts, _| unfinished_bake(facts).map(Hold),
     |facts, _| judges_afresh(facts.evidence).then_some(Hold(HoldReason::Guarding)),
+    |facts, _| awaits_newer_rollout(facts.evidence).then_some(Hold(HoldReason::Guarding)),
     |facts, _| awaits_person(facts.evidence.moment).then_some(Hold(HoldReason::Manual)),
 ];
 

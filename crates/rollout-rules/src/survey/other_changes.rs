@@ -65,9 +65,10 @@ impl OtherChanges {
     }
 }
 
-/// Work that got stuck under the stopped change stays stuck without it. Errors that last are the guard's to judge.
+/// Work that got stuck under the stopped change stays stuck without it. Errors that last are the guard's to judge, so
+/// one long request excuses no instance that finishes other work.
 fn still_hangs(instance: &InstanceHistory, stop: ChangeStop) -> bool {
     let open_ms = instance.work.as_ref().map_or(0, |work| work.total().work.oldest_open_ms);
     let opened = instance.process().last_report - Duration::from_millis(open_ms);
-    instance.is_victim && open_ms > 0 && opened < stop.recovered_at
+    instance.is_victim && !instance.has_work() && open_ms > 0 && opened < stop.recovered_at
 }

@@ -21,7 +21,8 @@ fn newer_candidate() {
         "a crash with an older one": older().named("web-1", Crashes).end() => Aborted("crashed", 10);
         "a failed check with an older one": older().named("web-1", FailsHealthCheck).end() => Aborted("rejected", 10);
         "a crash with a newer one": newer().named("web-1", Crashes).end() => Passed(100);
-        "errors with a newer one": erring(working()).end() => Passed(300);
+        "errors with a newer one prolong the guard until its timeout": erring(working()).end() => Passed(400);
+        "a newer one without errors": working().at(5).all(TakesOtherCandidate).end() => Passed(300);
         "they outlast it": applied.end() => Aborted("error_rate", 116);
         "before format version 6": erring(working().before_format_6()).end() => Aborted("error_rate", 25);
         "it rejects a guarded key": newer().named("web-1", RejectsStableConfig).end() => Aborted("rejected", 10);
@@ -53,6 +54,8 @@ fn stopped_change() {
     };
     let hung = web(1).all(Serves(NORMAL)).guard(600).all(RunsItAsStable).at(10).all(TakesOtherCandidate);
     let hung = hung.all(Serves(FakeLoad { has_open_work: true, ..HUNG })).at(100).stop_other(None);
+    let long = working().at(10).all(TakesOtherCandidate);
+    let long = long.all(Serves(FakeLoad { has_open_work: true, ..FAILING })).at(50).stop_other(None);
     cases! {
         "the errors end with the undo": undone(50).at(60).all(Serves(NORMAL)).end() => Passed(300);
         "they go on": undone(50).end() => Aborted("error_rate", 110);
@@ -65,6 +68,7 @@ fn stopped_change() {
         "a check still fails just after an abort": aborted(FailsHealthCheck).at(49).all(Recovers).end() => Passed(300);
         "it keeps failing": aborted(FailsHealthCheck).end() => Aborted("rejected", 50);
         "an instance without that change fails": aborted(Recovers).named("web-2", Crashes).end() => Aborted("crashed", 20);
+        "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 110);
         "work still hangs after an abort": hung.all(DropsOtherCandidate).end() => Passed(600);
     }
 }
