@@ -64,15 +64,16 @@ impl Configs {
         let ahead = self.scheduled_view(ctx, view, &id).await?;
         let view = ahead.view.clone();
 
-        let rolling = view
-            .state
-            .rollouts_changing(&id.environment_id(), |key| *key == id.key)
-            .next()
-            .map(|rollout| rollout.id.number);
-        if let Some(number) = rolling {
+        let environment = id.environment_id();
+        let rolling = view.state.rollouts_changing(&environment, |key| *key == id.key).next();
+        if let Some(rollout) = rolling {
+            let number = rollout.id.number;
+            let now = self.replica.now();
             let aborts = match ctx.route {
                 ChangeRoute::Emergency(_) => true,
-                ChangeRoute::Direct => view.state.grants_exemption(&[&id], self.replica.now()),
+                ChangeRoute::Direct => {
+                    view.state.grants_exemption(&[&id], now) && view.state.is_automatic(rollout, now)
+                }
                 _ => false,
             };
             let stable = view.state.config(&id).filter(|_| aborts);

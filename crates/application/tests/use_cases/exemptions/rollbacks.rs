@@ -265,3 +265,19 @@ async fn an_undo_and_the_rollback_of_an_environment_abort_the_rollouts_that_buil
         assert_eq!(world.show("default", "a").await.as_deref(), Some("1"));
     }
 }
+
+#[tokio::test]
+async fn a_rollback_leaves_the_rollout_of_a_base_to_a_policy_that_is_not_automatic() {
+    let world = World::layered().await;
+    world.put("a", r#"{"n":1}"#).await;
+    for text in [r#"{"m":1}"#, r#"{"m":2}"#] {
+        world.layer("eu", "a", LayerMode::Merge, text).await.expect("written");
+    }
+    protect(&world, "eu", automatic()).await;
+    protect(&world, "prod", PolicyRules { automatic: None, ..automatic() }).await;
+    let rolling = request(&world, vec![whole("a", r#"{"n":2}"#)]).await;
+
+    let refused = refusal(roll_back_on(&world, &direct(&world), of("eu", "a"), 1).await);
+    assert_eq!(refused, ReviewRefusal::RollbackOfCandidate(rolling.number));
+    assert_eq!(ending(&world, &rolling), None);
+}

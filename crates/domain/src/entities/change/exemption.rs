@@ -3,34 +3,15 @@
 //! Only the documents show whether a change is one of these, and `decide` cannot read them. So the proposer recognises
 //! the change, and the state checks that nothing has changed which the proposer has read.
 
+use super::outcome::ExemptionKind;
 use super::{ChangeEvent, ChangeLabel, ReviewOutcome, review_outcome};
 use crate::entities::rules::Decision;
 use crate::state::demands::ChangeCase;
 use crate::{
-    ChangeRequestId, ChangeSubject, Command, ConfigId, Event, Message, PolicyDemand, ProjectName, Rejection,
-    ReviewRefusal, Revision, State, Timestamp,
+    ChangeRequest, ChangeRequestId, ChangeSubject, Command, ConfigId, Event, Message, PolicyDemand,
+    ProjectName, Rejection, ReviewRefusal, Revision, State, Timestamp,
 };
 use serde::{Deserialize, Serialize};
-
-/// Why a change needs no stages.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ExemptionKind {
-    /// Every document that it changes is a flag that then serves its off variant, and is otherwise the same.
-    Kill,
-    /// It restores all configs of one recent change.
-    Rollback,
-}
-
-impl ExemptionKind {
-    /// The name in the API and in the audit.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Kill => "kill",
-            Self::Rollback => "rollback",
-        }
-    }
-}
 
 /// The proposer's verdict that a command needs no stages.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -132,7 +113,11 @@ impl Decision<'_> {
             ExemptionKind::Kill => "a flag that it changes was killed",
             ExemptionKind::Rollback => "a config that it changes was rolled back",
         };
-        for request in self.state.overlapped(project, events) {
+        // The rollout of a base may also reach a policy that is not automatic. Only a kill is urgent enough to stop that.
+        let yields = |request: &&ChangeRequest| {
+            kind == ExemptionKind::Kill || self.state.is_automatic(request, self.proposal.at)
+        };
+        for request in self.state.overlapped(project, events).into_iter().filter(yields) {
             self.abort(request, Message::parse(reason).expect("the reason is plain text"), events);
         }
     }

@@ -26,7 +26,7 @@ use crate::{
     Actor, ChangeRequestId, CommentText, ConfigId, ConsumerName, Digest, EnvironmentName, InstanceName,
     Labels, Message, Revision, Rollout, RolloutPlan, Timestamp, UserId,
 };
-use outcome::ReviewOutcome;
+use outcome::{ExemptionKind, ReviewOutcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use target::ChangeTarget;
@@ -81,7 +81,7 @@ pub struct ChangeRequest {
     pub direction: Option<ChangeDirection>,
     /// Why it needs no plan, as long as the policies are automatic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exemption: Option<crate::ExemptionKind>,
+    pub exemption: Option<ExemptionKind>,
     /// See [`Submission::rules_version`].
     #[serde(default, skip_serializing_if = "is_zero")]
     pub rules_version: u32,

@@ -17,10 +17,30 @@ pub enum ReviewOutcome {
     },
     /// A kill or a rollback that was made directly, without the stages of an automatic policy.
     Exempt {
-        kind: crate::ExemptionKind,
+        kind: ExemptionKind,
     },
     /// Marks a document that a rollout serves before it is a version. Never stored.
     Candidate {
         number: u64,
     },
+}
+
+/// Why a change needs no stages.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ExemptionKind {
+    /// Every document that it changes is a flag that then serves its off variant, and is otherwise the same.
+    Kill,
+    /// It restores all configs of one recent change.
+    Rollback,
+}
+
+impl ExemptionKind {
+    /// The name in the API and in the audit.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Kill => "kill",
+            Self::Rollback => "rollback",
+        }
+    }
 }

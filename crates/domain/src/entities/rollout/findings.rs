@@ -3,7 +3,6 @@
 use super::measure::MeasureResult;
 use super::plan::MetricValue;
 use super::stop_code::StopCode;
-use super::untested::UntestedGuard;
 use crate::limits::{
     AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
     STOP_CODE_FORMAT_VERSION,
@@ -30,6 +29,21 @@ pub struct StageFindings {
     pub skipped_bakes: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub untested_guard: Option<UntestedGuard>,
+}
+
+/// A guard has ended without an instance, or without work.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct UntestedGuard {
+    /// Whether instances were running, so that only their work was missing.
+    pub has_instances: bool,
+    /// Whether the readers had so much work before the change that its end opens an alert.
+    pub was_busy: bool,
+}
+
+impl UntestedGuard {
+    pub fn reason(self) -> &'static str {
+        if self.has_instances { "its instances had no work" } else { "no instance was running at its end" }
+    }
 }
 
 /// The instances that read a key of a rollout, by standing.

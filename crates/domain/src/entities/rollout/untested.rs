@@ -1,23 +1,8 @@
 //! Rollouts and guards that have nothing to test. Only the leader can tell, so its findings say so.
 
+use super::findings::UntestedGuard;
 use crate::limits::AUTOMATIC_FORMAT_VERSION;
 use crate::{ChangeRequest, ReviewRefusal, Revision, RolloutPlan, State, Timestamp, UntestedRule};
-use serde::{Deserialize, Serialize};
-
-/// A guard has ended without an instance, or without work.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct UntestedGuard {
-    /// Whether instances were running, so that only their work was missing.
-    pub has_instances: bool,
-    /// Whether the readers had so much work before the change that its end opens an alert.
-    pub was_busy: bool,
-}
-
-impl UntestedGuard {
-    pub fn reason(self) -> &'static str {
-        if self.has_instances { "its instances had no work" } else { "no instance was running at its end" }
-    }
-}
 
 impl RolloutPlan {
     /// Metric checks and people can judge a change that no instance reads.
