@@ -193,7 +193,7 @@ async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
     check("on cart -e prod", "true");
     assert_eq!(shell.run_line("get cart --own -e prod").ok(), "{}");
     check("off cart", "");
-    assert_eq!(check("kill cart", "false"), "");
+    assert_eq!(check("kill cart -e default", "false"), "");
     check("on cart", "true");
 
     check("kill cart -e prod", "false");

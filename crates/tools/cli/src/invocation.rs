@@ -1,23 +1,11 @@
 //! One run of a client command: its target and its output.
 
-use crate::automatic;
-use crate::change::{ChangeArgs, ReviewArgs};
-use crate::change_call::{ChangeCall, impact_of};
+use crate::change::ReviewArgs;
 use crate::hints::HintOptions;
-use crate::key_rollout::KeyRollout;
-use crate::output::{Output, note, unpermitted_line};
-use crate::prompt::is_terminal;
-use crate::proposal;
-use crate::readers::{ChangedConfigs, revision_of};
-use crate::secret;
-use futures_util::future::LocalBoxFuture;
-use guardian_client::api::{ChangeRequestBody, ConfigBody};
-use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
+use crate::output::{Output, note};
+use guardian_client::{Call, Client, EnvironmentClient, Method, ProjectClient};
 use guardian_toolkit::context::{Options, Target};
-use guardian_toolkit::exit;
-use guardian_toolkit::failure::{Failure, Result};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+use guardian_toolkit::failure::Result;
 use std::sync::Once;
 
 /// One run of a client command.
@@ -79,171 +67,8 @@ impl Invocation {
         Ok(self.client()?.call(method, segments))
     }
 
-    /// Makes a change and prints the result. For a dry run, prints the effects.
-    pub async fn change<T: DeserializeOwned + Serialize>(
-        &self,
-        call: Call,
-        args: &ChangeArgs,
-        done: impl FnOnce(&T) -> Confirmation,
-    ) -> Result {
-        let Some(answer) = self.make(call, args).await? else { return Ok(()) };
-        self.confirm(&answer, done)
-    }
-
-    /// As [`Self::change`], for one config of the environment. With `--wait`, also waits for its readers.
-    pub async fn change_config<T: DeserializeOwned + Serialize>(
-        &self,
-        key: &str,
-        call: Call,
-        args: &ChangeArgs,
-        done: impl FnOnce(&T) -> Confirmation,
-    ) -> Result {
-        let Some(answer) = self.make(call, args).await? else { return Ok(()) };
-        let printed = self.confirm(&answer, done);
-        let config = answer.json::<ConfigBody>().ok();
-        if let Some(config) = &config {
-            Box::pin(secret::after_write(self, config)).await;
-        }
-        if config.as_ref().is_some_and(|config| config.unchanged == Some(true)) {
-            Box::pin(KeyRollout::warn(self, key)).await;
-            if !args.review.wait {
-                return printed;
-            }
-        }
-
-        // A document that is unchanged has an older revision than the response.
-        let revision = config.map(|config| config.meta.revision);
-        let missing = || Failure::new(exit::FAILED, "the change was made, but the response has no revision");
-        let Some(revision) = revision.or_else(|| revision_of(&answer)) else {
-            return if args.review.wait { Err(missing()) } else { printed };
-        };
-        let changed = ChangedConfigs::one(revision, self.target.environment_name(), key);
-        self.await_readers(&args.review, &changed, printed).await
-    }
-
-    /// With `--wait`, waits for the readers of a change that was made. `printed` is the result of printing the change:
-    /// a closed output ends a command with success, so it must not end the wait.
-    pub async fn await_readers(
-        &self,
-        review: &ReviewArgs,
-        changed: &ChangedConfigs,
-        printed: Result,
-    ) -> Result {
-        self.await_readers_in(&self.project()?, review, changed, printed).await
-    }
-
-    /// As [`Self::await_readers`], for a project that a file names.
-    pub async fn await_readers_in(
-        &self,
-        project: &ProjectClient,
-        review: &ReviewArgs,
-        changed: &ChangedConfigs,
-        printed: Result,
-    ) -> Result {
-        if is_terminal()
-            && !review.proposes()
-            && review.emergency.is_none()
-            && let Some(name) = Box::pin(changed.unprotected_environment(project)).await
-        {
-            self.hint(&format!(
-                "note: {name} is not protected, so its instances get changes all at once. To roll them out in stages: \
-                 guardian env protect {name}"
-            ));
-        }
-        if !review.wait {
-            return printed;
-        }
-
-        let reached = changed.await_readers(&self.target, project, review.rollout.wait_timeout).await?;
-        if reached.is_empty() && review.proposes() {
-            return printed;
-        }
-        printed.and_then(|()| self.out.remark(&reached.text()))
-    }
-
-    /// Returns the response if the change was made. A dry run and a change request are printed.
-    pub async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
-        let call = call.query_if("message", args.message.as_ref());
-        if args.dry_run {
-            let answer = Box::pin(ChangeCall::from(call).preview(&args.review)).await?;
-            return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref()).map(|()| None);
-        }
-        let review = &args.review;
-        if args.seals
-            && let Ok(tried) = review.attach(call.another()).query("dry_run", true).send().await
-            && let Ok(Some(impact)) = tried.impact()
-            && let Some(warning) = impact.readers.as_ref().and_then(unpermitted_line)
-        {
-            note(&warning);
-        }
-        self.when_unlocked(review, async || self.submit(call.another(), review, Failure::from).await).await
-    }
-
-    fn confirm<T: DeserializeOwned + Serialize>(
-        &self,
-        answer: &ApiResponse,
-        done: impl FnOnce(&T) -> Confirmation,
-    ) -> Result {
-        let answer: T = answer.json()?;
-        let Confirmation { name, text } = done(&answer);
-        self.out.value(&answer, &name, || text)
-    }
-
-    /// Makes or proposes a change. Under automatic policies, rolls it out. Returns `None` if it became any other change
-    /// request, which is printed and, with `--wait`, applied. `explain` turns a refusal of the call into a failure.
-    pub async fn submit(
-        &self,
-        call: Call,
-        review: &ReviewArgs,
-        explain: impl Fn(Error) -> Failure,
-    ) -> Result<Option<ApiResponse>> {
-        self.submit_change(&call.into(), review, &explain).await
-    }
-
-    /// As [`Self::submit`], also for an import.
-    pub fn submit_change<'a>(
-        &'a self,
-        call: &'a ChangeCall,
-        review: &'a ReviewArgs,
-        explain: &'a dyn Fn(Error) -> Failure,
-    ) -> LocalBoxFuture<'a, Result<Option<ApiResponse>>> {
-        Box::pin(async move {
-            let (review, probe) = call.with_policy_plan(review).await.map_err(explain)?;
-            let review = &review;
-            let roll_out =
-                async || Box::pin(automatic::roll_out(self, call, review, explain)).await.map(Some);
-            if !review.only_proposes()
-                && probe.as_ref().and_then(impact_of).as_ref().is_some_and(automatic::is_due)
-            {
-                return roll_out().await;
-            }
-
-            // A request that waited for a lock would be stale afterwards.
-            if review.wait
-                && review.proposes()
-                && review.at.is_none()
-                && let Some(lock) = call.lock().await
-            {
-                return Err(lock.into());
-            }
-
-            match call.send(review).await {
-                Ok(answer) => {
-                    // Only a dry run has an impact.
-                    if impact_of(&answer).is_none() {
-                        self.changed(review);
-                    }
-                    Ok(Some(answer))
-                }
-                Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
-                Err(error) if automatic::is_demanded(&error) => roll_out().await,
-                Err(error) => Err(explain(error)),
-            }
-        })
-    }
-
     /// After an emergency change, reminds of its alert.
-    fn changed(&self, review: &ReviewArgs) {
+    pub fn changed(&self, review: &ReviewArgs) {
         if review.emergency.is_some() {
             self.alert_note.call_once(|| {
                 self.hint(
@@ -252,11 +77,6 @@ impl Invocation {
                 );
             });
         }
-    }
-
-    /// Prints a new change request, and applies it or waits for it as the options say.
-    pub async fn proposed(&self, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
-        Box::pin(proposal::announce(self, request, review)).await
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
-use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody};
+use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody, List};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
@@ -36,6 +36,9 @@ impl<'a> KeyRollout<'a> {
             rolling.retain(|request| request.targets.iter().any(is_layer));
         }
         let request = rolling.first()?;
+        if request.target_count > 1 && leaves_unchanged(&project, request.id, key).await {
+            return None;
+        }
         Some(Self { invocation, key, id: request.id, is_automatic: request.impact.automatic })
     }
 
@@ -46,6 +49,27 @@ impl<'a> KeyRollout<'a> {
             "the rollout of change request {id} still changes {key}. To stop it: guardian change abort {id}"
         );
         warnings::print("", &invocation.hints.complete(&text));
+    }
+
+    /// Warns if the key's last rollout was aborted after the time `changed_at`. Whoever wants to stop a rollout can lose
+    /// the race against its abort, and then takes back the good change before it.
+    pub async fn warn_of_abort(invocation: &Invocation, key: &str, changed_at: &str) {
+        let Ok(project) = invocation.project() else { return };
+        let call = project.call(Method::GET, &["changes"]).query("state", "aborted");
+        let newest = call.query("environment", invocation.target.environment_name()).json().await;
+        let Ok(List::<ChangeRequestBody> { items, .. }) = newest else { return };
+
+        // The server writes all times in one form, which sorts as text.
+        let is_later = |request: &&ChangeRequestBody| {
+            request.created_at.as_str() > changed_at
+                && request.targets.iter().any(|target| target.name == key)
+        };
+        if let Some(ChangeRequestBody { id, .. }) = items.iter().find(is_later) {
+            let text = format!(
+                "change request {id} was aborted, so it needs no rollback; this takes back the change of {key} before it"
+            );
+            warnings::print("", &text);
+        }
     }
 
     /// Whether the policies let a kill or a rollback with these options abort it.
@@ -66,6 +90,13 @@ impl<'a> KeyRollout<'a> {
         let request: ChangeRequestBody = call.query("message", reason).json().await?;
         invocation.out.value(&request, key, || format!("Aborted {text}"))
     }
+}
+
+/// Whether the request only checks the key or writes it again as it is. Its targets do not show that, but its diffs do.
+async fn leaves_unchanged(project: &ProjectClient, id: u64, key: &str) -> bool {
+    let request = project.call(Method::GET, &["changes", &id.to_string()]).json::<ChangeRequestBody>().await;
+    let Some(effects) = request.ok().and_then(|request| request.effects) else { return false };
+    !effects.is_empty() && effects.iter().all(|effect| effect.name.rsplit('/').next() != Some(key))
 }
 
 /// The environment and its bases; `None` if the caller may not read them all.

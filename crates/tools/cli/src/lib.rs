@@ -33,6 +33,7 @@ mod schema_warnings;
 mod secret;
 mod segment;
 mod staging;
+mod submission;
 mod typed_document;
 mod verdict;
 

@@ -225,6 +225,7 @@ impl ConfigRollback<'_> {
         if args.if_version.is_some_and(|expected| expected != version) {
             return Err(refused(exit::CONFLICT, format!("{key} has version {version}")));
         }
+        KeyRollout::warn_of_abort(invocation, key, &change.created_at).await;
         if let Some(previous) = previous {
             return self.write(previous.version, Some(version)).await;
         }

@@ -5,7 +5,7 @@
 
 use super::policy_exception::{self, ExceptionVerb};
 use super::policy_weekly::{self, WeeklyFreezeVerb};
-use super::{protection, whole};
+use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -327,7 +327,7 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     draft.submit(invocation, &args.change).await?;
 
     if has_plan && !is_automatic && !args.no_automatic {
-        protection::advise_automatic(invocation, args.protected.name(invocation)?);
+        advise_automatic(invocation, args.protected.name(invocation)?);
     }
     if needs_approvers {
         note(
@@ -335,6 +335,14 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
         );
     }
     Ok(())
+}
+
+/// Tells how to make a policy with a minimum plan automatic.
+pub(super) fn advise_automatic(invocation: &Invocation, name: &str) {
+    invocation.hint(&format!(
+        "note: the policy is not automatic, so each change needs --propose, and even a kill takes stages. To make it \
+         automatic: guardian policy set {name} --automatic --propose --wait"
+    ));
 }
 
 async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {

@@ -1,6 +1,6 @@
 //! The automatic policy that `guardian project init` and `guardian env protect` give an environment.
 
-use super::policy::describe;
+use super::policy::{advise_automatic, describe};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -60,14 +60,6 @@ fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
         advise_automatic(invocation, name);
     }
     Ok(())
-}
-
-/// Tells how to make a policy with a minimum plan automatic.
-pub(super) fn advise_automatic(invocation: &Invocation, name: &str) {
-    invocation.hint(&format!(
-        "note: the policy is not automatic, so each change needs --propose, and even a kill takes stages. To make it \
-         automatic: guardian policy set {name} --automatic --propose --wait"
-    ));
 }
 
 /// The call that stores the policy, on the condition that the environment has none.
