@@ -176,6 +176,11 @@ fn add_review_members(schemas: &mut Mapping) {
     for (member, kind, description) in [
         ("configured", "boolean", "False if the node has no such database (`identity_unavailable`)."),
         ("approvals_needed", "integer", "The number of missing approvals (`approval_required`)."),
+        (
+            "automatic",
+            "boolean",
+            "Whether a client may propose and apply the change at once (`approval_required`).",
+        ),
         ("change_request", "integer", "The change request whose rollout or candidate is the cause."),
         ("consumer", "string", "The consumer whose contract would break (`contract_violated`)."),
         ("until", "string", "The end of the freeze (`frozen`)."),

@@ -86,7 +86,7 @@ impl RolloutSite {
     }
 
     async fn hotfix(&self, user: &Value) {
-        self.emergency(user, &format!("{OWN}?overwrite=true&"), json!({ "content": { "n": 2 } })).await;
+        self.emergency(user, &format!("{OWN}?"), json!({ "content": { "n": 2 } })).await;
     }
 }
 
