@@ -9023,6 +9023,9 @@ components:
           description: The first 10 schemas that refer to the schema (`schema_in_use`).
         configured: {type: boolean, description: 'False if the node has no such database (`identity_unavailable`).'}
         approvals_needed: {type: integer, description: 'The number of missing approvals (`approval_required`).'}
+        automatic:
+          type: boolean
+          description: Whether a client may propose and apply the change at once (`approval_required`).
         change_request: {type: integer, description: The change request whose rollout or candidate is the cause.}
         consumer: {type: string, description: 'The consumer whose contract would break (`contract_violated`).'}
         until: {type: string, description: 'The end of the freeze (`frozen`).'}

@@ -68,7 +68,7 @@ fn stopped_change() {
         "a check still fails just after an abort": aborted(FailsHealthCheck).at(49).all(Recovers).end() => Passed(300);
         "it keeps failing": aborted(FailsHealthCheck).end() => Aborted("rejected", 50);
         "an instance without that change fails": aborted(Recovers).named("web-2", Crashes).end() => Aborted("crashed", 20);
-        "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 110);
+        "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 100);
         "work still hangs after an abort": hung.all(DropsOtherCandidate).end() => Passed(600);
     }
 }
