@@ -8,7 +8,7 @@ const heading = (page: Page) => rollout(page).getByRole('heading', { level: 2 })
 test('a new project is protected, and Save rolls its changes out', async ({ page, demo, instances }) => {
   const dialog = page.getByRole('dialog');
   const step = page.locator('[aria-current=step] h2');
-  const root = '/projects/guarded';
+  const root = '/projects/outlet';
   const prod = `${root}/environments/prod`;
   const items = async () => (await demo.api('GET', `${prod}/configs/limits`)).content.items;
   const edit = async (value: number) => {
@@ -18,7 +18,7 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
 
   await openAs(page, demo, ADMIN, '/');
   await button(page, 'New project').click();
-  await field(dialog, 'Name').fill('guarded');
+  await field(dialog, 'Name').fill('outlet');
   await page.route(`**${prod}/policy`, (route) => route.abort(), { times: 1 });
   await button(dialog, 'Create project').click();
   await expect(dialog.getByRole('alert')).toContainText('prod is not protected');
