@@ -236,7 +236,7 @@ async fn a_block_list_in_a_base_names_the_environments_that_it_misses() {
     run(&shell, &environments);
     run(&shell, &["segment set blocked --add ann", "flag set cart --split on=100 -e prod"]);
 
-    let messages = run(&shell, &["flag set cart --segment blocked=off --first-segment blocked"]);
+    let messages = run(&shell, &["flag set cart --segment blocked=off --first-segment blocked -e default"]);
     assert!(messages.contains("prod overrides the flag cart") && !messages.contains("staging"), "{messages}");
     assert!(served(&shell, "cart -e staging").is_empty());
     assert_eq!(served(&shell, "cart -e prod"), ["ann", "bob", "cy"]);
