@@ -30,6 +30,8 @@ class Script(Source):
         self.report_version = 2
         # Further fields of each state.
         self.state_fields: dict[str, object] = {}
+        # Sends each config in a part of its own, as a real node does with large ones.
+        self.sends_parts = False
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
         self.next_streams: deque[Action] = deque()
         self.on_stream: Action = self.follow
@@ -115,6 +117,9 @@ class Script(Source):
             else:
                 changes = {key: new.get(key) for key in old | new if old.get(key) != new.get(key)}
                 is_full = last_id not in self._history
+                while self.sends_parts and len(changes) > 1:
+                    self.write(request, state(revision, dict([changes.popitem()]), full=is_full, more=True))
+                    is_full = False
                 self.write(request, state(revision, changes, candidates, full=is_full, **self.state_fields))
             last_id, sent = event_id(revision), candidates
             with self._changed:

@@ -13,6 +13,16 @@ def limits(maximum: object, note: str = "") -> dict[str, object]:
     return {"max": maximum, "note": note} if note else {"max": maximum}
 
 
+def price_list(number: int) -> dict[str, object]:
+    """A document of 850 kB with many small values, which takes many times that once it is parsed."""
+    return {f"row{row}": {"price": row, "name": f"item {number} {row}", "tags": ["a", "b"]} for row in range(13_500)}
+
+
+def large_configs() -> dict[str, object]:
+    """Six configs with 5.1 MB in all."""
+    return {f"prices{number}": price_list(number) for number in range(6)}
+
+
 @dataclass
 class Secret:
     document: object
