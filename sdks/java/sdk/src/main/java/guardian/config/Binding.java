@@ -23,7 +23,7 @@ record Binding(
 
   List<String> changedKeys(Map<String, State.Config> before, Map<String, State.Config> after) {
     return keys.stream()
-        .filter(key -> !Objects.equals(State.content(before, key), State.content(after, key)))
+        .filter(key -> !Objects.equals(State.document(before, key), State.document(after, key)))
         .toList();
   }
 
@@ -33,7 +33,7 @@ record Binding(
     ObjectNode documents = Json.object();
     for (String key : keys) {
       if (configs.containsKey(key)) {
-        documents.set(key, configs.get(key).content().deepCopy());
+        documents.set(key, configs.get(key).document().parse());
       } else if (!optional.contains(key)) {
         throw new Refusal(List.of(key), "the config is missing in " + origin);
       }

@@ -2,16 +2,20 @@ package guardian.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,6 +33,17 @@ final class CacheFile implements Cache {
   /** The file marks the keys that were not bound, so all keys of an older file count as bound. */
   private record Content(JsonNode owner, State state, Set<String> unbound) {}
 
+  /** Shows whether another process has replaced the file. */
+  private record Stamp(Object inode, FileTime written, long size) {
+    static Stamp of(Path file) throws IOException {
+      var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+      return new Stamp(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());
+    }
+  }
+
+  private static final ObjectWriter WRITER =
+      Json.MAPPER.writer().without(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+
   private static final String WITHHELD =
       "it has secret values, which the cache keeps only with the option cacheSecrets"
           + " (in Spring Boot, guardian.cache-secrets)";
@@ -42,8 +57,13 @@ final class CacheFile implements Cache {
   private final Set<String> savedAsBound = new HashSet<>();
 
   private State last = State.EMPTY;
-  private boolean hasWarned;
+  private volatile String failure;
   private boolean hasSearched;
+
+  /** What the file had when it was last read or written, or null. */
+  private Content known;
+
+  private Stamp knownStamp;
 
   /** What a client with another list of servers has left, or null. */
   private Content inherited;
@@ -72,7 +92,24 @@ final class CacheFile implements Cache {
   }
 
   @Override
+  public String failure() {
+    return failure;
+  }
+
+  @Override
   public void write(State state, Set<String> bound) {
+    try {
+      update(state, bound);
+    } catch (IOException | RuntimeException | Error e) {
+      boolean isNew = failure == null;
+      failure = "cannot write the cache " + file + ": " + e;
+      if (isNew) {
+        Log.warn(failure);
+      }
+    }
+  }
+
+  private void update(State state, Set<String> bound) throws IOException {
     boolean isFirst = last == State.EMPTY;
     Set<String> changed = state.keysChangedSince(last);
     boolean isSame = changed.isEmpty() && state.errors().equals(last.errors());
@@ -88,7 +125,12 @@ final class CacheFile implements Cache {
     } else {
       changed.forEach(fallbacks::remove);
     }
+    // Equal versions share their memory.
+    fallbacks.replaceAll(
+        (key, cached) ->
+            cached.equals(state.configs().get(key)) ? state.configs().get(key) : cached);
     save(merge(saved, state, bound));
+    failure = null;
   }
 
   private Content merge(Content saved, State state, Set<String> bound) {
@@ -108,7 +150,7 @@ final class CacheFile implements Cache {
       }
     }
     fallbacks.putAll(kept);
-    return new Content(owner, state.with(kept), unbound);
+    return new Content(owner, withoutSecrets(state.with(kept)), unbound);
   }
 
   private Content loadOrEmpty() {
@@ -121,11 +163,15 @@ final class CacheFile implements Cache {
 
   private Content load() throws IOException {
     if (Files.isReadable(file)) {
-      Content own = parse(file);
-      if (!owner.equals(own.owner())) {
+      Stamp stamp = Stamp.of(file);
+      if (!stamp.equals(knownStamp)) {
+        known = parse(file);
+        knownStamp = stamp;
+      }
+      if (!owner.equals(known.owner())) {
         throw new IOException("the cache " + file + " belongs to another environment");
       }
-      return own;
+      return known;
     }
     if (!hasSearched && !Files.exists(file)) {
       hasSearched = true;
@@ -176,8 +222,8 @@ final class CacheFile implements Cache {
   private static Content parse(Path file) throws IOException {
     var state = new StateAssembler(State.EMPTY);
     JsonNode content;
-    try {
-      content = Json.parse(Files.readString(file));
+    try (var in = new FileInputStream(file.toFile())) {
+      content = Json.parseEnvelope(in.readAllBytes());
       state.add(content);
     } catch (IOException e) {
       throw new IOException("the cache " + file + " is damaged", e);
@@ -186,49 +232,55 @@ final class CacheFile implements Cache {
     return new Content(content.path("owner"), state.finish(Status.Source.CACHE), unbound);
   }
 
-  private void save(Content next) {
-    State state = next.state();
-    ObjectNode content = Json.object().put("revision", state.revision()).set("owner", owner);
-    next.unbound().forEach(content.putArray("unbound")::add);
-    ArrayNode put = content.putArray("put");
-    ArrayNode errors = content.putArray("errors");
-    for (String key : state.configs().keySet()) {
-      State.Config config = state.configs().get(key);
-      if (keepsSecrets || config.secrets().isEmpty()) {
-        ObjectNode item = put.addObject().put("key", key).set("content", config.content());
-        config.secrets().forEach(item.putArray("secrets")::add);
-        if (config.isFlag()) {
-          item.putObject("schema").put("name", StateAssembler.FLAG_SCHEMA);
-        }
-      } else {
-        errors.addObject().put("key", key).put("detail", WITHHELD);
-      }
-    }
+  /** Returns the state that the file may have. */
+  private State withoutSecrets(State state) {
+    var configs = new HashMap<>(state.configs());
     // An unreadable config must not look deleted, or a default would hide it.
-    for (String key : state.errors().keySet()) {
-      if (!state.configs().containsKey(key)) {
-        errors.addObject().put("key", key).put("detail", state.errors().get(key));
+    var errors = new HashMap<>(state.errors());
+    errors.keySet().removeAll(configs.keySet());
+    for (String key : state.configs().keySet()) {
+      if (!keepsSecrets && !configs.get(key).secrets().isEmpty()) {
+        configs.remove(key);
+        errors.put(key, WITHHELD);
       }
     }
-    try {
-      replace(Json.MAPPER.writeValueAsBytes(content));
-    } catch (IOException e) {
-      if (!hasWarned) {
-        Log.warn("cannot write the cache: " + e);
-      }
-      hasWarned = true;
-    }
+    return new State(state.revision(), configs, errors, Map.of(), Status.Source.CACHE);
   }
 
-  private void replace(byte[] content) throws IOException {
+  private static ObjectNode describe(Content next) {
+    State state = next.state();
+    ObjectNode content = Json.object().put("revision", state.revision()).set("owner", next.owner());
+    next.unbound().forEach(content.putArray("unbound")::add);
+    ArrayNode put = content.putArray("put");
+    for (String key : state.configs().keySet()) {
+      State.Config config = state.configs().get(key);
+      ObjectNode item = put.addObject().put("key", key).putPOJO("content", config.document());
+      config.secrets().forEach(item.putArray("secrets")::add);
+      if (config.isFlag()) {
+        item.putObject("schema").put("name", StateAssembler.FLAG_SCHEMA);
+      }
+    }
+    ArrayNode errors = content.putArray("errors");
+    state.errors().forEach((key, cause) -> errors.addObject().put("key", key).put("detail", cause));
+    return content;
+  }
+
+  private void save(Content next) throws IOException {
     if (!Files.isDirectory(file.getParent())) {
       Files.createDirectories(file.getParent());
     }
     Path draft = Files.createTempFile(file.getParent(), ".", ".tmp"); // It has the mode 0600.
-    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-      Files.write(draft, content);
-      channel.force(false);
+    try {
+      // A channel would fail on an application's thread that is interrupted.
+      try (var out = new FileOutputStream(draft.toFile())) {
+        WRITER.writeValue(out, describe(next));
+        out.getFD().sync();
+      }
+      Stamp stamp = Stamp.of(draft);
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      known = next;
+      knownStamp = stamp;
+      inherited = null;
     } finally {
       Files.deleteIfExists(draft);
     }

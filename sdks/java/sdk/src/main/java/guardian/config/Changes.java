@@ -230,7 +230,7 @@ final class Changes {
                 id -> rejected.contains(id) || !running.get(id).equals(next.candidates().get(id)));
     boolean hasChanged = !next.keysChangedSince(state).isEmpty();
     if (hasChanged || !next.candidates().equals(state.candidates())) {
-      mask.learn(next);
+      mask.learn(next, bindings.keys());
     }
     if (hasChanged) {
       refused = Map.of();

@@ -67,8 +67,8 @@ final class ExportFile {
 
   private JsonNode parse(String text) throws IOException {
     try {
-      return Json.MAPPER.readTree(text.getBytes(ISO_8859_1));
-    } catch (IOException | NumberFormatException e) {
+      return Json.parseEnvelope(text.getBytes(ISO_8859_1));
+    } catch (IOException e) {
       throw damaged("it is not valid JSON");
     }
   }
@@ -109,7 +109,7 @@ final class ExportFile {
     configs.keySet().removeIf(key -> !selection.contains(key));
     var errors = new HashMap<String, String>();
     for (String key : configs.keySet()) {
-      if (hasCiphertext(configs.get(key).content())) {
+      if (hasCiphertext(configs.get(key).document().parse())) {
         errors.put(key, NEEDS_REVEAL);
       }
     }

@@ -1,7 +1,7 @@
 package guardian.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +30,9 @@ public final class FakeGuardian extends Guardian {
   public void set(String key, String json) {
     changes.bindings.forbidReentry("set");
     try {
-      take(key, new State.Config(Json.MAPPER.readValue(json, JsonNode.class), List.of(), false));
-    } catch (JsonProcessingException e) {
+      Document document = Document.of(Json.MAPPER.readValue(json, JsonNode.class));
+      take(key, new State.Config(document, List.of(), false));
+    } catch (IOException e) {
       throw new IllegalArgumentException(key + " is not valid JSON", e);
     }
   }

@@ -31,8 +31,10 @@ final class SecretMask {
   private final Map<String, Deque<State.Config>> sealed = new HashMap<>();
   private final Map<String, Deque<State.Config>> plain = new HashMap<>();
 
-  synchronized void learn(State state) {
-    plain.keySet().retainAll(sealed.isEmpty() ? Set.of() : state.configs().keySet());
+  /** The application can quote earlier versions only of the keys that it has bound. */
+  synchronized void learn(State state, Set<String> bound) {
+    plain.keySet().retainAll(sealed.isEmpty() ? Set.of() : bound);
+    plain.keySet().retainAll(state.configs().keySet());
     state.configs().forEach(this::remember);
     state.candidates().values().forEach(candidate -> candidate.put().forEach(this::remember));
   }
@@ -65,25 +67,20 @@ final class SecretMask {
 
   private String mask(String text) {
     var secrets = new HashSet<String>();
-    var ordinary = new HashSet<String>();
-    for (var kind : List.of(sealed, plain)) {
-      ordinary.addAll(kind.keySet());
-      for (State.Config config : kind.values().stream().flatMap(Deque::stream).toList()) {
-        collect(config.content(), "", config.secrets(), ordinary);
-        config.secrets().forEach(pointer -> collectValues(config.content().at(pointer), secrets));
-      }
+    for (State.Config config : versions(sealed)) {
+      JsonNode content = config.document().parse();
+      config.secrets().forEach(pointer -> collectValues(content.at(pointer), secrets));
     }
     List<String> forms = secrets.stream().flatMap(SecretMask::encodings).toList();
-    var parts = new HashSet<String>();
-    forms.forEach(form -> forEachPart(form, parts::add));
-    // A writer could otherwise put guesses into a config, and see which of them are masked.
-    ordinary.forEach(words -> forEachPart(words, parts::remove));
+    Set<String> parts = secretParts(text, forms);
+
     var hidden = new BitSet();
     for (String form : forms) {
       for (int at = text.indexOf(form); at >= 0; at = text.indexOf(form, at + 1)) {
         hidden.set(at, at + form.length());
       }
     }
+
     var masked = new StringBuilder();
     for (int at = 0; at < text.length(); at++) {
       if (at + PART_CHARS <= text.length() && parts.contains(part(text, at))) {
@@ -98,19 +95,45 @@ final class SecretMask {
     return masked.toString();
   }
 
-  /** Collects the names and values outside the secret pointers. */
-  private static void collect(JsonNode node, String at, List<String> secrets, Set<String> into) {
+  /** Returns the parts of a text that only secret values have. Most texts need no other parse. */
+  private Set<String> secretParts(String text, List<String> forms) {
+    var parts = new HashSet<String>();
+    forms.forEach(form -> forEachPart(form, parts::add));
+    var quoted = new HashSet<String>();
+    forEachPart(text, quoted::add);
+    parts.retainAll(quoted);
+
+    // A writer could otherwise put guesses into a config, and see which of them are masked.
+    Consumer<String> excuse = words -> forEachPart(words, parts::remove);
+    for (var kind : List.of(sealed, plain)) {
+      kind.keySet().forEach(excuse);
+      for (State.Config config : versions(kind)) {
+        if (!parts.isEmpty()) {
+          visit(config.document().parse(), "", config.secrets(), excuse);
+        }
+      }
+    }
+    return parts;
+  }
+
+  private static List<State.Config> versions(Map<String, Deque<State.Config>> kind) {
+    return kind.values().stream().flatMap(Deque::stream).toList();
+  }
+
+  /** Visits the names and values outside the secret pointers. */
+  private static void visit(
+      JsonNode node, String at, List<String> secrets, Consumer<String> action) {
     if (secrets.contains(at)) {
       return;
     }
-    into.addAll(List.of(node.asText(), Json.quote(node.asText())));
+    List.of(node.asText(), Json.quote(node.asText())).forEach(action);
     for (int index = 0; node.has(index); index++) {
-      collect(node.get(index), at + "/" + index, secrets, into);
+      visit(node.get(index), at + "/" + index, secrets, action);
     }
     for (var field : node.properties()) {
-      into.add(field.getKey());
+      action.accept(field.getKey());
       String step = field.getKey().replace("~", "~0").replace("/", "~1");
-      collect(field.getValue(), at + "/" + step, secrets, into);
+      visit(field.getValue(), at + "/" + step, secrets, action);
     }
   }
 

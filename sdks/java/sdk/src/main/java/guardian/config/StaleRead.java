@@ -69,7 +69,7 @@ final class StaleRead {
         if (!event.name().equals("state")) {
           continue;
         }
-        JsonNode part = Json.parse(event.data());
+        JsonNode part = Json.parseEnvelope(event.data());
         parts.add(part);
         if (!part.path("more").asBoolean()) {
           return parts.finish(Status.Source.STALE).withoutCandidates();

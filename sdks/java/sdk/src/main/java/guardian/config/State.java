@@ -23,7 +23,12 @@ record State(
   static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), Status.Source.NONE);
 
   /** A document, with the JSON Pointers of its secret values. */
-  record Config(JsonNode content, List<String> secrets, boolean isFlag) {
+  record Config(Document document, List<String> secrets, boolean isFlag) {
+    /** Parses the document once, and keeps the tree. Nobody may modify it. */
+    JsonNode content() {
+      return document.tree();
+    }
+
     /** An old version must bring back neither a password nor a flag that was killed. */
     boolean allowsFallback() {
       return secrets.isEmpty() && !isFlag;
@@ -48,6 +53,11 @@ record State(
   /** Returns a document, or the missing node. */
   static JsonNode content(Map<String, Config> configs, String key) {
     return configs.containsKey(key) ? configs.get(key).content() : MissingNode.getInstance();
+  }
+
+  /** Returns a document without parsing it, or null. */
+  static Document document(Map<String, Config> configs, String key) {
+    return configs.containsKey(key) ? configs.get(key).document() : null;
   }
 
   State at(long newRevision) {

@@ -1,6 +1,7 @@
 package guardian.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ final class StateAssembler {
     errors = new HashMap<>(previous.errors());
   }
 
+  /** Takes a result of {@link Json#parseEnvelope}. */
   void add(JsonNode part) throws IOException {
     revision = number(part, "revision");
     if (part.path("full").asBoolean()) {
@@ -61,7 +63,10 @@ final class StateAssembler {
 
   private void collect(JsonNode part, State.Candidate into) throws IOException {
     for (JsonNode item : field(part, "put", StateAssembler::isList)) {
-      into.put().put(key(item), config(item));
+      // A full state repeats what is known, which then needs neither memory nor another parse.
+      State.Config config = config(item);
+      State.Config known = previous.configs().get(key(item));
+      into.put().put(key(item), config.equals(known) ? known : config);
     }
     for (JsonNode item : field(part, "delete", StateAssembler::isList)) {
       into.delete().add(key(item));
@@ -80,11 +85,11 @@ final class StateAssembler {
       }
       secrets.add(pointer.asText());
     }
-    JsonNode content = field(item, "content", node -> !node.isMissingNode());
+    var content = (POJONode) field(item, "content", JsonNode::isPojo);
     JsonNode schema = item.path("schema");
     boolean isFlag =
         schema.path("name").asText().equals(FLAG_SCHEMA) && schema.path("version").asLong() == 0;
-    return new State.Config(content, secrets, isFlag);
+    return new State.Config((Document) content.getPojo(), secrets, isFlag);
   }
 
   static String key(JsonNode item) throws IOException {

@@ -208,7 +208,7 @@ final class StateStream {
     while ((chunk = response.read(end.within(Duration.ofMillis(2 * heartbeatMs + 3000)))) != null) {
       for (EventParser.Event event : parser.feed(chunk)) {
         if (event.name().equals("state") || event.name().equals("heartbeat")) {
-          JsonNode data = Json.parse(event.data());
+          JsonNode data = Json.parseEnvelope(event.data());
           heartbeatMs = data.path("heartbeat_ms").asLong(heartbeatMs);
           if (connection.take(event, data) && instanceHeader == null) {
             return;
