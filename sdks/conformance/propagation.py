@@ -5,7 +5,6 @@ is polled, so each time includes at least one command; that cost is printed too.
 with its runtime, from Linux's /proc.
 """
 import contextlib
-import os
 import signal
 import statistics
 import sys
@@ -46,18 +45,13 @@ def propagation(project: Project, app: Client) -> str:
             f"one poll takes {statistics.median(polls_ms):.1f} ms")
 
 
-def cpu_s(driver: Driver) -> float:
-    user, system = Path(f"/proc/{driver.process.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
-
-
 def idle_percent(drivers: Mapping[str, Driver]) -> dict[str, float]:
     time.sleep(SETTLE_S)
-    before = {language: cpu_s(driver) for language, driver in drivers.items()}
+    before = {language: driver.cpu_s() for language, driver in drivers.items()}
     time.sleep(IDLE_S)
     if ended := [language for language, driver in drivers.items() if driver.process.poll() is not None]:
         raise Failure(f"these drivers have ended: {ended}")
-    return {language: (cpu_s(driver) - before[language]) / IDLE_S * 100 for language, driver in drivers.items()}
+    return {language: (driver.cpu_s() - before[language]) / IDLE_S * 100 for language, driver in drivers.items()}
 
 
 def main(languages: list[str]) -> None:

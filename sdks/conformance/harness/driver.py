@@ -33,12 +33,13 @@ class DriverGone(Exception):
 class Driver:
     """A driver process. Several threads may use it. Drivers with the same `folder` share their temporary files."""
 
-    def __init__(self, language: str, folder: Path, variables: Mapping[str, str] | None = None) -> None:
+    def __init__(self, language: str, folder: Path, variables: Mapping[str, str] | None = None,
+                 programs: Path = PROGRAMS) -> None:
         self.log = folder / f"{language}-{next(NUMBERS)}.log"
         self.variables = variables or {}
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
-                [PROGRAMS / language / "driver"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
+                [programs / language / "driver"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
                 env={**isolated_variables(folder), **self.variables}, start_new_session=True)
         assert self.process.stdin and self.process.stdout
         self._input, self._output = self.process.stdin, self.process.stdout
@@ -62,6 +63,10 @@ class Driver:
 
     def logged(self) -> str:
         return self.log.read_text(errors="replace")
+
+    def cpu_s(self) -> float:
+        user, system = Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
     def exits(self) -> None:
         """Ends the input, and checks that the process exits by itself."""
