@@ -92,6 +92,10 @@ public final class Driver {
       case "get" -> bound.get(key).get().shown();
       case "at_start" -> atStart(key, defaultOf(command)).shown();
       case "source" -> guardian.status().source();
+      case "status" ->
+          JSON.createObjectNode()
+              .put("connection_error", guardian.status().connectionError().orElse(null))
+              .put("cache_error", guardian.status().cacheError().orElse(null));
       case "serve" -> serve(duration(command.path("slow_after_ms")));
       case "snapshot" -> snapshot();
       case "calls" -> List.copyOf(calls);

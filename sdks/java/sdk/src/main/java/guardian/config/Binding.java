@@ -8,7 +8,8 @@ import java.util.Set;
 
 /**
  * Some keys, and the parser of their documents, among which the optional ones may be missing. A
- * framework validates its values itself, and gets no callback for an equal one.
+ * framework validates its values itself, modifies no document, and gets no callback for an equal
+ * one.
  */
 record Binding(
     List<String> keys, Set<String> optional, boolean isForFramework, Guardian.Parser<?> parser) {
@@ -33,7 +34,8 @@ record Binding(
     ObjectNode documents = Json.object();
     for (String key : keys) {
       if (configs.containsKey(key)) {
-        documents.set(key, configs.get(key).document().parse());
+        Document document = configs.get(key).document();
+        documents.set(key, isForFramework ? document.tree() : document.parse());
       } else if (!optional.contains(key)) {
         throw new Refusal(List.of(key), "the config is missing in " + origin);
       }

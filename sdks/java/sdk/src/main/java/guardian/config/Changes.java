@@ -25,6 +25,7 @@ final class Changes {
   final SecretMask mask = new SecretMask();
   final Bindings bindings = new Bindings(mask);
   final Wakeup due = new Wakeup();
+  final ClosedNotice closed = new ClosedNotice();
   final Ledger ledger;
 
   private final Cache cache;
@@ -65,6 +66,10 @@ final class Changes {
 
   Status.Source source() {
     return state.source();
+  }
+
+  String cacheFailure() {
+    return cache.failure();
   }
 
   void reject(String cause) {

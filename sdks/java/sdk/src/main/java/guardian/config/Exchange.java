@@ -67,7 +67,9 @@ final class Exchange extends Work.Unit implements AsyncListener {
     if (hasEnded) {
       return;
     }
-    if (!isDisconnect(failure)) {
+    if (response.getStatus() == HttpServletResponse.SC_SWITCHING_PROTOCOLS) {
+      complete();
+    } else if (!isDisconnect(failure)) {
       end(Work.Outcome.FAILED);
     } else if (response.isCommitted()) {
       complete();

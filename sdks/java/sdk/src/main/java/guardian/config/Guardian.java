@@ -90,6 +90,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
 
   /** Runs a job, and counts it as work and in the signal {@code job}. An exception is a failure. */
   public void job(Runnable job) {
+    changes.closed.noteUse();
     try (var timer = new JobTimer(signals)) {
       job.run();
       timer.succeed();
@@ -98,6 +99,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
 
   /** Runs a job as {@link #job(Runnable)} does, and returns its result. */
   public <T> T job(Callable<T> job) throws Exception {
+    changes.closed.noteUse();
     try (var timer = new JobTimer(signals)) {
       T result = job.call();
       timer.succeed();
@@ -132,7 +134,8 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     return new Status(
         changes.bindings.current().revision(),
         changes.source(),
-        link.failure(),
+        changes.closed.isClosed() ? ClosedNotice.TEXT : link.failure(),
+        changes.cacheFailure(),
         changes.ledger.rejectedKeys(),
         changes.ledger.rejectedCandidates());
   }
@@ -144,6 +147,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
    */
   @Override
   public void close() {
+    changes.closed.noteClose();
     link.close();
   }
 
@@ -316,11 +320,11 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
         guardian.startWarning.ifPresent(Log::warn);
         return guardian;
       } catch (InterruptedException e) {
-        guardian.close();
+        guardian.link.close();
         Thread.currentThread().interrupt();
         throw new GuardianException("the start was interrupted");
-      } catch (RuntimeException e) {
-        guardian.close();
+      } catch (RuntimeException | Error e) {
+        guardian.link.close();
         throw e;
       }
     }

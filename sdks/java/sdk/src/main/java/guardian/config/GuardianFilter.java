@@ -3,6 +3,7 @@ package guardian.config;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.FilterConfig;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -45,11 +46,10 @@ public final class GuardianFilter implements Filter {
   private static final long POLL_MS = 25;
 
   private final Signals signals;
+  private final ClosedNotice closed;
   private final long slowNanos;
   private final AtomicBoolean isPollScheduled = new AtomicBoolean();
-  private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(
-          1, task -> Daemons.create("filter", task::run), new ThreadPoolExecutor.DiscardPolicy());
+  private volatile ScheduledThreadPoolExecutor timer = newTimer();
 
   /** Creates a filter for which a response is slow if it starts after more than a second. */
   public GuardianFilter(Guardian guardian) {
@@ -59,8 +59,18 @@ public final class GuardianFilter implements Filter {
   /** Creates a filter for which a response is slow if it has not started after this time. */
   public GuardianFilter(Guardian guardian, Duration slow) {
     signals = Objects.requireNonNull(guardian, "guardian").signals;
+    closed = guardian.changes.closed;
     slowNanos = Objects.requireNonNull(slow, "slow").toNanos();
     signals.work.enable();
+  }
+
+  /** A container that is stopped and started again may use the same filter. */
+  @Override
+  public void init(FilterConfig config) throws ServletException {
+    if (timer.isShutdown()) {
+      timer = newTimer();
+      isPollScheduled.set(false);
+    }
   }
 
   @Override
@@ -73,6 +83,7 @@ public final class GuardianFilter implements Filter {
     }
     var exchange = new Exchange(signals, http, slowNanos, this::schedulePoll);
     if (!isProbe(request)) {
+      closed.noteUse();
       exchange.startWork();
     }
 
@@ -92,6 +103,11 @@ public final class GuardianFilter implements Filter {
   @Override
   public void destroy() {
     timer.shutdownNow();
+  }
+
+  private static ScheduledThreadPoolExecutor newTimer() {
+    return new ScheduledThreadPoolExecutor(
+        1, task -> Daemons.create("filter", task::run), new ThreadPoolExecutor.DiscardPolicy());
   }
 
   private void schedulePoll() {

@@ -42,7 +42,7 @@ final class HealthMonitor {
     ledger.checkDue.wake();
   }
 
-  void run() throws InterruptedException {
+  void run(Supervisor supervisor) throws InterruptedException {
     ExecutorService caller =
         Executors.newSingleThreadExecutor(task -> Daemons.create("health-check", task::run));
     try {
@@ -50,6 +50,7 @@ final class HealthMonitor {
         ledger.checkDue.await(isExpensive ? EXPENSIVE_INTERVAL : INTERVAL);
         boolean reports = isReportDue.getAndSet(false);
         call(caller);
+        supervisor.succeeded();
         rest = Deadline.after(EXPENSIVE_REST);
         if (reports) {
           ledger.news.wake();

@@ -11,16 +11,28 @@ final class Log {
 
   private Log() {}
 
+  static void error(String message) {
+    log(Level.ERROR, message);
+  }
+
   static void warn(String message) {
-    LOGGER.log(Level.WARNING, message);
+    log(Level.WARNING, message);
   }
 
   static void info(String message) {
-    LOGGER.log(Level.INFO, message);
+    log(Level.INFO, message);
   }
 
   static void debug(String message) {
-    LOGGER.log(Level.DEBUG, message);
+    log(Level.DEBUG, message);
+  }
+
+  private static void log(Level level, String message) {
+    try {
+      LOGGER.log(level, message);
+    } catch (RuntimeException | Error ignored) {
+      // A broken appender or a full heap must not end the work that logs.
+    }
   }
 
   /** Returns the words of a failure, without those of Jackson around a constructor's own. */

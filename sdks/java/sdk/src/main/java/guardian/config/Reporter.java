@@ -52,8 +52,9 @@ final class Reporter {
     this.measures = new Measures(signals);
   }
 
-  void run(StateStream stream, HealthMonitor monitor) throws InterruptedException {
-    Duration pause = INTERVAL;
+  void run(StateStream stream, HealthMonitor monitor, Supervisor supervisor)
+      throws InterruptedException {
+    Duration pause = supervisor.failure() == null ? INTERVAL : Duration.ZERO;
     Map<Long, String> reported = Map.of();
     while (stopped.getCount() > 0) {
       boolean isRoutine = !awaitNews(pause);
@@ -62,11 +63,13 @@ final class Reporter {
         monitor.checkAndReport();
         ledger.news.await(CHECK_WAIT);
       }
+      pause = INTERVAL;
       if (ledger.hasRevision() && stopped.getCount() > 0) {
         reported = ledger.rejectedCandidates();
         ledger.delay.beginReport();
         pause = report(stream.node());
       }
+      supervisor.succeeded();
     }
 
     if (crash != null) {

@@ -3,6 +3,7 @@ package guardian.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +26,13 @@ final class StateStream {
   /** How long a stream that a node has accepted may outlast the default timeout. */
   private static final Duration GRACE = Patience.of(Duration.ofSeconds(2));
 
+  /** How long a use of old values waits for a sign of life. */
+  private static final Duration SILENCE_MAX = Patience.of(Duration.ofSeconds(1));
+
   private static final Duration STAY_TIME = Duration.ofSeconds(4);
   private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);
+
+  final Supervisor supervisor;
 
   /** Completes at the first state, or at a refusal that is final. */
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -46,6 +52,7 @@ final class StateStream {
   private int position;
   private String lastId;
   private boolean hasWarned;
+  private boolean hasTimedOut;
   private volatile State state = State.EMPTY;
   private volatile String connectedNode;
   private volatile String failure;
@@ -60,6 +67,7 @@ final class StateStream {
     this.transport = transport;
     this.changes = changes;
     this.instanceHeader = instanceHeader;
+    supervisor = new Supervisor("stream", changes.mask);
     failures = new NodeFailures(settings.servers);
     // With a random order, the clients of a lost node spread over all others.
     order = new ArrayList<>(settings.servers);
@@ -75,9 +83,32 @@ final class StateStream {
   }
 
   void follow() throws InterruptedException {
+    forgetLastId();
     while (true) {
       Thread.sleep(attempt(Deadline.after(STREAM_TIME_MAX)).toMillis());
     }
+  }
+
+  /** Makes the next connection begin with a full state, because an error may have lost one. */
+  void forgetLastId() {
+    lastId = null;
+  }
+
+  /** Asks one node after another. Returns false if one was silent, or the timeout has passed. */
+  boolean revalidate() throws InterruptedException {
+    Deadline end = Deadline.after(settings.timeout);
+    for (int left = order.size(); left > 0; left--) {
+      int asked = position;
+      attempt(end);
+      if (failure == null) {
+        return true;
+      }
+      position = (asked + 1) % order.size();
+      if (hasTimedOut || end.hasPassed()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Waits for the first state or a final refusal, and returns whether it has come. */
@@ -165,7 +196,10 @@ final class StateStream {
     boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
     Duration share = settings.timeout.dividedBy(settings.servers.size());
     Duration patience = isHurried && share.compareTo(ANSWER_TIME) < 0 ? share : ANSWER_TIME;
-    try (Response response = transport.send(node, request(node), end.within(patience))) {
+    Deadline answerEnd = isRevalidating() ? end.within(SILENCE_MAX) : end.within(patience);
+    hasTimedOut = false;
+
+    try (Response response = transport.send(node, request(node), answerEnd)) {
       ended = new CompletableFuture<>();
       read(node, response, readEnd);
       return Duration.ZERO;
@@ -177,6 +211,7 @@ final class StateStream {
       }
     } catch (IOException | RuntimeException e) {
       failures.add(node, e);
+      hasTimedOut = e instanceof HttpTimeoutException;
       // The end of the caller's time says less than the failure before it.
       if (failure == null || !end.hasPassed()) {
         failed(node, Log.describe(e));
@@ -186,6 +221,14 @@ final class StateStream {
     }
     position = (position + 1) % settings.servers.size();
     return backoff.next();
+  }
+
+  private boolean isRevalidating() {
+    return instanceHeader == null && state != State.EMPTY;
+  }
+
+  private Duration silenceMax(long heartbeatMs) {
+    return isRevalidating() ? SILENCE_MAX : Duration.ofMillis(2 * heartbeatMs + 3000);
   }
 
   private HttpRequest.Builder request(String node) throws IOException {
@@ -205,7 +248,7 @@ final class StateStream {
     var parser = new EventParser();
     var connection = new Connection(node);
     byte[] chunk;
-    while ((chunk = response.read(end.within(Duration.ofMillis(2 * heartbeatMs + 3000)))) != null) {
+    while ((chunk = response.read(end.within(silenceMax(heartbeatMs)))) != null) {
       for (EventParser.Event event : parser.feed(chunk)) {
         if (event.name().equals("state") || event.name().equals("heartbeat")) {
           JsonNode data = Json.parseEnvelope(event.data());
@@ -287,6 +330,7 @@ final class StateStream {
       hasWarned = false;
       behind.clear();
       outdated.clear();
+      supervisor.succeeded();
       publish(next, null);
       if (!isEstablished) {
         isEstablished = true;

@@ -29,6 +29,7 @@ public final class Status {
   @JsonProperty private final Source source;
   @JsonProperty private final boolean fromCache;
   @JsonProperty private final String connectionError;
+  @JsonProperty private final String cacheError;
   @JsonProperty private final Map<String, String> rejectedKeys;
   @JsonProperty private final Map<Long, String> rejectedCandidates;
 
@@ -36,12 +37,14 @@ public final class Status {
       long revision,
       Source source,
       String connectionError,
+      String cacheError,
       Map<String, String> rejectedKeys,
       Map<Long, String> rejectedCandidates) {
     this.revision = revision;
     this.source = source;
     this.fromCache = source == Source.CACHE;
     this.connectionError = connectionError;
+    this.cacheError = cacheError;
     this.rejectedKeys = rejectedKeys;
     this.rejectedCandidates = rejectedCandidates;
   }
@@ -61,9 +64,17 @@ public final class Status {
     return fromCache;
   }
 
-  /** Returns the last failure with its node, or nothing while the client is connected. */
+  /**
+   * Returns why updates do not arrive: the last failure with its node, an error in a thread of the
+   * client, or that the client is closed.
+   */
   public Optional<String> connectionError() {
     return Optional.ofNullable(connectionError);
+  }
+
+  /** Returns the path and the cause of a failed write of the cache, until a write succeeds. */
+  public Optional<String> cacheError() {
+    return Optional.ofNullable(cacheError);
   }
 
   /** Returns the reasons for which stable configs are refused, by key. */
@@ -78,7 +89,15 @@ public final class Status {
 
   @Override
   public String toString() {
-    return "Status[revision=%d, source=%s, fromCache=%b, connectionError=%s, rejected=%s %s]"
-        .formatted(revision, source, fromCache, connectionError, rejectedKeys, rejectedCandidates);
+    return ("Status[revision=%d, source=%s, fromCache=%b, connectionError=%s, cacheError=%s,"
+            + " rejected=%s %s]")
+        .formatted(
+            revision,
+            source,
+            fromCache,
+            connectionError,
+            cacheError,
+            rejectedKeys,
+            rejectedCandidates);
   }
 }

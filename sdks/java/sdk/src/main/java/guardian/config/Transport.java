@@ -15,7 +15,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -24,6 +28,9 @@ final class Transport {
   static final String CLIENT = "java/0.5.0";
 
   private static final Set<String> REPORT_METHODS = Set.of("PUT", "DELETE");
+
+  /** How late a working client may notice the timeout of a request. */
+  private static final Duration TIMEOUT_DELAY_MAX = Duration.ofMillis(200);
 
   private final Settings settings;
   private final AtomicReference<HttpClient> client;
@@ -34,11 +41,15 @@ final class Transport {
 
   Transport(Settings settings) {
     this.settings = settings;
+    client = new AtomicReference<>(newClient());
+  }
+
+  private HttpClient newClient() {
     var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     if (settings.tls != null) {
       builder.sslContext(settings.tls);
     }
-    client = new AtomicReference<>(builder.build());
+    return builder.build();
   }
 
   /** Returns the form of reports that the latest stream or reply has announced. */
@@ -165,12 +176,52 @@ final class Transport {
     request.setHeader("Guardian-Client", CLIENT);
     request.timeout(Duration.ofNanos(Math.max(1, deadline.nanosLeft())));
     try {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofPublisher());
+      return sendInTime(http, request.build(), deadline);
     } catch (SSLHandshakeException e) {
       if (Log.describe(e).contains("PKIX")) {
         throw new IOException("the certificate is not trusted: " + e.getMessage(), e);
       }
       throw e;
     }
+  }
+
+  /**
+   * An error such as a full heap ends the thread of the JDK's client for good. Requests then fail
+   * at once or, since that thread also keeps their timeouts, never end.
+   */
+  private HttpResponse<Flow.Publisher<List<ByteBuffer>>> sendInTime(
+      HttpClient http, HttpRequest request, Deadline deadline)
+      throws IOException, InterruptedException {
+    var sending =
+        new FutureTask<>(() -> http.send(request, HttpResponse.BodyHandlers.ofPublisher()));
+    Thread sender = Daemons.create("request", sending::run);
+    sender.start();
+    long waitNanos = Math.max(0, deadline.nanosLeft()) + TIMEOUT_DELAY_MAX.toNanos();
+
+    try {
+      return sending.get(waitNanos, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      // In another state, it is held up by something else, such as the lookup of a name.
+      if (sender.getState() == Thread.State.WAITING) {
+        client.compareAndSet(http, newClient());
+      }
+      throw new HttpTimeoutException("request timed out");
+    } catch (ExecutionException e) {
+      if (client.get() == http && hasEnded(e.getCause())) {
+        client.compareAndSet(http, newClient());
+      }
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof IOException cause
+          ? cause
+          : new IOException(Log.describe(e.getCause()), e.getCause());
+    } finally {
+      sending.cancel(true);
+    }
+  }
+
+  private static boolean hasEnded(Throwable failure) {
+    return !(failure instanceof IOException) || Log.describe(failure).contains("selector manager");
   }
 }

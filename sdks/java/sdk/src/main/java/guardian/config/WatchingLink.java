@@ -1,11 +1,18 @@
 package guardian.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Owns the threads of an instance: for the stream, the changes, the reports and the health. */
 final class WatchingLink implements Link {
+  private interface SupervisedTask {
+    void run(Supervisor supervisor) throws InterruptedException;
+  }
+
   private static final Duration CLOSE_TIME = Patience.of(Duration.ofMillis(1800));
 
   private final Settings settings;
@@ -15,11 +22,12 @@ final class WatchingLink implements Link {
   private final Identity identity;
   private final StateStream stream;
   private final Reporter reporter;
+  private final List<Supervisor> supervisors = new ArrayList<>();
   private final Thread reading;
   private final Thread applying;
   private final Thread reporting;
   private final Thread checking;
-  private final Thread exitHook = Daemons.create("exit", this::close);
+  private final Thread exitHook = Daemons.create("exit", this::exit);
   private final UncaughtErrors uncaught = new UncaughtErrors();
   private volatile boolean isClosed;
 
@@ -32,10 +40,11 @@ final class WatchingLink implements Link {
     stream = new StateStream(settings, transport, changes, identity.header());
     var monitor = new HealthMonitor(settings, changes);
     reporter = new Reporter(settings, transport, identity, changes, signals);
-    reading = Daemons.create("stream", stream::follow);
-    applying = Daemons.create("changes", this::apply);
-    reporting = Daemons.create("reports", () -> reporter.run(stream, monitor));
-    checking = Daemons.create("health", monitor::run);
+    supervisors.add(stream.supervisor);
+    reading = stream.supervisor.thread(stream::follow);
+    applying = supervise("changes", this::apply);
+    reporting = supervise("reports", supervisor -> reporter.run(stream, monitor, supervisor));
+    checking = supervise("health", monitor::run);
   }
 
   @Override
@@ -61,17 +70,27 @@ final class WatchingLink implements Link {
 
   @Override
   public String failure() {
-    return stream.failure();
+    return supervisors.stream()
+        .map(Supervisor::failure)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseGet(stream::failure);
   }
 
   @Override
   public void crash(String reason) {
+    changes.closed.noteClose();
     end(String.valueOf(reason));
   }
 
   @Override
   public void close() {
     end(uncaught.fatalError());
+  }
+
+  private void exit() {
+    changes.closed.noteClose();
+    close();
   }
 
   /** Reports the shutdown if the crash is null. */
@@ -110,10 +129,17 @@ final class WatchingLink implements Link {
     stream.awaitGrace();
   }
 
-  private void apply() throws InterruptedException {
+  private Thread supervise(String name, SupervisedTask task) {
+    var supervisor = new Supervisor(name, changes.mask);
+    supervisors.add(supervisor);
+    return supervisor.thread(() -> task.run(supervisor));
+  }
+
+  private void apply(Supervisor supervisor) throws InterruptedException {
     while (!isClosed) {
-      changes.due.await();
       changes.settle();
+      supervisor.succeeded();
+      changes.due.await();
     }
   }
 }

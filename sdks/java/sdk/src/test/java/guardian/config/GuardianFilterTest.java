@@ -9,17 +9,26 @@ import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpUpgradeHandler;
+import jakarta.servlet.http.WebConnection;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.catalina.Globals;
+import org.apache.catalina.connector.RequestFacade;
+import org.apache.catalina.connector.ResponseFacade;
 import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +111,59 @@ class GuardianFilterTest {
     }
     assertEquals(0, awaitBad("http", 1));
     assertEquals(1, work("finished"));
+    assertEquals(0, work("failed"));
+  }
+
+  @Test
+  void aFileIsLeftToTheContainer() throws Exception {
+    Path file = Files.writeString(folder.resolve("file"), "content").toRealPath();
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          assertEquals(RequestFacade.class, request.getClass());
+          assertEquals(ResponseFacade.class, response.getClass());
+          response.setContentLengthLong(Files.size(file));
+          request.setAttribute(Globals.SENDFILE_FILENAME_ATTR, file.toString());
+          request.setAttribute(Globals.SENDFILE_FILE_START_ATTR, 0L);
+          request.setAttribute(Globals.SENDFILE_FILE_END_ATTR, Files.size(file));
+        });
+    assertEquals("content", new String(get("/").getInputStream().readAllBytes(), UTF_8));
+    assertEquals(0, awaitBad("http", 1));
+  }
+
+  public static final class Greeter implements HttpUpgradeHandler {
+    @Override
+    public void init(WebConnection connection) {
+      try (var out = connection.getOutputStream()) {
+        out.print("hello\n");
+        out.flush();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void destroy() {}
+  }
+
+  @Test
+  void anUpgradeWorksAndIsNoFailure() throws Exception {
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          ((HttpServletRequest) request).upgrade(Greeter.class);
+          if (request.getParameter("throw") != null) {
+            throw new IOException("expected by the test");
+          }
+        });
+    try (var socket = new Socket("127.0.0.1", tomcat.getConnector().getLocalPort())) {
+      socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(UTF_8));
+      var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      assertEquals("HTTP/1.1 101", lines.readLine().strip());
+      assertTrue(lines.lines().anyMatch("hello"::equals));
+    }
+    get("/?throw=1").getResponseCode();
+    assertEquals(0, awaitBad("http", 2));
     assertEquals(0, work("failed"));
   }
 

@@ -71,10 +71,10 @@ class LifecycleTest {
   @Test
   void aHealthEndpointCanReturnTheStatus() throws Exception {
     var status =
-        new Status(7, Status.Source.CACHE, "down", Map.of("a", "bad"), Map.of(3L, "worse"));
+        new Status(7, Status.Source.CACHE, "down", "full", Map.of("a", "bad"), Map.of(3L, "worse"));
     assertEquals(
         "{'revision':7,'source':'cache','fromCache':true,'connectionError':'down',"
-            + "'rejectedKeys':{'a':'bad'},'rejectedCandidates':{'3':'worse'}}",
+            + "'cacheError':'full','rejectedKeys':{'a':'bad'},'rejectedCandidates':{'3':'worse'}}",
         new ObjectMapper().writeValueAsString(status).replace('"', '\''));
   }
 

@@ -96,6 +96,7 @@ public final class GuardianAutoConfiguration {
     private static Map<String, Object> details(Status status) {
       var details = new LinkedHashMap<String, Object>();
       status.connectionError().ifPresent(error -> details.put("connectionError", error));
+      status.cacheError().ifPresent(error -> details.put("cacheError", error));
       details.put("revision", status.revision());
       details.put("source", status.source().name().toLowerCase(Locale.ROOT));
       details.put("fromCache", status.fromCache());

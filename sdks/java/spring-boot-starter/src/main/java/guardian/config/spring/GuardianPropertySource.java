@@ -18,6 +18,7 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
   final String key;
   final PropertyUsage usage;
   private volatile Version last;
+  private volatile Version lastTried;
 
   GuardianPropertySource(String key, Supplier<JsonNode> stable) {
     super(GuardianConfigData.PREFIX + key, stable);
@@ -37,11 +38,25 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
     return version.properties().get(property);
   }
 
+  /**
+   * Flattens a document once, however many trials need it and however often other imports change.
+   */
+  Map<String, Object> propertiesOf(JsonNode document) {
+    for (Version known : new Version[] {last, lastTried}) {
+      if (known != null && known.document() == document) {
+        return known.properties();
+      }
+    }
+    var tried = new Version(document, flatten(document));
+    lastTried = tried;
+    return tried.properties();
+  }
+
   private Version current() {
     JsonNode document = source.get();
     Version version = last;
     if (version == null || version.document() != document) {
-      version = new Version(document, flatten(document));
+      version = new Version(document, propertiesOf(document));
       last = version;
     }
     return version;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import guardian.config.Integration;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,10 @@ final class PropertyUsage implements Integration.Usage {
   /** By document, because a change or the cached version may arrive during the start. */
   private final Map<JsonNode, Set<String>> readAtStart = new IdentityHashMap<>();
 
+  /** Each heartbeat asks about the same document. These are its changes since earlier ones. */
+  private final Map<JsonNode, List<String>> changesSince = new IdentityHashMap<>();
+
+  private JsonNode compared;
   private JsonNode initial;
   private Overrides overrides;
   private volatile boolean hasStarted;
@@ -80,12 +85,21 @@ final class PropertyUsage implements Integration.Usage {
 
   /** A restart would not apply a property that another source overrides. */
   private Stream<String> effectiveChanges(JsonNode before, JsonNode after) {
-    return changedNames(before, after)
+    if (compared != after) {
+      compared = after;
+      changesSince.clear();
+    }
+    return changesSince
+        .computeIfAbsent(before, absent -> changedNames(before, after).toList())
+        .stream()
         .filter(name -> !overrides.has(name))
         .map(PropertyUsage::uniform);
   }
 
   private static Stream<String> changedNames(JsonNode before, JsonNode after) {
+    if (before == after) {
+      return Stream.empty();
+    }
     Map<String, Object> old = GuardianPropertySource.flatten(before);
     Map<String, Object> next = GuardianPropertySource.flatten(after);
     return Stream.concat(old.keySet().stream(), next.keySet().stream())

@@ -55,7 +55,7 @@ final class TrialEnvironment extends AbstractEnvironment {
     final Set<String> read = new HashSet<>();
 
     Replacement(GuardianPropertySource imported, JsonNode document) {
-      super(imported.getName(), GuardianPropertySource.flatten(document));
+      super(imported.getName(), imported.propertiesOf(document));
       usage = imported.usage;
     }
 

@@ -221,6 +221,21 @@ class ApplicationTest {
   }
 
   @Test
+  void onlyTheEndOfTheContextClosesTheClient() throws Exception {
+    node.set("{'limits.max': 1}");
+    Boot.UpIndicator indicator;
+    try (var context = start()) {
+      indicator = context.getBean(Boot.UpIndicator.class);
+      context.stop();
+      context.start();
+      assertFalse(needsRestart("{'limits.max': 3}"));
+      assertEquals(new Limits(3), context.getBean(Live.class).get());
+    }
+    assertTrue(
+        indicator.health().getDetails().get("connectionError").toString().contains("closed"));
+  }
+
+  @Test
   void aDisabledImportHasAnEmptyFake() {
     try (var context =
         run(builder(), "--spring.config.import=guardian:web", "--guardian.enabled=false")) {
