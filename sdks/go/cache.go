@@ -3,6 +3,7 @@
 package guardian
 
 import (
+	"bufio"
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
@@ -14,6 +15,8 @@ import (
 	"reflect"
 	"sync"
 )
+
+const cacheBufferBytes = 64 << 10
 
 var errNoCacheDir = errors.New("there is no cache folder: set GUARDIAN_CACHE_DIR")
 
@@ -28,7 +31,8 @@ type cache struct {
 	written       configSet
 	writtenBound  configSet
 	writtenErrors map[string]string
-	warned        bool
+	seen          os.FileInfo // the file that this client has last read or written
+	seenBound     configSet
 }
 
 type cacheOwner struct {
@@ -47,10 +51,10 @@ func (o cacheOwner) fileName() string {
 type cacheFile struct {
 	cacheOwner
 	Revision uint64    `json:"revision"`
-	Configs  configSet `json:"configs"`
+	Configs  configSet `json:"configs,omitzero"`
 	Withheld []string  `json:"withheld,omitempty"` // the keys of configs with secret values
 	// Bound has the last version of each config that fitted a binding. A process writes Configs before it binds them.
-	Bound configSet `json:"bound"`
+	Bound configSet `json:"bound,omitzero"`
 }
 
 func newCache(s *settings) *cache {
@@ -116,6 +120,16 @@ func (c *cache) lastBound() configSet {
 	return bound
 }
 
+// boundInFile is like lastBound, but reads the file only if another process has replaced it.
+func (c *cache) boundInFile() configSet {
+	now, err := os.Stat(c.path)
+	// A new file may get the inode of an earlier one.
+	if err != nil || !os.SameFile(now, c.seen) || !now.ModTime().Equal(c.seen.ModTime()) || now.Size() != c.seen.Size() {
+		c.seen, c.seenBound = now, c.lastBound()
+	}
+	return c.seenBound
+}
+
 func (c *cache) read() (*state, error) {
 	file, err := c.load()
 	if err != nil {
@@ -128,16 +142,18 @@ func (c *cache) read() (*state, error) {
 	return s, nil
 }
 
-func (c *cache) write(s *state, bound configSet) {
+func (c *cache) write(s *state, bound configSet) error {
 	isExcluded := func(key string, _ *config) bool { return !mayFallBack(s.stable[key]) }
 	maps.DeleteFunc(bound, isExcluded)
 	isWritten := c.written != nil && c.written.equal(s.stable) && maps.Equal(c.writtenErrors, s.errors)
 	if isWritten && c.writtenBound.with(bound).equal(c.writtenBound) {
-		return
+		return nil
 	}
+	c.written = nil // After a failure, even a return to the written configs must be written, to clear the status.
 
-	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}, Bound: c.lastBound().with(bound)}
+	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}, Bound: c.boundInFile().with(bound)}
 	maps.DeleteFunc(file.Bound, isExcluded)
+	file.Bound.share(s.stable)
 	for key := range s.errors {
 		if s.stable[key] == nil { // It exists, so no default may take its place.
 			file.Withheld = append(file.Withheld, key)
@@ -150,30 +166,70 @@ func (c *cache) write(s *state, bound configSet) {
 			file.Withheld = append(file.Withheld, key)
 		}
 	}
-	if err := c.replace(&file); err == nil {
-		c.written = s.stable
-		c.writtenErrors = s.errors
-		c.writtenBound = file.Bound
-	} else if !c.warned {
-		c.warned = true
-		c.settings.log().Warn("guardian: cannot write the cache", "path", c.path, "error", err)
-	}
-}
 
-func (c *cache) replace(file *cacheFile) error {
-	if c.path == "" {
-		return errNoCacheDir
-	}
-	if err := os.MkdirAll(filepath.Dir(c.path), 0o700); err != nil {
-		return err
-	}
-	temporary, err := os.CreateTemp(filepath.Dir(c.path), ".*.tmp")
+	info, err := c.replace(&file)
 	if err != nil {
 		return err
 	}
-	defer os.Remove(temporary.Name())
-	if err := errors.Join(encodeJSON(temporary, file), temporary.Sync(), temporary.Close()); err != nil {
-		return err
+	c.written, c.writtenErrors, c.writtenBound = s.stable, s.errors, file.Bound
+	c.seen, c.seenBound = info, file.Bound
+	return nil
+}
+
+func (c *cache) replace(file *cacheFile) (os.FileInfo, error) {
+	if c.path == "" {
+		return nil, errNoCacheDir
 	}
-	return os.Rename(temporary.Name(), c.path)
+	if err := os.MkdirAll(filepath.Dir(c.path), 0o700); err != nil {
+		return nil, err
+	}
+	temporary, err := os.CreateTemp(filepath.Dir(c.path), ".*.tmp")
+	if err != nil {
+		return nil, err
+	}
+	defer os.Remove(temporary.Name())
+
+	writeErr := file.writeTo(bufio.NewWriterSize(temporary, cacheBufferBytes))
+	info, statErr := temporary.Stat() // After the rename, the path may already be another process's file.
+	if err := cmp.Or(writeErr, statErr, temporary.Sync(), temporary.Close()); err != nil {
+		return nil, err
+	}
+	return info, os.Rename(temporary.Name(), c.path)
+}
+
+// writeTo copies the documents as they are, because encoding/json would parse each. Flush returns any earlier error.
+func (f cacheFile) writeTo(w *bufio.Writer) error {
+	configs, bound := f.Configs, f.Bound
+	f.Configs, f.Bound = nil, nil
+	writeUnclosed(w, f)
+	w.WriteString(`,"configs":`)
+	configs.writeTo(w)
+	w.WriteString(`,"bound":`)
+	bound.writeTo(w)
+	w.WriteString("}\n")
+	return w.Flush()
+}
+
+func (s configSet) writeTo(w *bufio.Writer) {
+	w.WriteString("{")
+	separator := ""
+	for key, c := range s {
+		name, _ := json.Marshal(key) // it cannot fail for a string
+		fmt.Fprintf(w, "%s%s:", separator, name)
+		separator = ","
+
+		head := *c
+		head.Content = ""
+		writeUnclosed(w, head)
+		w.WriteString(`,"content":`)
+		w.WriteString(string(c.Content))
+		w.WriteString("}")
+	}
+	w.WriteString("}")
+}
+
+// writeUnclosed writes a struct without its closing brace, so that more members can follow.
+func writeUnclosed(w *bufio.Writer, object any) {
+	text, _ := json.Marshal(object) // it cannot fail for strings and integers
+	w.Write(text[:len(text)-1])
 }

@@ -37,10 +37,11 @@ type Client struct {
 	meter    *meter
 	usage    usage
 
-	ctx        context.Context // ends at Close
-	cancel     context.CancelFunc
-	goroutines sync.WaitGroup
-	closeOnce  sync.Once
+	ctx           context.Context // ends at Close
+	cancel        context.CancelFunc
+	goroutines    sync.WaitGroup
+	closeOnce     sync.Once
+	warnedOfClose atomic.Bool
 
 	// mu guards the fields below. It is never held during I/O, logging, or code of the application.
 	mu            sync.Mutex
@@ -49,8 +50,10 @@ type Client struct {
 	callbacks     []*callback   // only grows
 	streamIsOpen  bool          // a node has accepted the ordinary stream
 	connectionErr error
-	nodeErrors    map[string]error // the last failure of each server
-	staleAt       time.Time        // from when an outage makes flags stale; zero while a node with a leader is heard
+	cacheErr      error
+	faults        map[routine]error // the panic of each routine that has not worked since
+	nodeErrors    map[string]error  // the last failure of each server
+	staleAt       time.Time         // from when an outage makes flags stale; zero while a node with a leader is heard
 	work          worklist
 	ledger        ledger
 	health        health
@@ -70,7 +73,7 @@ type Client struct {
 func Open(ctx context.Context, options ...Option) (*Client, error) {
 	c := newClient(options)
 	if err := c.start(ctx); err != nil {
-		c.Close()
+		c.stop()
 		return nil, fmt.Errorf("guardian: %w", err)
 	}
 	return c, nil
@@ -83,32 +86,48 @@ func Open(ctx context.Context, options ...Option) (*Client, error) {
 // The panic goes on unchanged. On another goroutine, it reports the shutdown later if the process survives the panic.
 func (c *Client) Close() error {
 	c.closeOnce.Do(func() {
-		trace := tracePanic()
-		c.update(func() {
-			c.closingPanic = trace
-			c.cancel()
-		})
-		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
-		defer cancel()
-		go func() {
-			c.goroutines.Wait()
-			cancel()
-		}()
-		<-ctx.Done()
+		c.stop()
 		if c.api != nil {
-			c.api.transport.CloseIdleConnections()
-		}
-		if c.instance != nil {
-			c.instance.release()
+			c.settings.log().Info("guardian: the client is closed")
 		}
 	})
 	return nil
+}
+
+func (c *Client) stop() {
+	trace := tracePanic()
+	c.update(func() {
+		c.closingPanic = trace
+		c.cancel()
+	})
+
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
+	defer cancel()
+	go func() {
+		c.goroutines.Wait()
+		cancel()
+	}()
+	<-ctx.Done()
+
+	if c.api != nil {
+		c.api.transport.CloseIdleConnections()
+	}
+	if c.instance != nil {
+		c.instance.release()
+	}
+}
+
+func (c *Client) warnIfClosed() {
+	if c.api != nil && c.ctx.Err() != nil && !c.warnedOfClose.Swap(true) {
+		c.settings.log().Warn("guardian: the client is closed but still in use; its values no longer change")
+	}
 }
 
 func newClient(options []Option) *Client {
 	c := &Client{settings: newSettings(options), meter: newMeter(), updated: make(chan struct{})}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.snapshot.Store(&Snapshot{client: c, flags: &Snapshot{client: c}})
+	c.faults = map[routine]error{}
 	c.nodeErrors = map[string]error{}
 	c.usage.atStart = map[string]document{}
 	c.reports.failedBinds = map[string]failedBind{}
@@ -124,12 +143,19 @@ func (c *Client) update(change func()) {
 	c.updated = make(chan struct{})
 }
 
+// locked runs read under the lock, and releases that even after a panic.
+func (c *Client) locked(read func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	read()
+}
+
 // await waits for a condition, which it evaluates under the lock. It returns false if ctx or the client ends first.
 func (c *Client) await(ctx context.Context, condition func() bool) bool {
 	for {
-		c.mu.Lock()
-		holds, updated := condition(), c.updated
-		c.mu.Unlock()
+		var holds bool
+		var updated chan struct{}
+		c.locked(func() { holds, updated = condition(), c.updated })
 		if holds {
 			return true
 		}

@@ -25,11 +25,12 @@ type event struct {
 }
 
 type eventReader struct {
-	body     io.Reader
-	lines    *bufio.Scanner
-	afterCR  bool
-	watchdog *time.Timer // ends the request; every byte postpones it by patience
-	patience time.Duration
+	body       io.Reader
+	lines      *bufio.Scanner
+	afterCR    bool
+	watchdog   *time.Timer // ends the request when a read takes longer than patience
+	patience   time.Duration
+	maxSilence time.Duration // replaces patience unless it is zero
 }
 
 func newEventReader(body io.Reader, watchdog *time.Timer) *eventReader {
@@ -48,7 +49,8 @@ func (r *eventReader) expectHeartbeat(interval time.Duration) {
 }
 
 func (r *eventReader) Read(p []byte) (int, error) {
-	r.watchdog.Reset(r.patience)
+	r.watchdog.Reset(cmp.Or(r.maxSilence, r.patience))
+	defer r.watchdog.Stop() // The time for parsing is no silence of the node.
 	return r.body.Read(p)
 }
 

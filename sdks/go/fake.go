@@ -55,11 +55,14 @@ func (f *Fake) change(documents map[string]any) error {
 		stable := f.ledger.accepted.stable.with(changes)
 		f.submitLocked(&state{revision: f.work.revision + 1, stable: stable, source: SourceCluster})
 	})
-	if !f.awaitWork(f.ctx) {
-		return ErrClosed
+	if err := f.awaitAttempt(f.ctx); err != nil {
+		return err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.work.done < f.work.wanted && f.ctx.Err() != nil {
+		return ErrClosed
+	}
 	var refusals []error
 	for _, refusal := range f.ledger.refusals {
 		refusals = append(refusals, refusal)

@@ -42,7 +42,7 @@ func (h *health) state() string {
 func (c *Client) startHealthChecks() {
 	if c.settings.check != nil && c.poller == nil {
 		c.update(func() { c.health.graceUntil = time.Now().Add(startGrace) })
-		c.goroutines.Go(c.runHealthChecks)
+		c.supervise(healthRoutine, c.runHealthChecks)
 	}
 }
 
@@ -72,6 +72,7 @@ func (c *Client) recordCheck(began time.Time, err error) {
 	}
 	var before, after health
 	c.update(func() {
+		delete(c.faults, healthRoutine)
 		before = c.health
 		if err == nil {
 			c.passLocked(began)

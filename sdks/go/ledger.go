@@ -26,7 +26,8 @@ type Status struct {
 	Revision uint64
 	// FromCache is true from a start from the cache until a node sends the configs.
 	FromCache bool
-	// Err is the failure of the last connection, or nil while the client is connected.
+	// Err is nil while the client is connected and works. Otherwise it is [ErrClosed], the panic of one of the client's
+	// goroutines, or the failure of the last connection.
 	Err error
 	// Rejected has the reasons for the stable configs that the application refuses or cannot get, by key.
 	Rejected map[string]string
@@ -34,6 +35,8 @@ type Status struct {
 	RejectedCandidates map[uint64]string
 	// Source says where the configs are from. A later outage does not change it, but sets Err.
 	Source Source
+	// CacheErr is the failure of the last write of the cache, with the path. Changes arrive all the same.
+	CacheErr error
 }
 
 // Status returns the present status, without I/O.
@@ -45,7 +48,8 @@ func (c *Client) Status() Status {
 		Revision:           c.ledger.revision,
 		FromCache:          source == SourceCache,
 		Source:             source,
-		Err:                c.connectionErr,
+		Err:                cmp.Or(c.faultLocked(), c.connectionErr),
+		CacheErr:           c.cacheErr,
 		Rejected:           c.rejectedKeysLocked(),
 		RejectedCandidates: map[uint64]string{},
 	}
@@ -184,6 +188,16 @@ func (l *ledger) forgetCandidates() {
 	l.candidates = slices.DeleteFunc(l.candidates, func(entry *candidate) bool {
 		return l.state.candidates[entry.id] == nil && !(l.state.cutOff && entry.reason != "")
 	})
+}
+
+// abandonTrial forgets what a trial may have left half done, so that the next pass tries it again.
+func (l *ledger) abandonTrial() {
+	l.refusals = nil
+	for _, entry := range l.candidates {
+		if entry.takenAt.IsZero() {
+			entry.changes = nil
+		}
+	}
 }
 
 // accept makes s the state to return to, unless a candidate has hidden one of its changes from the application.

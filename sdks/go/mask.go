@@ -29,32 +29,62 @@ const (
 var pointerEscaper = strings.NewReplacer("~", "~0", "/", "~1")
 
 type mask struct {
-	// versions has the recent configs of each key, the newest first. It is nil until there is a secret.
-	versions atomic.Pointer[map[string][]*config]
+	// versions has the recent versions of each key, the newest first. It is nil until there is a secret.
+	versions atomic.Pointer[map[string][]maskedVersion]
+}
+
+type maskedVersion struct {
+	config  *config // nil for an old version that the application never had, and so cannot quote
+	secrets []string
 }
 
 func hasSecrets(c *config) bool { return c != nil && len(c.Secrets) > 0 }
 
-// learn remembers the configs that the application may get. Only the worker calls it.
-func (m *mask) learn(s *state, accepted configSet) {
-	configs := slices.AppendSeq(slices.Collect(maps.Values(accepted)), maps.Values(s.stable))
+func indexOfVersion(versions []maskedVersion, c *config) int {
+	return slices.IndexFunc(versions, func(version maskedVersion) bool { return c.equal(version.config) })
+}
+
+// learn remembers the configs that the application may get, and parses only new ones with secret values. Only the
+// worker calls it.
+func (m *mask) learn(s *state, accepted configSet, isUsed func(key string) bool) {
+	var configs []*config
 	for _, offer := range s.candidates {
 		configs = slices.AppendSeq(configs, maps.Values(offer.changes))
 	}
-	versions := map[string][]*config{}
-	if old := m.versions.Load(); old != nil {
-		for key, known := range *old {
-			if s.stable[key] != nil || slices.ContainsFunc(known, hasSecrets) {
-				versions[key] = known
-			}
-		}
+	configs = slices.AppendSeq(slices.AppendSeq(configs, maps.Values(s.stable)), maps.Values(accepted))
+	var old map[string][]maskedVersion
+	if known := m.versions.Load(); known != nil {
+		old = *known
 	} else if !slices.ContainsFunc(configs, hasSecrets) {
 		return
 	}
+
+	versions := make(map[string][]maskedVersion, len(old))
 	for _, c := range configs {
-		if c != nil {
-			older := slices.DeleteFunc(slices.Clone(versions[c.Key]), c.equal)
-			versions[c.Key] = slices.Insert(older[:min(len(older), maskedVersions-1)], 0, c)
+		if c == nil || indexOfVersion(versions[c.Key], c) >= 0 {
+			continue
+		}
+		version := maskedVersion{config: c}
+		if at := indexOfVersion(old[c.Key], c); at >= 0 {
+			version.secrets = old[c.Key][at].secrets
+		} else {
+			version.secrets = c.secretTexts()
+		}
+		versions[c.Key] = append(versions[c.Key], version)
+	}
+
+	for key, history := range old {
+		exists := versions[key] != nil
+		for _, version := range history {
+			if version.config != nil && indexOfVersion(versions[key], version.config) >= 0 {
+				continue
+			}
+			if version.config != nil && !isUsed(key) {
+				version.config = nil
+			}
+			if len(versions[key]) < maskedVersions && (version.secrets != nil || version.config != nil && exists) {
+				versions[key] = append(versions[key], version)
+			}
 		}
 	}
 	m.versions.Store(&versions)
@@ -62,36 +92,29 @@ func (m *mask) learn(s *state, accepted configSet) {
 
 // apply replaces secret values and their parts by "***".
 func (m *mask) apply(text string) string {
-	known := m.texts()
-	if len(known.secret) == 0 {
+	versions := m.versions.Load()
+	if versions == nil {
 		return text
 	}
-	fragments := map[string][]int{}
-	for at := range len(text) - fragmentBytes + 1 {
-		fragment := text[at : at+fragmentBytes]
-		fragments[fragment] = append(fragments[fragment], at)
-	}
+	secrets := secretForms(*versions)
+	fragments := sharedFragments(text, secrets)
 	// A writer could otherwise put guesses into a config, and learn a secret from what is masked.
-	for _, public := range known.public {
-		for at := range len(public) - fragmentBytes + 1 {
-			delete(fragments, public[at:at+fragmentBytes])
+	fragments.dropPublic(*versions)
+
+	hidden := make([]int, len(text)) // the length of the secret that begins at each byte
+	for _, places := range fragments {
+		for _, at := range places {
+			hidden[at] = fragmentBytes
 		}
 	}
-	hidden := make([]int, len(text)) // the length of the secret that begins at each byte
-	for _, secret := range sortedSet(known.secret) {
+	for _, secret := range secrets {
 		for at := range len(text) {
 			if strings.HasPrefix(text[at:], secret) {
 				hidden[at] = max(hidden[at], len(secret))
 			}
 		}
-		for at := range len(secret) - fragmentBytes + 1 {
-			fragment := secret[at : at+fragmentBytes]
-			for _, place := range fragments[fragment] {
-				hidden[place] = max(hidden[place], fragmentBytes)
-			}
-			delete(fragments, fragment)
-		}
 	}
+
 	var masked strings.Builder
 	end := -1
 	for at, length := range hidden {
@@ -107,47 +130,96 @@ func (m *mask) apply(text string) string {
 	return masked.String()
 }
 
-type knownTexts struct{ secret, public []string }
-
-func (m *mask) texts() (known knownTexts) {
-	versions := m.versions.Load()
-	if versions == nil {
-		return known
-	}
-	for key, configs := range *versions {
-		known.add(key, false)
-		for _, c := range configs {
-			var root any
-			_ = c.Content.decoder().Decode(&root) // a document is valid JSON
-			known.collect(root, "", c.Secrets, false)
+func secretForms(versions map[string][]maskedVersion) (forms []string) {
+	for _, history := range versions {
+		for _, version := range history {
+			for _, secret := range version.secrets {
+				forms = append(forms, encodings(secret)...)
+			}
 		}
 	}
-	return known
+	return sortedSet(forms)
 }
 
-func (k *knownTexts) collect(value any, pointer string, secrets []string, secret bool) {
-	secret = secret || slices.Contains(secrets, pointer)
-	switch value := value.(type) {
-	case map[string]any:
-		for name, field := range value {
-			k.add(name, secret)
-			k.collect(field, pointer+"/"+pointerEscaper.Replace(name), secrets, secret)
+// A fragmentSet has the places of fragments in a text.
+type fragmentSet map[string][]int
+
+func sharedFragments(text string, secrets []string) fragmentSet {
+	all, shared := fragmentSet{}, fragmentSet{}
+	for at := range len(text) - fragmentBytes + 1 {
+		fragment := text[at : at+fragmentBytes]
+		all[fragment] = append(all[fragment], at)
+	}
+	for _, secret := range secrets {
+		for at := range len(secret) - fragmentBytes + 1 {
+			if fragment := secret[at : at+fragmentBytes]; all[fragment] != nil {
+				shared[fragment] = all[fragment]
+			}
 		}
-	case []any:
-		for i, item := range value {
-			k.collect(item, pointer+"/"+strconv.Itoa(i), secrets, secret)
+	}
+	return shared
+}
+
+func (f fragmentSet) dropPublic(versions map[string][]maskedVersion) {
+	drop := func(text string, isSecret bool) {
+		for at := 0; !isSecret && at+fragmentBytes <= len(text); at++ {
+			delete(f, text[at:at+fragmentBytes])
 		}
-	default:
-		k.add(fmt.Sprint(value), secret)
+	}
+	for key, history := range versions {
+		drop(key, false)
+		for _, version := range history {
+			if version.config != nil && f.mayOccurIn(version.config.Content) {
+				version.config.visitTexts(drop)
+			}
+		}
 	}
 }
 
-func (k *knownTexts) add(text string, secret bool) {
-	if secret {
-		k.secret = append(k.secret, encodings(text)...)
-	} else {
-		k.public = append(k.public, text)
+// mayOccurIn spares most documents the parser. Only an escape can hide a fragment from a plain search.
+func (f fragmentSet) mayOccurIn(d document) bool {
+	for fragment := range f {
+		if strings.Contains(string(d), `\`) || strings.Contains(string(d), fragment) {
+			return true
+		}
 	}
+	return false
+}
+
+func (c *config) secretTexts() (texts []string) {
+	if hasSecrets(c) {
+		c.visitTexts(func(text string, isSecret bool) {
+			if isSecret {
+				texts = append(texts, text)
+			}
+		})
+	}
+	return texts
+}
+
+// visitTexts parses the document, and calls visit for each name and each scalar.
+func (c *config) visitTexts(visit func(text string, isSecret bool)) {
+	var walk func(value any, pointer string, isSecret bool)
+	walk = func(value any, pointer string, isSecret bool) {
+		isSecret = isSecret || slices.Contains(c.Secrets, pointer)
+		switch value := value.(type) {
+		case map[string]any:
+			for name, field := range value {
+				visit(name, isSecret)
+				walk(field, pointer+"/"+pointerEscaper.Replace(name), isSecret)
+			}
+		case []any:
+			for i, item := range value {
+				walk(item, pointer+"/"+strconv.Itoa(i), isSecret)
+			}
+		default:
+			visit(fmt.Sprint(value), isSecret)
+		}
+	}
+
+	var root any
+	_ = c.Content.decoder().Decode(&root) // a document is valid JSON
+	walk(root, "", false)
 }
 
 // encodings returns the usual ways to write a value.

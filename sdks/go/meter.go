@@ -18,6 +18,7 @@ var durationBoundsMS = [...]int64{
 // Job runs one job of a worker, and returns its error. A rollout stops if its candidate makes jobs fail, hang or take
 // much longer. An error or a panic is a failure, and a bad event of the signal "job". Job does not recover a panic.
 func (c *Client) Job(run func() error) error {
+	c.warnIfClosed()
 	var job task
 	c.meter.begin(&job)
 	status := http.StatusInternalServerError

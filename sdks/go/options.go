@@ -68,6 +68,7 @@ func Health(check func(context.Context) error) Option { return func(s *settings)
 
 // MaxAge is for serverless code: the client does nothing in the background, and takes no part in rollouts. A read of
 // values older than d first asks the cluster, for at most the [Timeout]. Concurrent reads get the old values meanwhile.
+// If a node is silent for a second, the read gets the old values too, and no read asks for the next 30 to 120 seconds.
 func MaxAge(d time.Duration) Option { return func(s *settings) { s.maxAge = d } }
 
 // SlowAfter sets the time after which [Client.Middleware] counts a response as slow. The default is one second.

@@ -66,6 +66,7 @@ func (r *reporter) run() {
 	for r.ctx.Err() == nil {
 		interval, err := r.send(reportCtx)
 		r.logRefusal(err)
+		r.update(func() { delete(r.faults, reporterRoutine) })
 		switch {
 		case err == nil || isFinal(err):
 			r.failures = 0
@@ -89,7 +90,7 @@ func (r *reporter) run() {
 	case r.closingPanic == nil:
 		r.reportShutdown(shutdownCtx)
 	case !r.closingPanic.inMain:
-		time.AfterFunc(survivalTime, r.reportLateShutdown)
+		time.AfterFunc(survivalTime, func() { r.attempt(reporterRoutine, r.reportLateShutdown) })
 	}
 }
 

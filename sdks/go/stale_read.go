@@ -34,8 +34,12 @@ func (c *Client) readStale(ctx context.Context, limit time.Duration) []staleAnsw
 	var requests sync.WaitGroup
 	for node := range answers {
 		requests.Go(func() {
-			found, err := c.api.staleState(ctx, node)
-			answers[node] = staleAnswer{server: c.api.server(node), state: found, err: err}
+			answer := &answers[node]
+			answer.server = c.api.server(node)
+			answer.err = guard(func() (err error) {
+				answer.state, err = c.api.staleState(ctx, node)
+				return err
+			})
 		})
 	}
 	requests.Wait()

@@ -24,7 +24,9 @@ func (c *Client) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	c.awaitWork(c.ctx)
+	if err := c.awaitAttempt(c.ctx); err != nil {
+		return err
+	}
 	c.startHealthChecks()
 	return nil
 }
@@ -39,11 +41,11 @@ func (c *Client) startOnline(ctx context.Context) error {
 	}
 	stream := newStream(c)
 	if c.settings.maxAge > 0 {
-		c.poller = &poller{stream: stream}
+		c.poller = newPoller(stream)
 	} else {
 		c.instance = newInstance(&c.settings)
-		c.goroutines.Go(func() { stream.follow(c.ctx) })
-		c.goroutines.Go(newReporter(c).run)
+		c.supervise(streamRoutine, func() { stream.follow(c.ctx) })
+		c.supervise(reporterRoutine, newReporter(c).run)
 	}
 
 	var answers []staleAnswer
@@ -119,7 +121,7 @@ func (c *Client) awaitStream(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if c.poller != nil {
-		c.poller.poll(ctx)
+		c.poller.awaitFirstState(ctx)
 	}
 	return c.await(ctx, c.hasAnswerLocked)
 }

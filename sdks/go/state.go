@@ -27,7 +27,7 @@ func (d *document) UnmarshalJSON(data []byte) error {
 
 type config struct {
 	Key     string    `json:"key"`
-	Content document  `json:"content"`
+	Content document  `json:"content,omitzero"`
 	Secrets []string  `json:"secrets,omitempty"` // JSON Pointers
 	Schema  schemaRef `json:"schema,omitzero"`
 }
@@ -70,6 +70,15 @@ func (s configSet) with(changes configSet) configSet {
 		}
 	}
 	return result
+}
+
+// share replaces each config by its equal in known, so that it takes memory once and compares by its address.
+func (s configSet) share(known configSet) {
+	for key, c := range s {
+		if c.equal(known[key]) {
+			s[key] = known[key]
+		}
+	}
 }
 
 func (s configSet) differingKeys(other configSet) []string {
@@ -175,6 +184,7 @@ func (d *draft) addPart(part *eventData) error {
 }
 
 func (d *draft) finish(previous *state, revision uint64) *state {
+	d.changes.share(previous.stable)
 	base := previous.stable
 	if d.full {
 		base = configSet{}

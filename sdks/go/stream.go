@@ -5,9 +5,11 @@ package guardian
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptrace"
 	"time"
 )
 
@@ -32,6 +34,7 @@ type stream struct {
 	leaderless int            // heartbeats in a row that had no leader
 	passedOver int            // states in a row that lacked secret values
 	logged     string         // the warning that must not be repeated
+	maxSilence time.Duration  // the limit for each step of a refresh; otherwise zero
 }
 
 func newStream(c *Client) *stream {
@@ -40,8 +43,7 @@ func newStream(c *Client) *stream {
 	return s
 }
 
-// follow runs until ctx ends. With a maximum age, it also returns after a state, a heartbeat or a final refusal, and
-// once it has values, after each node has failed.
+// follow runs until ctx ends. With a maximum age, it also returns after a state, a heartbeat or a final refusal.
 func (s *stream) follow(ctx context.Context) {
 	for s.failures = 0; ctx.Err() == nil; s.failures++ {
 		err := s.connect(ctx)
@@ -49,7 +51,7 @@ func (s *stream) follow(ctx context.Context) {
 			return
 		}
 		err = s.fail(err)
-		if s.poller != nil && (isFinal(err) || s.newestState() != nil && s.failures+1 >= len(s.settings.servers)) {
+		if s.poller != nil && isFinal(err) {
 			return
 		}
 		select {
@@ -64,6 +66,15 @@ func (s *stream) connect(ctx context.Context) error {
 	defer cancel(nil)
 	watchdog := time.AfterFunc(s.responseLimit(), func() { cancel(errSilent) })
 	defer watchdog.Stop()
+	if s.maxSilence > 0 {
+		ctx = postponeAtEachStep(ctx, watchdog, s.maxSilence)
+	}
+	s.locked(func() {
+		if s.faults[streamRoutine] != nil {
+			s.lastID = "" // The panic may have lost the state for which it stands.
+		}
+	})
+
 	if err := s.api.reloadKey(); err != nil {
 		return err
 	}
@@ -72,6 +83,7 @@ func (s *stream) connect(ctx context.Context) error {
 		return err
 	}
 	defer response.Body.Close()
+
 	s.openedAt = time.Now()
 	s.update(func() {
 		s.reports.acceptsVersion2 = announcesVersion2(response)
@@ -80,14 +92,29 @@ func (s *stream) connect(ctx context.Context) error {
 	})
 	defer s.update(func() { s.streamIsOpen = false })
 	events := newEventReader(response.Body, watchdog)
+	events.maxSilence = s.maxSilence
 	events.expectHeartbeat(headerDuration(response, "Guardian-Heartbeat-Ms", time.Millisecond))
 	return s.read(events)
 }
 
+// postponeAtEachStep tells a distant node, which needs several round trips until its response, from a silent one.
+func postponeAtEachStep(ctx context.Context, watchdog *time.Timer, by time.Duration) context.Context {
+	postpone := func() { watchdog.Reset(by) }
+	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		DNSDone:              func(httptrace.DNSDoneInfo) { postpone() },
+		ConnectDone:          func(string, string, error) { postpone() },
+		TLSHandshakeDone:     func(tls.ConnectionState, error) { postpone() },
+		GotFirstResponseByte: postpone,
+	})
+}
+
 // responseLimit gives each node a share of the time while the application waits, so that a frozen one cannot use it up.
 func (s *stream) responseLimit() time.Duration {
+	if s.maxSilence > 0 {
+		return s.maxSilence
+	}
 	nodes := len(s.settings.servers)
-	if s.failures < nodes-1 && (s.poller != nil || s.newestState() == nil) {
+	if s.failures < nodes-1 && s.newestState() == nil {
 		return min(s.settings.timeout/time.Duration(nodes), responseTimeout)
 	}
 	return responseTimeout
@@ -154,6 +181,7 @@ func (s *stream) takeState(parts *draft, lastPart *eventData, id string) error {
 		s.noteLeaderLocked(true)
 		s.reports.delay.noteState(next, lastPart)
 		s.submitLocked(next)
+		delete(s.faults, streamRoutine)
 	})
 	return nil
 }

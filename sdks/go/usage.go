@@ -36,6 +36,12 @@ func (c *Client) isBoundLocked(key string) bool {
 	return slices.ContainsFunc(c.bindings, func(b binding) bool { return b.key == key })
 }
 
+func (c *Client) isUsed(key string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.usage.wasRead(key) || c.isBoundLocked(key)
+}
+
 func (c *Client) unusedKeysLocked() []string {
 	keys := slices.Sorted(maps.Keys(c.ledger.overlay()))
 	return slices.DeleteFunc(keys, func(key string) bool { return c.usage.wasRead(key) || c.isBoundLocked(key) })

@@ -170,7 +170,7 @@ func (c *Client) leaveCandidate(source *config, failure *ConfigError) bool {
 		c.logFailures("guardian: rejected a candidate", []*ConfigError{failure})
 	}
 	if !stable {
-		c.awaitWork(c.ctx)
+		_ = c.awaitAttempt(c.ctx) // The status has a failure of the worker.
 	}
 	return !source.equal(c.snapshot.Load().configs[failure.Key])
 }

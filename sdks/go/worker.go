@@ -5,6 +5,7 @@ package guardian
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -47,7 +48,7 @@ func (c *Client) reviewUsageLocked() {
 
 func (c *Client) wakeLocked() {
 	if c.work.wanted == c.work.done && c.ctx.Err() == nil {
-		c.goroutines.Go(c.runWorker)
+		c.supervise(workerRoutine, c.runWorker)
 	}
 	c.work.wanted++
 }
@@ -60,10 +61,25 @@ func (c *Client) awaitWork(ctx context.Context) bool {
 	return c.await(ctx, func() bool { return c.work.done >= wanted })
 }
 
+// awaitAttempt is like awaitWork, but also ends when the worker fails, because it may do so again and again.
+func (c *Client) awaitAttempt(ctx context.Context) (fault error) {
+	var wanted uint64
+	c.locked(func() { wanted = c.work.wanted })
+	c.await(ctx, func() bool {
+		fault = c.faults[workerRoutine]
+		return c.work.done >= wanted || fault != nil
+	})
+	return fault
+}
+
 func (c *Client) runWorker() {
 	for more := true; more; {
 		var work worklist
 		c.update(func() {
+			if c.faults[workerRoutine] != nil {
+				c.ledger.abandonTrial()
+				c.work.dirty = true
+			}
 			work = c.work
 			c.work.dirty, c.work.usageGrew = false, false
 		})
@@ -86,6 +102,7 @@ func (c *Client) runWorker() {
 				c.reports.wanted++
 			}
 			c.ledger.heldBack = heldBack
+			delete(c.faults, workerRoutine)
 			c.work.done = work.wanted
 			more = c.work.done < c.work.wanted
 		})
@@ -93,7 +110,7 @@ func (c *Client) runWorker() {
 }
 
 func (c *Client) take(s *state) {
-	c.mask.learn(s, c.ledger.accepted.stable)
+	c.mask.learn(s, c.ledger.accepted.stable, c.isUsed)
 	c.catchUpCallbacks()
 	for key, detail := range s.errors {
 		if c.ledger.state.errors[key] != detail {
@@ -111,15 +128,22 @@ func (c *Client) saveCache() {
 	if c.cache == nil || accepted.stable == nil || c.ledger.state.isProvisional() {
 		return
 	}
-	c.mu.Lock()
-	flags := c.deliveredFlagsLocked()
-	bound := c.boundConfigsLocked()
-	c.mu.Unlock()
+	var flags, bound configSet
+	c.locked(func() { flags, bound = c.deliveredFlagsLocked(), c.boundConfigsLocked() })
 	if accepted.isProvisional() && len(flags) == 0 {
 		return
 	}
 	accepted.stable = accepted.stable.with(flags)
-	c.cache.write(&accepted, bound)
+
+	var failure, previous error
+	err := guard(func() error { return c.cache.write(&accepted, bound) })
+	if err != nil {
+		failure = fmt.Errorf("cannot write the cache %s: %w", c.cache.path, err)
+	}
+	c.update(func() { previous, c.cacheErr = c.cacheErr, failure })
+	if failure != nil && previous == nil {
+		c.settings.log().Warn("guardian: cannot write the cache", "path", c.cache.path, "error", err)
+	}
 }
 
 // takeStable runs the stable configs of s with the candidates that go on, or else the last accepted ones.

@@ -62,6 +62,7 @@ func (p *Provider) Read() (map[string]any, error) {
 
 // Watch calls changed on another goroutine after the config has changed, until Unwatch or the client's Close. Both of
 // its arguments are nil. Load the provider into a new koanf there, and call [guardian.Client.Reject] to say no.
+// A panic there is such a rejection.
 func (p *Provider) Watch(changed func(event any, err error)) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -98,9 +99,28 @@ func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot, changed f
 		loaded, _ := p.read.Config(p.key)
 		p.mu.Unlock()
 		if after != before || after != loaded {
-			changed(nil, nil)
+			p.notify(changed)
 		}
 		seen = next
+	}
+}
+
+// notify uses another goroutine, so that the watch also survives [runtime.Goexit].
+func (p *Provider) notify(changed func(any, error)) {
+	failure := make(chan string, 1)
+	go func() {
+		reason := "the call ended its goroutine"
+		defer func() {
+			if cause := recover(); cause != nil {
+				reason = fmt.Sprint("panic: ", cause)
+			}
+			failure <- reason
+		}()
+		changed(nil, nil)
+		reason = ""
+	}()
+	if reason := <-failure; reason != "" {
+		p.client.Reject(p.key + ": " + reason)
 	}
 }
 

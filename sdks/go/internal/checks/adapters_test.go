@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
+	"runtime"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -41,6 +42,21 @@ func TestKoanfLoadsAndWatches(t *testing.T) {
 		check(t, fake.Set("a", 1))
 		synctest.Wait()
 		equal(t, len(loads), 0)
+	})
+}
+
+func TestAKoanfWatchSurvivesItsCallback(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, bugs := newFake(t, 0), make(chan func(), 1)
+		check(t, koanfprovider.New(fake.Client, "a").Watch(func(any, error) { (<-bugs)() }))
+		reasons := []string{"a: the call ended its goroutine", "a: panic: boom", ""}
+		for i, bug := range []func(){runtime.Goexit, func() { panic("boom") }, func() {}} {
+			bugs <- bug
+			check(t, fake.Set("a", i+1))
+			synctest.Wait()
+			equal(t, fake.Status().Rejected["a"], reasons[i])
+			equal(t, len(bugs), 0)
+		}
 	})
 }
 

@@ -113,6 +113,9 @@ func (a *application) execute(c *command) (value any, err error) {
 		value, err = a.flagsStatus(c)
 	case "source":
 		value = a.client.Status().Source
+	case "status":
+		status := a.client.Status()
+		value = map[string]any{"connection_error": textOf(status.Err), "cache_error": textOf(status.CacheErr)}
 	case "contract":
 		value = contract.For[limits]()
 	case "close":
@@ -121,6 +124,13 @@ func (a *application) execute(c *command) (value any, err error) {
 		err = fmt.Errorf("unknown op %q", c.Op)
 	}
 	return value, err
+}
+
+func textOf(err error) any {
+	if err == nil {
+		return nil
+	}
+	return err.Error()
 }
 
 func (a *application) options(c *command) []guardian.Option {
