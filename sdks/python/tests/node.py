@@ -15,6 +15,7 @@ class Node(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.content = None
+        self.is_silent = False
         self.report_after_ms = 15_000
         self.report_delay = 0
         self.streams = []
@@ -42,6 +43,10 @@ class Handler(BaseHTTPRequestHandler):
             return
         self.server.streams.append(self.headers["Guardian-Instance"])
         self.server.connections.append(self.connection)
+        if self.server.is_silent:
+            with contextlib.suppress(OSError):
+                self.rfile.read()
+            return
         count = len(self.server.streams)
         content = self.server.content or count
         state = {"revision": count, "full": True, "put": [{"key": "k", "content": content}], "heartbeat_ms": 600_000}

@@ -1,4 +1,4 @@
-"""Runs the README's own text for Django, FastAPI and Celery, with the real frameworks and a real cluster."""
+"""Runs the README's own text for Django, FastAPI, Lambda and Celery, with the real frameworks and a real cluster."""
 
 import contextlib
 import json
@@ -9,7 +9,7 @@ import subprocess
 import urllib.request
 
 from cluster_case import ClusterCase
-from support import PATIENCE_SECONDS, eventually, readme
+from support import LAMBDA_EVENT, PATIENCE_SECONDS, eventually, readme
 
 ROLL_OUT = "guardian set --stages 100% --bake 1s --wait"
 #: A broker and results in files need no further server.
@@ -18,6 +18,12 @@ broker_transport_options = {"data_folder_in": "queue", "data_folder_out": "queue
 result_backend = "file://results"
 """
 CELERY_CALL = f"import celery; print(celery.Celery().send_task('tasks.max_items').get({PATIENCE_SECONDS}))"
+#: Like the runtime of Lambda, it calls the handler for each line of its input.
+LAMBDA_RUNTIME = f"""
+import function, sys
+for line in sys.stdin:
+    print(function.handler({LAMBDA_EVENT}, None)["body"], flush=True)
+"""
 
 
 class Recipes(ClusterCase):
@@ -95,19 +101,41 @@ class Recipes(ClusterCase):
         self.check_clean_stop()
 
     def test_fastapi(self):
-        self.append("web.py", "FastAPI()")
+        self.append("web.py", "Depends(limits.get)")
         options = "--workers 2 --timeout-worker-healthcheck 120 --log-level warning"
         self.start(f"uvicorn web:app --port {self.port} {options}")
         self.check_changes(self.served, 2)
         self.check_clean_stop()
 
     def test_fastapi_offline_with_an_override(self):
-        self.append("web.py", "FastAPI()")
+        self.append("web.py", "Depends(limits.get)")
         with open(self.folder / "web.py", "a") as file:
             file.write("app.dependency_overrides[limits.get] = lambda: Limits(max_items=3)")
         self.shell("guardian export dev.ndjson")
         self.start(f"env -u GUARDIAN_SERVER GUARDIAN_OFFLINE_FILE=dev.ndjson uvicorn web:app --port {self.port}")
         eventually(self.served, 3)
+
+    def check_lambda(self, addition=""):
+        recipe = readme("Mangum(api)").replace("/tmp/guardian", str(self.folder))
+        (self.folder / "function.py").write_text(recipe + addition)
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+        with subprocess.Popen(["python", "-c", LAMBDA_RUNTIME], **pipes, **self.place) as runtime:
+
+            def invoke():
+                print(file=runtime.stdin, flush=True)
+                return json.loads(runtime.stdout.readline())["max_items"]
+
+            self.assertEqual(invoke(), 10)
+            self.shell("""guardian set checkout.limits '{"max_items": 20}'""")
+            eventually(invoke, 20)
+            self.assertEqual(self.instances(), [])
+        self.assertEqual(runtime.returncode, 0)
+
+    def test_lambda(self):
+        self.check_lambda()
+
+    def test_lambda_with_the_middleware(self):
+        self.check_lambda("from guardian_config import ASGIMiddleware\napi.add_middleware(ASGIMiddleware, guardian)")
 
     def test_celery(self):
         self.append("tasks.py", "@app.task")

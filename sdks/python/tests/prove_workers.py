@@ -10,7 +10,8 @@ import urllib.request
 from pathlib import Path
 
 from node import Node
-from support import PATIENCE_SECONDS, eventually
+from simple_websocket import Client
+from support import LAMBDA_EVENT, PATIENCE_SECONDS, eventually
 
 PRELUDE = """
 from dataclasses import dataclass
@@ -50,6 +51,41 @@ def await_connection(**details):
 def send_tasks(**details):
     for _ in range(5):
         max_items.delay()
+"""
+FLASK = f"""{CLIENT}
+import io, flask, flask_sock
+
+application = flask.Flask(__name__)
+application.wsgi_app = WSGIMiddleware(application.wsgi_app, guardian)
+
+class OnlyForSendfile(io.FileIO):
+    def read(self, *size):
+        raise AssertionError("the file is read in Python")
+    readline = __next__ = read
+
+@application.get("/")
+def download():
+    response = flask.send_file(OnlyForSendfile("rows.csv"), "text/csv")
+    response.content_length = int(flask.request.args["size"])
+    return response
+
+@flask_sock.Sock(application).route("/echo")
+def echo(socket):
+    socket.send(socket.receive())
+"""
+MANGUM = f"""{CLIENT}
+import fastapi, mangum, time
+
+api = fastapi.FastAPI()
+api.add_middleware(ASGIMiddleware, guardian=guardian)
+api.get("/")(lambda: limits.get().max_items)
+handler = mangum.Mangum(api)
+calls = 0
+while calls < 10 or body != "20":
+    body = handler({LAMBDA_EVENT}, None)["body"]
+    calls += 1
+    open("calls", "w").write(str(calls))
+    time.sleep(0.02)
 """
 GUNICORN = "gunicorn --bind fd://{} --log-level warning --timeout 120 app"
 UWSGI = "uwsgi --http-socket fd://{} --module app --processes 2 --enable-threads --die-on-term --logto uwsgi.log"
@@ -154,6 +190,39 @@ class Workers(unittest.TestCase):
         eventually(lambda: self.served() and old_workers.isdisjoint(list(self.node.fleet)), True)
         eventually(lambda: len(self.node.fleet), 2)
         self.assertEqual(self.served(), 20)
+
+    def check_download(self):
+        rows = b"a,b\n" * 10_000
+        (self.folder / "rows.csv").write_bytes(rows)
+        with urllib.request.urlopen(f"{self.url}/?size={len(rows)}", timeout=PATIENCE_SECONDS) as response:
+            self.assertEqual(response.read(), rows)
+
+    def test_uwsgi_sends_a_file_itself(self):
+        self.start(f"{UWSGI} --master --lazy-apps --offload-threads 1", FLASK)
+        self.check_download()
+        eventually(self.finished, [1])
+
+    def test_gunicorn_sends_a_file_itself_and_a_websocket_is_no_failure(self):
+        self.start(f"{GUNICORN} --threads 2", FLASK)
+        websocket = Client.connect(f"ws{self.url.removeprefix('http')}/echo")
+        websocket.send("hello")
+        self.assertEqual(websocket.receive(PATIENCE_SECONDS), "hello")
+        self.check_download()
+        eventually(lambda: bool(self.finished()), True)
+        self.check_clean_stop()
+        [report] = self.node.reports.values()
+        self.assertEqual(report["signals"]["http"], {"total": 1, "bad": 0})
+
+    def test_mangum_without_a_maximum_age_gets_changes_and_connects_again_only_once(self):
+        self.start("python app.py", MANGUM)
+        calls = self.folder / "calls"
+        eventually(lambda: calls.exists() and int(calls.read_text() or 0) >= 10 and bool(self.node.fleet), True)
+        self.node.publish({"max_items": 20})
+        self.assertEqual(self.server.wait(PATIENCE_SECONDS), 0)
+        self.assertEqual(self.node.fleet, {})
+        # The end of the first lifespan and the publication each cost one.
+        self.assertLessEqual(len(self.node.streams), 3)
+        self.assertLessEqual(len(self.node.reports), 2)
 
     def test_celery_children_report_their_jobs_and_their_end(self):
         self.node.report_after_ms = 15_000

@@ -7,6 +7,11 @@ from pathlib import Path
 
 SDK = Path(__file__).resolve().parent.parent
 PATIENCE_SECONDS = 120
+#: What API Gateway sends to a function for `GET /`.
+LAMBDA_EVENT = {
+    "version": "2.0",
+    "requestContext": {"http": {"method": "GET", "path": "/", "sourceIp": "127.0.0.1"}},
+}
 logging.getLogger("guardian_config").addHandler(logging.NullHandler())
 
 

@@ -19,7 +19,7 @@ class Middleware(unittest.TestCase):
         guardian, self.events = FakeGuardian(), []
         self.work = guardian._source.work
         guardian._source.signals.observe = lambda name, ok: self.events.append((name, ok))
-        guardian.close = lambda: self.events.append("closed")
+        guardian._source.end_lifespan = lambda: self.events.append("closed")
         return guardian
 
     def wsgi(self, status, body, slow_after=NEVER, **environ):
@@ -80,6 +80,53 @@ class Middleware(unittest.TestCase):
         self.assertIsInstance(self.wsgi("200 OK", lambda: FileWrapper(file)), FileWrapper)
         self.wsgi("200 OK", lambda: file).close()
         self.assertEqual((file.closed, self.events), (True, GOOD))
+
+    def test_the_file_of_a_wrapper_that_is_a_function_stays_the_same_object(self):
+        def app(environ, start_response):
+            start_response("200 OK", [])
+            return environ["wsgi.file_wrapper"](file, 8192)
+
+        def wrapper(file, block_size):
+            return file
+
+        file, environ = io.BytesIO(), {"wsgi.file_wrapper": wrapper}
+        self.assertIs(WSGIMiddleware(app, self.guardian(), slow_after=NEVER)(environ, lambda *_: None), file)
+        self.assertEqual((environ, self.events), ({"wsgi.file_wrapper": wrapper}, GOOD))
+
+    def test_a_subclass_of_the_wrapper_stays_a_file(self):
+        body = type("Download", (FileWrapper,), {})(io.BytesIO())
+        self.assertIs(self.wsgi("200 OK", lambda: body), body)
+
+    def test_the_extensions_of_asgi_for_files_reach_the_server(self):
+        async def app(scope, receive, send):
+            self.assertIn(message["type"], scope["extensions"])
+            await send({"type": "http.response.start", "status": 200})
+            await send(message)
+            self.assertIs(sent[-1], message)
+
+        async def send(message):
+            sent.append(message)
+
+        for message in (
+            {"type": "http.response.pathsend", "path": __file__},
+            {"type": "http.response.zerocopysend", "file": io.BytesIO()},
+        ):
+            sent, scope = [], {"type": "http", "extensions": {message["type"]: {}}}
+            asyncio.run(ASGIMiddleware(app, self.guardian(), slow_after=NEVER)(scope, None, send))
+            self.assertEqual(self.events, GOOD)
+
+    def test_an_upgraded_request_of_wsgi_is_no_failure(self):
+        def end():
+            raise StopIteration
+
+        self.assertRaises(StopIteration, self.wsgi, "200 OK", end, HTTP_UPGRADE="WebSocket")
+        self.assertEqual((self.events, self.work.started), ([], 0))
+        self.assertRaises(StopIteration, self.wsgi, "101 Switching Protocols", end, HTTP_UPGRADE="tcp")
+        self.assertEqual(self.events, GOOD)
+
+    def test_an_upgrade_that_is_ignored_counts(self):
+        self.wsgi("500 Error", list, HTTP_UPGRADE="h2c")
+        self.assertEqual(self.events, BAD)
 
     def test_a_websocket_passes_uncounted(self):
         self.asgi("websocket", lambda scope, receive, send: send({"type": "websocket.accept"}))

@@ -139,6 +139,10 @@ class Client:
     def source(self) -> str:
         return self._guardian.status().source
 
+    def status(self) -> object:
+        status = self._guardian.status()
+        return {"connection_error": status.connection_error, "cache_error": status.cache_error}
+
     def contract(self, key: str) -> object:
         return self._bindings[key].contract()
 

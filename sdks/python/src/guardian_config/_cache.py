@@ -2,6 +2,9 @@
 
 A process saves a state before it has bound anything. So the file also has the version of each config that was bound
 last, by any of the processes that share it. Until the file exists, one for an overlapping list of servers serves.
+
+The file is one JSON value with a line for each config, and the bound versions come first. So a process can keep those
+of other processes without parsing the rest.
 """
 
 import contextlib
@@ -9,16 +12,19 @@ import hashlib
 import json
 import os
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, TextIO
 
-from ._errors import StartError, log
+from ._errors import StartError, describe, log
 from ._settings import Settings, variable
 from ._state import DAMAGE, Document, Documents, State, expect
 
 WITHHELD = "it has secret values, which the cache has only with cache_secrets=True"
+BEFORE_BOUND = ', "bound": {\n'
+BEFORE_CONFIGS = '}, "configs": {\n'
+BEFORE_CONTENT = ', "content": '
 
 
 class Cache:
@@ -40,7 +46,8 @@ class Cache:
         self._predecessor: Path | None = None
         self._saved: Mapping[str, Document | None] | None = None
         self._saved_bound: Documents = {}
-        self._has_warned = False
+        #: Why the last write has failed, or None.
+        self.error: str | None = None
 
     def load(self, failure: str) -> State:
         """Return the saved state, or raise a `StartError` that begins with the failure of the cluster."""
@@ -61,34 +68,52 @@ class Cache:
         return replace(saved, stable={**saved.stable, **withheld})
 
     def bound_versions(self) -> Documents:
-        with contextlib.suppress(OSError, *DAMAGE):
-            content = json.loads(self._path_to_read().read_bytes())
+        with contextlib.suppress(OSError, *DAMAGE), open(self._path_to_read(), encoding="utf-8") as file:
+            head = file.readline()
+            if head.endswith(BEFORE_BOUND):
+                return self._read_bound(file) if self._fits(json.loads(head + "}}")["owner"]) else {}
+
+            # Earlier releases write one line, and the first ones do not say what was bound.
+            content = json.loads(head + file.read())
             if self._fits(content["owner"]):
-                # Earlier releases do not say what was bound.
                 return self._documents(content.get("bound", content["configs"]))
         return {}
 
     def save(self, state: State, bound: Documents) -> None:
+        """A failure is only recorded, and the next change tries again."""
         # A config that could not be read keeps its key, so that no default takes its place.
         configs = {**dict.fromkeys(state.errors), **state.stable}
         if state.source != "cluster" or (configs == self._saved and bound.items() <= self._saved_bound.items()):
             return
-        kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
         self._saved = configs
+
+        kept: Documents = {}
+        try:
+            kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
+            self._replace(self._pieces(state.revision, {**kept, **bound}, configs))
+            self.error = None
+        except Exception as error:
+            cause = error.strerror if isinstance(error, OSError) and error.strerror else describe(error)
+            was_written, self.error = self.error is None, f"cannot write the cache {self._path}: {cause}"
+            if was_written:
+                log.warning("%s", self.error)
         self._saved_bound = {**kept, **bound}
 
-        content = {
-            "owner": self._owner,
-            "revision": state.revision,
-            "configs": {key: self._entry(document) for key, document in configs.items()},
-            "bound": {key: self._entry(document) for key, document in self._saved_bound.items()},
-        }
-        try:
-            self._replace(json.dumps(content))
-        except OSError as error:
-            if not self._has_warned:
-                log.warning("cannot write the cache %s: %s", self._path, error.strerror)
-            self._has_warned = True
+    def _read_bound(self, file: TextIO) -> Documents:
+        documents = {}
+        while (line := file.readline()) != BEFORE_CONFIGS:
+            start, _, end = line.removeprefix(",").partition(BEFORE_CONTENT)
+            if start.endswith(": null\n"):
+                continue
+            [(key, item)] = json.loads("{" + start + "}}").items()
+            document = Document(end.removesuffix("}\n"), tuple(item["secrets"]), item["is_flag"])
+            if document == (known := self._saved_bound.get(key)):
+                document = known
+            else:
+                json.loads(document.text)  # Damage must not be copied into the next file.
+            if self._may_keep(document):
+                documents[key] = document
+        return documents
 
     def _read(self, path: Path, failure: str) -> State:
         try:
@@ -134,21 +159,33 @@ class Cache:
     def _may_keep(self, document: Document | None) -> bool:
         return document is not None and (self._secrets or not document.secrets)
 
-    def _entry(self, document: Document | None) -> object:
-        if document is None or not self._may_keep(document):
-            return None
-        return {"content": json.loads(document.text), "secrets": document.secrets, "is_flag": document.is_flag}
+    def _pieces(self, revision: int, bound: Documents, configs: Mapping[str, Document | None]) -> Iterator[str]:
+        yield f'{{"owner": {json.dumps(self._owner)}, "revision": {revision}{BEFORE_BOUND}'
+        yield from self._entries(bound)
+        yield BEFORE_CONFIGS
+        yield from self._entries(configs)
+        yield "}}"
 
-    def _replace(self, text: str) -> None:
+    def _entries(self, documents: Mapping[str, Document | None]) -> Iterator[str]:
+        for index, (key, document) in enumerate(documents.items()):
+            name = ("," if index else "") + json.dumps(key)
+            if document is None or not self._may_keep(document):
+                yield f"{name}: null\n"
+                continue
+            secrets = json.dumps(document.secrets) if document.secrets else "[]"
+            is_flag = "true" if document.is_flag else "false"
+            yield f'{name}: {{"secrets": {secrets}, "is_flag": {is_flag}{BEFORE_CONTENT}{document.text}}}\n'
+
+    def _replace(self, pieces: Iterable[str]) -> None:
         self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         descriptor, temporary = tempfile.mkstemp(dir=self._path.parent, prefix=".", suffix=".tmp")
         try:
-            with open(descriptor, "wb") as file:
-                file.write(text.encode())
+            with open(descriptor, "w", encoding="utf-8") as file:
+                file.writelines(pieces)
                 file.flush()
                 os.fsync(descriptor)
             os.replace(temporary, self._path)
-        except OSError:
+        except BaseException:
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
             raise

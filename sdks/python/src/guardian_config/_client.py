@@ -91,10 +91,11 @@ class Status:
     Attributes:
         revision: The revision of the running configs.
         from_cache: Whether they come from the cache file.
-        connection_error: Why the client gets no changes, or None while it does.
+        connection_error: Why the client gets no changes, or which of its threads has failed. Otherwise None.
         rejected_keys: The reasons against stable configs, by key.
         rejected_changes: The reasons against candidates, by the number of their change request.
         source: `cluster`; `stale` or `cache` from a start without a leader until one is found; or `file`.
+        cache_error: Why the last write of the cache has failed, or None.
     """
 
     revision: int
@@ -103,6 +104,7 @@ class Status:
     rejected_keys: Mapping[str, str]
     rejected_changes: Mapping[int, str]
     source: SourceName = "cluster"
+    cache_error: str | None = None
 
 
 class Guardian:
@@ -187,6 +189,7 @@ class Guardian:
             rejected_keys=self._engine.ledger.rejected_keys(),
             rejected_changes=self._engine.ledger.rejected_changes(),
             source=source,
+            cache_error=self._source.cache_error(),
         )
 
     def observe(self, name: str, ok: bool) -> None:
@@ -213,7 +216,7 @@ class Guardian:
     def close(self) -> None:
         """Report the shutdown and stop, within 2 s.
 
-        Values stay readable. It may be repeated, and happens at a normal exit.
+        Values stay readable, and no longer change. It may be repeated, and happens at a normal exit.
         """
         self._source.close()
 

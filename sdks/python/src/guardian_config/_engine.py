@@ -10,6 +10,7 @@ from typing import Any
 
 from ._callbacks import BoundKey, Callback, Callbacks, Values
 from ._errors import ConfigError, describe, log
+from ._faults import Faults
 from ._ledger import Ledger
 from ._mask import SecretMask
 from ._state import Candidate, Document, Documents, SourceName, State, differing_keys, overlay, with_newest_flags
@@ -44,6 +45,7 @@ class Engine:
         self.source: SourceName = "cluster"
         self.usage = KeyUsage()
         self.mask = SecretMask()
+        self.faults = Faults(self.mask)
         self.ledger = Ledger(has_check=has_check)
         self.callbacks = Callbacks(self._settle)
         #: Each gets the changed keys of `flags` after a swap, and must neither block nor fail.
@@ -61,6 +63,7 @@ class Engine:
 
     def forked(self) -> None:
         self._write_lock = threading.RLock()
+        self.faults = Faults(self.mask)
         self.ledger.restart()
         self.callbacks.forked()
 

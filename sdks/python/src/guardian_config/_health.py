@@ -18,8 +18,8 @@ class HealthMonitor:
         self._on_news = on_news
         self._wake = threading.Event()
         self._next_result = threading.Event()
-        self._is_stopped = False
-        spawn("health", self._run)
+        self._stopped = threading.Event()
+        spawn("health", lambda: engine.faults.keep_running("health", self._run, self._stopped))
 
     def check(self) -> threading.Event:
         """Ask for a check now. The event is set at its end."""
@@ -28,20 +28,21 @@ class HealthMonitor:
         return result
 
     def stop(self) -> None:
-        self._is_stopped = True
+        self._stopped.set()
         self._wake.set()
 
     def _run(self) -> None:
         call = None
-        while not self._is_stopped:
+        while not self._stopped.is_set():
             self._wake.clear()
             result, self._next_result = self._next_result, threading.Event()
             began = time.monotonic()
             if call is None or call.has_returned:  # A call that still hangs fails again.
                 call = Call("health function", self._call)
                 failure = call.wait(call_deadline())
-            if not self._is_stopped:
+            if not self._stopped.is_set():
                 self._record(began, failure)
+                self._engine.faults.clear("health")
                 result.set()
                 self._wake.wait(INTERVAL_SECONDS)
 

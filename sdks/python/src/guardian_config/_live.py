@@ -15,7 +15,7 @@ from ._health import HealthMonitor
 from ._http import NodeError
 from ._patience import patient
 from ._reporter import CLOSE_SECONDS, Reporter
-from ._source import OUTAGE_SECONDS, ClusterSource
+from ._source import CLOSED, OUTAGE_SECONDS, ClusterSource
 from ._stale import POLL_SECONDS
 from ._state import State
 
@@ -28,17 +28,22 @@ HELPER_FORKERS = ("multiprocessing", "subprocess")
 WORKER_FORKERS = ("celery", "gunicorn")
 #: How long an exception that has closed the client may take to end the process, and still count as a crash.
 UNWIND_SECONDS = 1
+PAUSED = "the client is closed until another lifespan or request begins"
 
 
 class LiveSource(ClusterSource):
     """One thread reads the stream and another takes its newest state, so that callbacks delay no heartbeat."""
 
-    _is_master: bool
+    #: Whether the process is out of the fleet until it counts a request, a job or an event.
+    _joins_with_work: bool
+    _is_paused: bool
+    _reporter: Reporter | None
     _close_deadline: float
 
     def start(self, health: Callable[[], object] | None) -> None:
         self._health = health
         self._is_helper = False
+        self._repeats_lifespans = False
         self._awaits_worker = _uwsgi.is_before_fork()
         self._reset()
         self.engine.announce = self._announce
@@ -47,11 +52,11 @@ class LiveSource(ClusterSource):
             return
         try:
             self._join_fleet()
-            self._threads.append(spawn("stream", self._follow))
+            self._spawn("stream", self._follow)
             first = self._first_state(self._await_first_state)
             self._take(self._newest or first)
             self._watch_health()
-            self._threads.append(spawn("changes", self._take_changes))
+            self._spawn("changes", self._take_changes)
             _process.register(self)
         except BaseException:
             self._stop()
@@ -63,8 +68,8 @@ class LiveSource(ClusterSource):
 
     def close(self, crash: str | None = None) -> None:
         self._close_deadline = self._close_deadline or time.monotonic() + CLOSE_SECONDS
-        crash = crash or self._fatal_error()
-        self._stop(crash and self.engine.mask.reason(crash))
+        self._stop(self._crash_reason(crash))
+        self._note_closure(CLOSED)
         for thread in list(self._threads):
             waits_for_caller = thread.name == "guardian changes" and self.engine.callbacks.current()
             if thread is not threading.current_thread() and not waits_for_caller:
@@ -76,7 +81,38 @@ class LiveSource(ClusterSource):
             self.close()
 
         self._stop_following()
+        self._note_closure(CLOSED)
         spawn("close", close_later)
+
+    def end_lifespan(self, crash: str | None = None) -> None:
+        """Report the shutdown and take no more changes, unless this process is known to outlive its lifespans."""
+        with self._lock:
+            if self._repeats_lifespans or self.engine.is_closed:
+                return
+            self._is_paused = True
+            self._note_closure(PAUSED)
+            reporter, self._reporter = self._reporter, None
+        if reporter:
+            reporter.stop(self._crash_reason(crash))
+            reporter.thread.join(CLOSE_SECONDS)
+
+    def begin_serving(self, *, is_lifespan: bool) -> None:
+        if not self._is_paused:
+            return
+        with self._lock:
+            if not self._is_paused or self.engine.is_closed:
+                return
+            self._is_paused = False
+            self._closure = None
+            self._repeats_lifespans = is_lifespan
+            log.info("the application goes on after the end of its lifespan, and so does the client")
+
+            # The counts of a report begin with its boot id.
+            self.signals.restart()
+            self.work.restart()
+            self._wake.set()
+            self._joins_with_work = not self._is_helper
+            self._take_part()
 
     def forked_parent(self, forker: str) -> None:
         """Take a process that supervises workers out of the fleet: without work, it would pass any candidate."""
@@ -84,7 +120,7 @@ class LiveSource(ClusterSource):
         has_worked = self.work.started or self.signals.counts().keys() - {"flags"}
         if is_server and forker not in HELPER_FORKERS and not self._is_helper and not has_worked:
             with self._lock:
-                self._is_master = True
+                self._joins_with_work = True
                 if reporter := self._reporter:
                     log.info("this process forks workers and does no work itself, so it leaves the fleet")
                     reporter.stop()
@@ -100,7 +136,7 @@ class LiveSource(ClusterSource):
 
     def resume(self) -> None:
         if not self._awaits_worker and not self.engine.is_closed:
-            self._threads.append(spawn("stream", lambda: self._resume(CHILD_DELAY_SECONDS)))
+            self._spawn("stream", lambda: self._resume(CHILD_DELAY_SECONDS))
 
     def _await_first_state(self) -> None:
         """Wait beyond the default timeout while a stream is open. Its node is busy, and stale reads would add load."""
@@ -111,7 +147,7 @@ class LiveSource(ClusterSource):
 
     def _start_without_threads(self) -> None:
         """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
-        self._take(self._first_state(lambda: self._fetch(is_start=True)))
+        self._take(self._first_state(self._fetch_first))
         self.before_read = _uwsgi.WorkerStart(self._start_worker).check
         _process.register(self)
 
@@ -123,24 +159,30 @@ class LiveSource(ClusterSource):
             if cached := self._cache.newer_than(self.engine.state):
                 self._stream.start_from(cached)
                 self.engine.take(cached)
-            self._threads.append(spawn("stream", lambda: self._resume(0)))
+            self._spawn("stream", lambda: self._resume(0))
         return self._has_caught_up
 
     def _take_part(self) -> None:
         if self.before_read:
             self.before_read()
-        if self._is_master:
-            with self._lock:
-                if self._is_master and not self._awaits_worker:
-                    self._is_master = False
+        if self._joins_with_work:
+            with self._lock, self.engine.faults.caught("reports"):
+                if self._joins_with_work and not self._awaits_worker:
                     self._join_fleet()
                     self._watch_health()
+                    self._joins_with_work = False
 
-    def _fatal_error(self) -> str | None:
+    def _crash_reason(self, crash: str | None) -> str | None:
+        """Return the masked reason why the process ends, if that is a failure."""
         error = uncaught_error()
         if self.bind_error and not self.work.started and has_reached_loader(self.bind_error):
             error = self.bind_error
-        return None if error is None else describe(error)
+        if not crash and error is not None:
+            crash = describe(error)
+        return crash and self.engine.mask.reason(crash)
+
+    def _spawn(self, name: str, run: Callable[[], None]) -> None:
+        self._threads.append(spawn(name, lambda: self.engine.faults.keep_running(name, run, self._stopped)))
 
     def _reset(self) -> None:
         """Create all that belongs to one process. After a fork, the old locks may be held for ever."""
@@ -149,17 +191,19 @@ class LiveSource(ClusterSource):
         self._stopped = threading.Event()
         self._has_caught_up = threading.Event()
         self._threads: list[threading.Thread] = []
-        self._reporter: Reporter | None = None
+        self._reporter = None
         self._newest: State | None = None
         self._summary: object = None
-        self._is_master = False
+        self._joins_with_work = False
+        self._is_paused = False
+        self._closure = CLOSED if self.engine.is_closed else None
         self._close_deadline = 0.0
         self._stream.instance = ""
 
     def _stop(self, crash: str | None = None) -> None:
         with self._lock:
             self._stop_following()
-            super().close()
+            self._release()
             if self._reporter:
                 self._reporter.stop(crash)
 
@@ -175,17 +219,19 @@ class LiveSource(ClusterSource):
         if self._stopped.wait(delay):
             return
         with self._lock:
-            if not self._is_helper and not self._is_master:
+            if not self._is_helper and not self._joins_with_work:
                 self._join_fleet()
                 self._watch_health()
         # The candidates were given to the parent.
         self._offer(replace(self._stream.state, candidates={}))
-        self._threads.append(spawn("changes", self._take_changes))
-        self._follow()
+        self._spawn("changes", self._take_changes)
+        # A fault of the stream must not repeat the steps above.
+        self.engine.faults.keep_running("stream", self._follow, self._stopped)
 
     def _join_fleet(self) -> None:
-        if self._reporter is None and not self._stopped.is_set():
-            reporter = Reporter(self._settings, self._credential, self._describe, self.engine.report)
+        if self._reporter is None and not self._stopped.is_set() and not self._is_paused:
+            engine = self.engine
+            reporter = Reporter(self._settings, self._credential, self._describe, engine.report, engine.faults)
             self._threads.append(reporter.thread)
             self._set_reporter(reporter)
 
@@ -231,10 +277,11 @@ class LiveSource(ClusterSource):
                     if count == 0 and (reporter := self._reporter):
                         reporter.follow(self._stream.node, self._stream.report_version)
                     self._offer(state)
+                    self.engine.faults.clear("stream")
             except Exception as cause:
                 if self._stopped.is_set():
                     return
-                error = cause if isinstance(cause, NodeError) else NodeError(self.engine.mask.reason(describe(cause)))
+                error = cause if isinstance(cause, NodeError) else NodeError(self.engine.faults.record("stream", cause))
                 pause = self._stream.failed(error)
                 self._notify_outage_observers()
                 if error.retry == "never":  # No abort could reach this instance.
@@ -246,17 +293,19 @@ class LiveSource(ClusterSource):
         self._wake.set()
 
     def _take_changes(self) -> None:
-        while not self._stopped.is_set():
-            self._wake.wait()
+        """The first round does not wait, so that a restart after a fault takes the state again."""
+        while True:
             self._wake.clear()
-            if (state := self._newest) and not self._stopped.is_set():
-                try:
-                    self._take(state)
-                except Exception as error:  # Such as a lack of threads or memory. The next heartbeat tries again.
-                    log.error("cannot take revision %d: %s", state.revision, self.engine.mask.reason(describe(error)))
+            if self._stopped.is_set():
+                return
+            if (state := self._newest) and not self._is_paused:
+                self._take(state)
+                self.engine.faults.clear("changes")
+            self._wake.wait()
 
     def _take(self, state: State) -> None:
-        old, is_heartbeat = self.engine.running, state.stable is self.engine.state.stable
+        old = self.engine.running
+        is_heartbeat = state.stable is self.engine.state.stable and "changes" not in self.engine.faults
         if not is_heartbeat:
             self.engine.ledger.forget_failed_binds()
         self.engine.take(state)

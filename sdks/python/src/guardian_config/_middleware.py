@@ -30,7 +30,7 @@ class WSGIMiddleware:
     """Counts the requests of a WSGI application, without buffering responses.
 
     In `http`, a status from 500 on or an exception is bad. In `http_slow`, more than `slow_after` seconds until the
-    start of the response are. Of well-known probes and scrapers, only failures count.
+    start of the response are. Of well-known probes and scrapers, only failures count. WebSockets pass uncounted.
     """
 
     def __init__(self, app: Callable[..., Iterable[bytes]], guardian: Guardian, *, slow_after: float = 1.0) -> None:
@@ -40,15 +40,23 @@ class WSGIMiddleware:
         guardian._source.work.is_used = True
 
     def __call__(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
+        # Libraries end a WebSocket with an exception. Other upgrades, such as to h2c, are usually ignored.
+        if "websocket" in environ.get("HTTP_UPGRADE", "").lower():
+            return self.app(environ, start_response)
+
         work = _begin(self._guardian._source, environ.get("HTTP_USER_AGENT", ""), self._slow_after)
         response = CountedResponse(work, start_response)
+        files = FileTracker(environ)
         try:
             body = response.body = self.app(environ, response.start)
         except BaseException:
             work.fail()
             raise
+        finally:
+            files.restore()
+
         # Servers recognise these, to set Content-Length or to use sendfile.
-        if type(body) in (list, tuple, environ.get("wsgi.file_wrapper")):
+        if type(body) in (list, tuple) or files.has_wrapped(body) or response.is_upgraded:
             response.end()
             return body
         return response
@@ -57,7 +65,8 @@ class WSGIMiddleware:
 class ASGIMiddleware:
     """Counts the requests of an ASGI application, like `WSGIMiddleware`. WebSockets pass uncounted.
 
-    It also closes the client at the end of the lifespan, because uvicorn skips the hooks of `atexit` after TERM.
+    It also stops the client at the end of the lifespan, because uvicorn skips the hooks of `atexit` after TERM. The
+    client goes on if a request or another lifespan follows, and in the latter case is not stopped again.
     """
 
     def __init__(self, app: Callable[..., Awaitable[None]], guardian: Guardian, *, slow_after: float = 1.0) -> None:
@@ -67,6 +76,7 @@ class ASGIMiddleware:
         guardian._source.work.is_used = True
 
     async def __call__(self, scope: Any, receive: Receive, send: Send) -> None:
+        self._guardian._source.begin_serving(is_lifespan=scope["type"] == "lifespan")
         if scope["type"] == "http":
             await self._request(scope, receive, send)
         elif scope["type"] == "lifespan":
@@ -111,10 +121,10 @@ class ASGIMiddleware:
 
         async def closing_send(message: Any) -> None:
             if message["type"].startswith("lifespan.shutdown."):
-                self._guardian.close()  # It may block the loop, which serves no requests any more.
+                self._guardian._source.end_lifespan()  # It may block the loop, which serves no requests any more.
             elif message["type"] == "lifespan.startup.failed":
                 last_line = message.get("message", "").strip().rpartition("\n")[2]
-                self._guardian._source.close(f"the start has failed: {last_line}".removesuffix(": "))
+                self._guardian._source.end_lifespan(f"the start has failed: {last_line}".removesuffix(": "))
             await send(message)
 
         async def checked_send(message: Any) -> None:
@@ -133,6 +143,33 @@ class ASGIMiddleware:
                 await closing_send({"type": f"lifespan.{step}.complete"})
 
 
+class FileTracker:
+    """Recognises what `wsgi.file_wrapper` returns. That of uWSGI is a function, which returns the file itself."""
+
+    __slots__ = ("_environ", "_files", "_wrapper")
+
+    def __init__(self, environ: dict[str, Any]) -> None:
+        self._environ = environ
+        self._wrapper: Any = environ.get("wsgi.file_wrapper")
+        self._files: list[object] = []
+        # A class must stay, because applications and servers pass it to `isinstance`.
+        if self._wrapper is not None and not isinstance(self._wrapper, type):
+            environ["wsgi.file_wrapper"] = self._wrap
+
+    def restore(self) -> None:
+        if self._wrapper is not None:
+            self._environ["wsgi.file_wrapper"] = self._wrapper
+
+    def has_wrapped(self, body: object) -> bool:
+        if isinstance(self._wrapper, type):
+            return isinstance(body, self._wrapper)
+        return any(body is file for file in self._files)
+
+    def _wrap(self, *arguments: Any, **options: Any) -> object:
+        self._files.append(self._wrapper(*arguments, **options))
+        return self._files[-1]
+
+
 class CountedResponse:
     """A WSGI response. It starts with its first chunk, because a server sends nothing before, and may still fail."""
 
@@ -143,6 +180,10 @@ class CountedResponse:
         self._work = work
         self._start_response = start_response
         self._status = 0
+
+    @property
+    def is_upgraded(self) -> bool:
+        return self._status == 101
 
     def __iter__(self) -> Iterator[bytes]:
         has_started = False
@@ -160,6 +201,8 @@ class CountedResponse:
     def start(self, status: str, *arguments: Any, **options: Any) -> Any:
         code = status[:3]
         self._status = int(code) if code.isdigit() else 500
+        if self.is_upgraded:  # Whatever follows is no longer HTTP.
+            self.end()
         return self._start_response(status, *arguments, **options)
 
     def end(self) -> None:

@@ -56,7 +56,8 @@ def open_guardian(
         cache_dir: Default: `GUARDIAN_CACHE_DIR`, or else `guardian-sdk` in the user's cache folder.
         cache_secrets: Whether the cache has the configs with secret values, in plaintext.
         max_age: For serverless code. Nothing runs in the background, and the process takes no part in rollouts. A
-            read of values that are older than so many seconds first asks a node, for at most `timeout`.
+            read of values that are older than so many seconds first asks a node. If that is silent for a second, the
+            old values serve, and no read waits for the next 30 seconds or more.
         ca_file: A PEM file with the certificates to trust in place of the system's. Default: `GUARDIAN_CA_FILE`.
 
     Raises:

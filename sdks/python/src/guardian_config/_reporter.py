@@ -8,7 +8,8 @@ from collections.abc import Callable
 
 from ._calls import spawn
 from ._credential import Credential
-from ._errors import describe, log
+from ._errors import log
+from ._faults import Faults
 from ._health import HealthMonitor
 from ._http import Channel, NodeError, Request, backoff, header_number, report_version
 from ._patience import patient
@@ -30,7 +31,12 @@ INVALID_STATUSES = (400, 413, 422)
 
 class Reporter:
     def __init__(
-        self, settings: Settings, credential: Credential, build: Callable[[bool], Report], preview: Callable[[], Report]
+        self,
+        settings: Settings,
+        credential: Credential,
+        build: Callable[[bool], Report],
+        preview: Callable[[], Report],
+        faults: Faults,
     ) -> None:
         """`build` is told whether the report is a routine one. `preview` has no counters and no side effect."""
         self.health: HealthMonitor | None = None
@@ -39,6 +45,7 @@ class Reporter:
         self._credential = credential
         self._build = build
         self._preview = preview
+        self._faults = faults
         self._slot = Slot(settings.labels.get("service", "python"))
         self._path = f"{settings.path}/instances/{self._slot.id}"
         self._boot_id = os.urandom(16).hex()
@@ -90,7 +97,18 @@ class Reporter:
             self.health.stop()
 
     def _run(self) -> None:
-        pause = None
+        self._faults.keep_running("reports", self._report_until_stopped, self._stopped)
+
+        with self._faults.caught("reports"):
+            self._send_last_report()
+        with self._faults.caught("reports"):
+            if self._api_key is not None and not self._crash:
+                self._report_shutdown()
+        self._channel.disconnect()
+        self._slot.release()
+
+    def _report_until_stopped(self) -> None:
+        pause = INTERVAL_MS_MIN / 1000 if "reports" in self._faults else None
         while not self._stopped.is_set():
             is_routine = not self._await_news(pause) and not self._failures
             if is_routine and self.health:
@@ -105,9 +123,7 @@ class Reporter:
                 pause = self._send(body, time.monotonic() + REPORT_SECONDS)
             if not self._failures:
                 response.set()
-        self._leave()
-        self._channel.disconnect()
-        self._slot.release()
+            self._faults.clear("reports")
 
     def _await_news(self, pause: float | None) -> bool:
         """Wait until a report is due. Return False if that is because the pause has ended."""
@@ -124,7 +140,7 @@ class Reporter:
     def _can_send(self, body: Report) -> bool:
         return bool(self._stream_node) and body["applied_revision"] is not None
 
-    def _leave(self) -> None:
+    def _send_last_report(self) -> None:
         body = self._build(False)
         if self._crash:
             if self._can_send(body):
@@ -134,8 +150,6 @@ class Reporter:
         has_news = _sum_of_counts(body) > self._reported_counts or self.delay.withholds(body)
         if self._can_send(body) and has_news and time.monotonic() < deadline:
             self._send(body, deadline)
-        if self._api_key is not None:
-            self._report_shutdown()
 
     def _report_crash(self, body: Report) -> None:
         self._send(body, time.monotonic() + LAST_REPORT_SECONDS)
@@ -159,8 +173,7 @@ class Reporter:
             self._reported_counts = _sum_of_counts(body)
             self.delay.accepted = report
             self._refusal = ""
-        except Exception as cause:
-            error = cause if isinstance(cause, NodeError) else NodeError(describe(cause))
+        except NodeError as error:
             if error.retry != "never":
                 log.debug("a report to %s has failed: %s", self._node, error.detail)
                 self._failures = self._failures + 1 if stream_node == self._stream_node else 0

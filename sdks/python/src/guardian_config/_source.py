@@ -11,6 +11,7 @@ from ._credential import Credential
 from ._engine import Engine
 from ._errors import StartError, log
 from ._http import Channel, NodeError
+from ._patience import patient
 from ._settings import Settings, selects
 from ._signals import Signals
 from ._state import State
@@ -19,6 +20,11 @@ from ._work import Work, WorkCounters
 
 #: A shorter time without a leader, such as a move to another node, is no outage.
 OUTAGE_SECONDS = 5
+#: How long a use of old values waits for a silent node, and the bounds of the pause that follows.
+SILENCE_SECONDS = patient(1)
+PAUSE_SECONDS_MIN = 30
+PAUSE_SECONDS_MAX = 120
+CLOSED = "the client is closed"
 
 
 class Source:
@@ -33,11 +39,17 @@ class Source:
         self.before_read: Callable[[], None] | None = None
         #: Each is called when `is_stale` may have changed, and must neither block nor fail.
         self.outage_observers: list[Callable[[], None]] = []
+        #: Why the updates have ended on purpose, or None.
+        self._closure: str | None = None
+        self._has_warned_of_closure = False
 
     def selects(self, key: str) -> bool:
         return True
 
     def connection_error(self) -> str | None:
+        return self._closure or self.engine.faults.summary()
+
+    def cache_error(self) -> str | None:
         return None
 
     def is_stale(self) -> bool:
@@ -48,6 +60,7 @@ class Source:
         self.signals.observe(name, ok)
 
     def begin_work(self, signal: str, slow_after: float | None) -> Work:
+        self._warn_if_closed()
         self._take_part()
         return Work(self.work, signal, slow_after)
 
@@ -59,6 +72,13 @@ class Source:
 
     def close(self, crash: str | None = None) -> None:
         """Release what the source holds. `crash` is why the process ends, if that is a failure, and is not masked."""
+        self._note_closure(CLOSED)
+
+    def begin_serving(self, *, is_lifespan: bool) -> None:
+        """Undo `end_lifespan`, because another lifespan or a request has followed."""
+
+    def end_lifespan(self, crash: str | None = None) -> None:
+        """Prepare for an exit without hooks, which may or may not follow. `crash` is as for `close`."""
 
     def close_after_error(self) -> None:
         """Close while an exception is under way, which may or may not end the process."""
@@ -66,6 +86,16 @@ class Source:
 
     def _take_part(self) -> None:
         """Note that this process does work of its own."""
+
+    def _note_closure(self, words: str) -> None:
+        previous, self._closure = self._closure, words
+        if previous is None:
+            log.info("%s", words)
+
+    def _warn_if_closed(self) -> None:
+        if self._closure and not self._has_warned_of_closure:
+            self._has_warned_of_closure = True
+            log.warning("the configs are in use, but are not being updated: %s", self._closure)
 
 
 class ClusterSource(Source):
@@ -84,7 +114,11 @@ class ClusterSource(Source):
         return selects(self._settings.keys, self._settings.prefixes, key)
 
     def connection_error(self) -> str | None:
-        return self._stream.failure if self._stream.error or self.engine.state.source != "cluster" else None
+        is_cut_off = self._stream.error or self.engine.state.source != "cluster"
+        return super().connection_error() or (self._stream.failure if is_cut_off else None)
+
+    def cache_error(self) -> str | None:
+        return self._cache.error
 
     def is_stale(self) -> bool:
         lost_at = self._stream.lost_at
@@ -107,29 +141,30 @@ class ClusterSource(Source):
         pass
 
     def close(self, crash: str | None = None) -> None:
+        super().close()
+        self._release()
+
+    def _release(self) -> None:
         self.engine.is_closed = True
         self._stream.channel.close()
         _process.clients.discard(self)
 
-    def _fetch(self, *, is_start: bool) -> bool:
-        """Try to read one state: until the timeout at the start, and otherwise once from each node."""
+    def _fetch_first(self) -> None:
+        """Try to read one state, until the timeout."""
         deadline = time.monotonic() + self._settings.timeout
         attempts, count = 0, len(self._settings.servers)
-        while (now := time.monotonic()) < deadline and (is_start or attempts < count):
+        while (now := time.monotonic()) < deadline:
             share_end = now + (deadline - now) / max(count - attempts, 1)
-            read_end = deadline + self._grace_seconds() if is_start else share_end
             attempts += 1
             try:
-                with contextlib.closing(self._stream.states(share_end, read_end)) as states:
+                with contextlib.closing(self._stream.states(share_end, deadline + self._grace_seconds())) as states:
                     next(states)
-                return True
+                return
             except NodeError as error:
                 pause = self._stream.failed(error)
-                if error.retry == "never" or (error.retry == "later" and not is_start):
-                    break
-                if is_start:
-                    time.sleep(max(0, min(pause, deadline - time.monotonic())))
-        return False
+                if error.retry == "never":
+                    return
+                time.sleep(max(0, min(pause, deadline - time.monotonic())))
 
     def _grace_seconds(self) -> float:
         return 0 if self._settings.timeout_is_limit else GRACE_SECONDS
@@ -179,7 +214,9 @@ class OnDemandSource(ClusterSource):
     def start(self, max_age: float) -> None:
         self._max_age = max_age
         self._refreshing = threading.Lock()
-        self._first_state(lambda: self._fetch(is_start=True))
+        self._pause = 0.0
+        self._first_state(self._fetch_first)
+        self._serve_for(max_age)
         self._take()
         self.before_read = self._refresh
         _process.register(self)
@@ -190,17 +227,44 @@ class OnDemandSource(ClusterSource):
 
     def _refresh(self) -> None:
         # The monotonic clock may stand still while a serverless process is frozen.
-        if abs(time.time() - self._checked_at) < self._max_age or self.engine.is_closed:
+        if abs(time.time() - self._checked_at) < self._period:
             return
-        if not self.engine.callbacks.current() and self._refreshing.acquire(blocking=False):
+        if self.engine.is_closed:
+            self._warn_if_closed()
+        elif not self.engine.callbacks.current() and self._refreshing.acquire(blocking=False):
+            period = self._max_age
             try:
-                self._fetch(is_start=False)
-                self._take()
+                with self.engine.faults.caught("refresh"):
+                    period = max(period, self._revalidate())
+                    self._take()
+                    self.engine.faults.clear("refresh")
             finally:
+                self._serve_for(period)
                 self._refreshing.release()
 
-    def _take(self) -> None:
+    def _revalidate(self) -> float:
+        """Try to read one state, once from each node. Return the seconds in which no use may wait again."""
+        deadline = time.monotonic() + self._settings.timeout
+        for _ in self._settings.servers:
+            try:
+                with contextlib.closing(self._stream.states(deadline, deadline, silence=SILENCE_SECONDS)) as states:
+                    next(states)
+                self._pause = 0
+                break
+            except NodeError as error:
+                self._stream.failed(error)
+                if error.is_timeout or time.monotonic() >= deadline:
+                    self._pause = min(max(2 * self._pause, PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX)
+                    return self._pause
+                if error.retry in ("never", "later"):
+                    break
+        return 0
+
+    def _serve_for(self, seconds: float) -> None:
         self._checked_at = time.time()
+        self._period = seconds
+
+    def _take(self) -> None:
         self.engine.take(self._stream.state)
         self._notify_outage_observers()
         self.save()

@@ -15,7 +15,7 @@ DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 @dataclass(frozen=True, repr=False)
 class Document:
-    """The content of a config. It is text, so that no parser can change it for another."""
+    """The content of a config. It is one line of JSON, so that no parser can change it for another."""
 
     text: str
     secrets: tuple[str, ...] = ()
@@ -84,7 +84,9 @@ def overlay(stable: Documents, candidates: Iterable[Candidate]) -> dict[str, Doc
 def differing_keys(old: Documents, new: Documents) -> list[str]:
     if old == new:
         return []
-    return sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key))
+    # Unchanged documents are usually the same objects, which is much quicker to tell.
+    changed = [key for key, document in new.items() if old.get(key) is not document and old.get(key) != document]
+    return sorted([*changed, *(key for key in old if key not in new)])
 
 
 def is_flag_change(key: str, old: Documents, new: Documents) -> bool:

@@ -22,6 +22,7 @@ RESPONSE_SECONDS = patient(7)
 #: How long a stream that a node has accepted may outlast the default timeout of the start.
 GRACE_SECONDS = patient(2)
 LEADERLESS_STAY_SECONDS = 3
+WAIT_SECONDS_MIN = 0.05
 NO_STATE = "no state arrived in time"
 
 
@@ -73,17 +74,22 @@ class Stream:
         self.initial = state
         self.received = None
 
-    def states(self, head_deadline: float = math.inf, deadline: float = math.inf) -> Generator[State, None, None]:
-        """Yield the state after each complete event of one connection. It ends with a `NodeError`."""
+    def states(
+        self, head_deadline: float = math.inf, deadline: float = math.inf, *, silence: float = math.inf
+    ) -> Generator[State, None, None]:
+        """Yield the state after each complete event of one connection. It ends with a `NodeError`.
+
+        `silence` is the most seconds that any one step may wait for the node.
+        """
         instance = self.instance
         self._credential.reload()
-        with self._credential.send(self.channel, self._request(instance, head_deadline)) as response:
+        with self._credential.send(self.channel, self._request(instance, _within(silence, head_deadline))) as response:
             _require_event_stream(response)
             self.report_version = report_version(response)
             if instance == self.instance:
                 self.is_open = True
                 try:
-                    yield from self._read(response, deadline)
+                    yield from self._read(response, deadline, silence)
                 finally:
                     self.is_open = False
         raise NodeError("the stream has ended")
@@ -114,7 +120,7 @@ class Stream:
         self._position += 1
         return backoff(self._failures)
 
-    def _request(self, instance: str, deadline: float) -> Request:
+    def _request(self, instance: str, seconds_max: float) -> Request:
         settings = self._settings
         headers = {"Accept": "text/event-stream", "Guardian-Instance": instance, "Last-Event-ID": self.state.event_id}
         timeout = RESPONSE_SECONDS
@@ -122,12 +128,14 @@ class Stream:
             # A node that hangs must leave the others a share of the start. Each round is more patient.
             timeout = min(timeout, settings.timeout / self._count * (1 + self._failures // self._count))
         present = {name: value for name, value in headers.items() if value}
-        return Request(self.node, "GET", watch_path(settings), _within(timeout, deadline), None, present)
+        return Request(
+            self.node, "GET", watch_path(settings), max(min(timeout, seconds_max), WAIT_SECONDS_MIN), None, present
+        )
 
-    def _read(self, response: HTTPResponse, deadline: float) -> Iterator[State]:
+    def _read(self, response: HTTPResponse, deadline: float, silence: float) -> Iterator[State]:
         began = time.monotonic()
         heartbeat_ms = header_number(response, "Guardian-Heartbeat-Ms", 15_000)
-        self._expect_heartbeat(heartbeat_ms, deadline)
+        self._expect_heartbeat(heartbeat_ms, deadline, silence)
         draft = None
         for event in _events(response, deadline):
             if event.get("event") not in ("state", "heartbeat"):
@@ -135,7 +143,7 @@ class Stream:
             data = parse_event(event["data"])
             revision = expect(int, data["revision"])
             heartbeat_ms = data.get("heartbeat_ms", heartbeat_ms)
-            self._expect_heartbeat(heartbeat_ms, deadline)
+            self._expect_heartbeat(heartbeat_ms, deadline, silence)
             age = time.monotonic() - began
             if event["event"] == "state":
                 if draft is None or data.get("full"):
@@ -164,8 +172,8 @@ class Stream:
             self.lost_at = time.monotonic()
             self.on_loss()
 
-    def _expect_heartbeat(self, interval_ms: int, deadline: float) -> None:
-        self.channel.set_timeout(_within(2 * interval_ms / 1000 + 3, deadline))
+    def _expect_heartbeat(self, interval_ms: int, deadline: float, silence: float) -> None:
+        self.channel.set_timeout(_within(min(2 * interval_ms / 1000 + 3, silence), deadline))
 
     def _avoid(self, defect: str, is_present: bool, *, may_stay: bool = True) -> None:
         """Leave a node with this defect, unless all others have been tried since it was first seen."""
@@ -211,7 +219,7 @@ def _require_event_stream(response: HTTPResponse) -> None:
 
 
 def _within(seconds: float, deadline: float) -> float:
-    return max(min(seconds, deadline - time.monotonic()), 0.05)
+    return max(min(seconds, deadline - time.monotonic()), WAIT_SECONDS_MIN)
 
 
 def _events(response: HTTPResponse, deadline: float) -> Iterator[dict[str, str]]:

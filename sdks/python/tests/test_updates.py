@@ -1,0 +1,134 @@
+"""Updates go on after faults and lifespans, or else the status and the log say why not."""
+
+import asyncio
+import tempfile
+import unittest
+from unittest import mock
+
+from node import Node
+from support import PATIENCE_SECONDS, eventually
+
+from guardian_config import ASGIMiddleware, open_guardian
+
+
+async def no_lifespan(scope, receive, send):
+    pass
+
+
+class Updates(unittest.TestCase):
+    def start(self, **options):
+        self.node = Node()
+        self.addCleanup(self.node.server_close)
+        self.addCleanup(self.node.shutdown)
+        self.node.report_after_ms = 250
+        self.node.publish(1)
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.patch("guardian_config._faults.RESTART_SECONDS", 0.01)
+        self.patch("guardian_config._live.CLOSE_SECONDS", PATIENCE_SECONDS)
+        self.patch("guardian_config._source.SILENCE_SECONDS", PATIENCE_SECONDS)
+
+        self.guardian = open_guardian(
+            servers=self.node.url, project="p", token="t", timeout=PATIENCE_SECONDS, cache_dir=folder.name, **options
+        )
+        self.addCleanup(self.guardian.close)
+        self.value = self.guardian.bind("k", int)
+
+    def patch(self, name, value):
+        patcher = mock.patch(name, value)
+        patcher.start()
+        self.addCleanup(patcher.stop)
+
+    def error(self):
+        return self.guardian.status().connection_error
+
+    def check_change(self, value):
+        self.node.publish(value)
+        eventually(self.value.get, value)
+
+    def asgi(self, kind):
+        middleware = ASGIMiddleware(no_lifespan, self.guardian)
+        asyncio.run(middleware({"type": kind}, mock.AsyncMock(), mock.AsyncMock()))
+
+    def test_each_thread_names_its_fault_and_goes_on(self):
+        self.start(health=lambda: True)
+        for value, (thread, function, error) in enumerate(
+            (
+                ("stream", "_stream.parse_event", MemoryError),
+                ("changes", "_engine.Engine._try", asyncio.CancelledError),
+                ("reports", "_work.WorkCounters.report", MemoryError),
+                ("health", "_ledger.Ledger.check_passed", MemoryError),
+            ),
+            2,
+        ):
+            words = f"guardian {thread} has failed, and will try again: {error.__name__}"
+            with self.assertLogs("guardian_config", "ERROR") as logs:
+                with mock.patch(f"guardian_config.{function}", side_effect=error):
+                    self.node.publish(value)
+                    eventually(self.error, words)
+                eventually(lambda: (self.value.get(), self.error()), (value, None))
+            self.assertEqual([record.getMessage() for record in logs.records], [words])
+
+    def test_a_fault_of_a_refresh_does_not_reach_the_reader(self):
+        self.start(max_age=0.001)
+        with mock.patch("guardian_config._stream.parse_event", side_effect=MemoryError):
+            eventually(lambda: (self.value.get(), "MemoryError" in str(self.error())), (1, True))
+        self.check_change(2)
+        self.assertIsNone(self.error())
+
+    def test_a_cache_that_lacks_memory_stops_no_change(self):
+        self.start(max_age=0.001)
+        with self.assertLogs("guardian_config", "WARNING") as logs:
+            with mock.patch("os.fsync", side_effect=MemoryError):
+                self.check_change(2)
+                self.check_change(3)
+            self.assertRegex(self.guardian.status().cache_error, "cannot write the cache /.*json: MemoryError")
+            self.check_change(4)
+        self.assertEqual((len(logs.records), self.guardian.status().cache_error), (1, None))
+
+    def test_a_silent_node_is_asked_after_growing_pauses(self):
+        clock = mock.Mock(return_value=0)
+        self.patch("guardian_config._source.time.time", clock)
+        self.start(max_age=1)
+
+        def waits_after(seconds):
+            clock.return_value += seconds
+            with mock.patch.object(stream, "states", wraps=stream.states) as states:
+                self.value.get()
+            return states.called
+
+        stream = self.guardian._source._stream
+        for pauses in ((30, 60, 120, 120), (30,)):
+            self.node.is_silent = True
+            with mock.patch("guardian_config._source.SILENCE_SECONDS", 0):
+                self.assertTrue(waits_after(1))
+                for pause in pauses:
+                    self.assertEqual((waits_after(pause - 1), waits_after(1)), (False, True))
+            self.assertIn("timed out", self.error())
+            self.node.is_silent = False
+            self.assertEqual((waits_after(120), self.error()), (True, None))
+
+    def test_the_client_goes_on_if_a_request_or_a_lifespan_follows(self):
+        self.start()
+        for value, kind in enumerate(("http", "lifespan"), 2):
+            eventually(lambda: len(self.node.fleet), 1)
+            self.asgi("lifespan")
+            self.assertIn("closed", self.error())
+            eventually(lambda: self.node.fleet, {})
+            self.asgi(kind)
+            self.check_change(value)
+
+        for _ in range(3):
+            self.asgi("lifespan")
+        self.check_change(4)
+        eventually(lambda: (len(self.node.fleet), len(self.node.reports), self.error()), (1, 3, None))
+
+    def test_a_client_that_the_application_has_closed_stays_closed_and_says_so(self):
+        self.start()
+        with self.assertLogs("guardian_config", "INFO") as logs:
+            self.guardian.close()
+            for kind in ("lifespan", "lifespan", "http", "http"):
+                self.asgi(kind)
+            self.guardian.close()
+        self.assertEqual([record.levelname for record in logs.records], ["INFO", "WARNING"])
+        self.assertEqual(self.error(), "the client is closed")
