@@ -22,15 +22,21 @@ import {
   type State,
   StateBuilder,
 } from './state.js';
-import { SerialTask } from './time.js';
+import { SerialTask } from './task.js';
 
 const FILE_NAME = /^node-[\da-f]+\.json$/;
 const WRITE_ATTEMPTS_MAX = 3;
+/** The file is written in pieces of about this length, so that it is never in memory as a whole. */
+const PIECE_LENGTH = 256 * 1024;
 const WITHHELD = 'the cache has no configs with secret values, unless the option cacheSecrets is set';
 
 export class Cache {
+  /** The path and the cause of a failed write, until one succeeds. */
+  lastError: string | undefined;
   readonly #owner: object;
-  readonly #task = new SerialTask(() => this.#write());
+  readonly #task: SerialTask;
+  /** The file that this client wrote last. It is not read again while it has this stamp. */
+  #written: { readonly stamp: string | undefined; readonly bound: Configs } | undefined;
   #configs: Configs | undefined;
   /** The result of the one search for the file of an earlier list of servers. */
   #predecessor: Promise<string | undefined> | undefined;
@@ -44,6 +50,7 @@ export class Cache {
     const { servers, project, environment, labels, keys, prefixes } = settings;
     const selection = { keys: keys.toSorted(), prefixes: prefixes.toSorted() };
     this.#owner = { servers: servers.toSorted(), project, environment, service: labels.service ?? '', ...selection };
+    this.#task = new SerialTask('guardian-cache', log, () => this.#write());
   }
 
   /** Fails with the reason why there is no usable cache. */
@@ -62,10 +69,10 @@ export class Cache {
     return (await this.#readBound()).get(key);
   }
 
-  /** Writes in the background, if anything differs from the last time. */
+  /** Writes in the background, if anything differs from the last time, or if that write has failed. */
   save(configs: Configs, revision: number, boundKeys: readonly string[]): void {
     const hasSameConfigs = this.#configs && changedKeys(this.#configs, configs).length === 0;
-    if (hasSameConfigs && isDeepStrictEqual(this.#boundKeys, boundKeys)) return;
+    if (!this.lastError && hasSameConfigs && isDeepStrictEqual(this.#boundKeys, boundKeys)) return;
     this.#boundKeys = boundKeys;
     this.#configs = configs;
     this.#revision = revision;
@@ -77,22 +84,40 @@ export class Cache {
   }
 
   async #write(): Promise<void> {
-    let temporary: string | undefined;
+    let path = '';
     try {
-      const path = this.#path();
+      path = this.#path();
       await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-      temporary = `${path}.${randomUUID()}.tmp`;
+      await this.#replace(path);
+      // The predecessor's text is as large as the state.
+      this.#predecessor = Promise.resolve(undefined);
+      this.lastError = undefined;
+      this.log.resolve('cache');
+    } catch (error) {
+      this.lastError = this.log.reason(`cannot write the cache${path && ` ${path}`}: ${messageOf(error)}`);
+      this.log.warnOnce('cache', this.lastError);
+    }
+  }
+
+  async #replace(path: string): Promise<void> {
+    const temporary = `${path}.${randomUUID()}.tmp`;
+    try {
       for (let attempt = 1; ; attempt++) {
         const before = await stampOf(path);
-        await writeFile(temporary, this.#text(await this.#readBound()), { mode: 0o600, flag: 'wx', flush: true });
+        const { bound, texts } = this.#content(await this.#readBound());
+        await writeFile(temporary, inPieces(texts), { mode: 0o600, flag: 'wx', flush: true });
+        const stamp = await stampOf(temporary);
         // Another process may have saved newer bound versions meanwhile.
-        if (attempt === WRITE_ATTEMPTS_MAX || before === (await stampOf(path))) break;
+        if (attempt === WRITE_ATTEMPTS_MAX || before === (await stampOf(path))) {
+          await rename(temporary, path);
+          this.#written = { stamp, bound };
+          return;
+        }
         await rm(temporary);
       }
-      await rename(temporary, path);
     } catch (error) {
-      this.log.warnOnce('cache', `cannot write the cache: ${messageOf(error)}`);
-      if (temporary) await rm(temporary).catch(() => undefined);
+      await rm(temporary).catch(() => undefined);
+      throw error;
     }
   }
 
@@ -126,7 +151,11 @@ export class Cache {
 
   /** Parses only the first line, which ends before the state. In an older file of one line, all configs count. */
   async #readBound(): Promise<Configs> {
-    const text = await this.#read(this.#path()).catch(() => '');
+    const path = this.#path();
+    const written = this.#written;
+    if (written?.stamp && written.stamp === (await stampOf(path))) return written.bound;
+
+    const text = await this.#read(path).catch(() => '');
     const end = text.indexOf('\n,');
     const file = end < 0 ? parseFile(text, 'put') : parseFile(`${text.slice(0, end)}}`, 'bound');
     if (!file || !this.#fits(file.owner)) return new Map();
@@ -134,20 +163,22 @@ export class Cache {
   }
 
   /** The documents are JSON already. Parsing all of them for each change would block the event loop. */
-  #text(earlierBound: Configs): string {
-    const bound = [];
+  #content(earlierBound: Configs): { bound: Configs; texts: string[] } {
+    const bound = new Map<string, Config>();
     const put = [];
     const errors = [];
     for (const [key, config] of this.#configs ?? []) {
       const lastBound = this.#boundKeys.includes(key) ? config : earlierBound.get(key);
-      if (lastBound && allowsFallback(config)) bound.push(withField({ key }, 'content', lastBound.json));
+      if (lastBound && allowsFallback(config)) bound.set(key, lastBound);
 
       const { json, secrets, isFlag } = config;
       if (secrets.length > 0 && !this.settings.cacheSecrets) errors.push({ key, detail: WITHHELD });
-      else put.push(withField({ key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, 'content', json));
+      else put.push({ fields: { key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, json });
     }
-    const head = withField({ owner: this.#owner, revision: this.#revision, errors }, 'bound', `[${bound.join()}]`);
-    return `${head.slice(0, -1)}\n,"put":[${put.join()}]}`;
+
+    const head = openField({ owner: this.#owner, revision: this.#revision, errors }, 'bound');
+    const boundEntries = [...bound].map(([key, { json }]) => ({ fields: { key }, json }));
+    return { bound, texts: [head, ...arrayOf(boundEntries), '\n,"put":', ...arrayOf(put), '}'] };
   }
 
   /** Throws if the user has no home folder. */
@@ -171,14 +202,33 @@ async function newestFirst(folder: string): Promise<string[]> {
   return files.sort((a, b) => b.writtenAt - a.writtenAt).map(({ path }) => path);
 }
 
-function withField(fields: object, name: string, json: string): string {
-  return `${JSON.stringify(fields).slice(0, -1)},"${name}":${json}}`;
+/** The JSON of an object, up to the value of one more field. */
+function openField(fields: object, name: string): string {
+  return `${JSON.stringify(fields).slice(0, -1)},"${name}":`;
+}
+
+function arrayOf(entries: { fields: object; json: string }[]): string[] {
+  const texts = entries.flatMap(({ fields, json }, at) => [at > 0 ? ',' : '', openField(fields, 'content'), json, '}']);
+  return ['[', ...texts, ']'];
+}
+
+/** Joins short texts, because each piece costs a system call. A long one is not copied. */
+function* inPieces(texts: string[]): Generator<string> {
+  let piece = '';
+  for (const text of texts) {
+    if (piece.length + text.length > PIECE_LENGTH) {
+      yield piece;
+      piece = '';
+    }
+    piece += text;
+  }
+  yield piece;
 }
 
 /** A text that changes when the file is replaced. */
 async function stampOf(path: string): Promise<string | undefined> {
   const file = await stat(path).catch(() => undefined);
-  return file && `${file.ino}:${file.mtimeMs}`;
+  return file && `${file.ino}:${file.mtimeMs}:${file.size}`;
 }
 
 function parseFile(text: string, field: 'put' | 'bound'): { owner: unknown; state: State } | undefined {

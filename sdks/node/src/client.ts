@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Bindings, Callback, Cell } from './bindings.js';
-import { Connection } from './connection.js';
+import { Connection, USED_AFTER_CLOSE } from './connection.js';
 import type {
   Binding,
   BindOptions,
@@ -16,11 +16,18 @@ import type {
 import type { Instance } from './instance.js';
 import { isObject } from './json.js';
 import { GuardianError, messageOf } from './log.js';
-import { type Middleware, type MiddlewareOptions, RequestTimer } from './middleware.js';
+import { isUpgrade, type Middleware, type MiddlewareOptions, RequestTimer } from './middleware.js';
 import { rejectedKeys } from './report.js';
 import { contract, freeze, type Frozen, isStandard, type Schema } from './schema.js';
 import { isSelected, type Selection } from './settings.js';
 import { keepAlive } from './time.js';
+
+/**
+ * Each bundle of an application may have its own copy of this package, and all copies share this symbol. So what the
+ * flag provider uses of an instance must stay compatible between releases.
+ */
+const INSTANCE = Symbol.for('guardian-config-sdk.instance');
+const CLOSED = 'the client is closed';
 
 /** Where a client gets its configs, and which ones. */
 interface Origin {
@@ -34,17 +41,24 @@ export class Client implements GuardianClient {
   readonly #origin: Origin;
   readonly #connection: Connection | undefined;
   readonly #bound: Binding<unknown>[] = [];
+  readonly #onClose: (() => void) | undefined;
+  #isClosed = false;
 
-  constructor(instance: Instance, origin: Origin) {
+  constructor(instance: Instance, origin: Origin, onClose?: () => void) {
+    this.#onClose = onClose;
     this.#instance = instance;
     this.#origin = origin;
     this.#connection = origin instanceof Connection ? origin : undefined;
   }
 
   static instanceOf(guardian: Guardian): Instance {
-    if (!(guardian instanceof Client))
-      throw new TypeError('expected the awaited result of openGuardian or fakeGuardian');
-    return guardian.#instance;
+    const instance = (guardian as Partial<Client> | undefined)?.[INSTANCE]?.();
+    if (!instance) throw new TypeError('expected the awaited result of openGuardian or fakeGuardian');
+    return instance;
+  }
+
+  [INSTANCE](): Instance {
+    return this.#instance;
   }
 
   async bind<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Binding<Frozen<T>>> {
@@ -78,7 +92,8 @@ export class Client implements GuardianClient {
       revision: this.#instance.bindings.revision,
       source: this.#origin.source,
       fromCache: this.#origin.source === 'cache',
-      connectionError: this.#connection?.stream.lastError,
+      connectionError: this.#isClosed ? CLOSED : (this.#instance.log.fault ?? this.#connection?.stream.lastError),
+      cacheError: this.#connection?.cacheError,
       rejectedKeys: Object.fromEntries(rejectedKeys(this.#instance, this.#connection?.health)),
       rejectedCandidates: Object.fromEntries(this.#instance.rejectedCandidates),
     };
@@ -93,7 +108,7 @@ export class Client implements GuardianClient {
   }
 
   async job<T>(run: () => T | PromiseLike<T>): Promise<T> {
-    const renewal = this.#connection?.refresh();
+    const renewal = this.#prepareWork();
     if (renewal) await renewal;
     return this.#instance.work.job(run);
   }
@@ -101,8 +116,9 @@ export class Client implements GuardianClient {
   middleware({ slowMs = 1000 }: MiddlewareOptions = {}): Middleware {
     this.#instance.work.isUsed = true;
     return (request, response, next) => {
-      const handle = () => new RequestTimer(this.#instance, request, response, slowMs).run(next);
-      const renewal = this.#connection?.refresh();
+      const handle = () =>
+        isUpgrade(request) ? next() : new RequestTimer(this.#instance, request, response, slowMs).run(next);
+      const renewal = this.#prepareWork();
       return renewal ? renewal.then(handle) : handle();
     };
   }
@@ -120,7 +136,17 @@ export class Client implements GuardianClient {
   }
 
   async close(): Promise<void> {
+    if (!this.#isClosed) {
+      this.#isClosed = true;
+      this.#onClose?.();
+      this.#instance.log.info(CLOSED);
+    }
     await this.#connection?.close();
+  }
+
+  #prepareWork(): Promise<void> | undefined {
+    if (this.#isClosed) this.#instance.log.warnOnce('closed', USED_AFTER_CLOSE);
+    return this.#connection?.refresh();
   }
 
   #checkRead(key: string, schema: Schema<unknown>): void {

@@ -17,6 +17,8 @@ const CACHE_READ_MS = 10_000;
 /** How long a stream that a node has accepted may outlast the default timeout of the start. */
 const GRACE_MS = patient(2000);
 
+export const USED_AFTER_CLOSE = 'the client is used after it was closed, so its values no longer change';
+
 export abstract class Connection {
   source: Source = 'cluster';
   health: HealthMonitor | undefined;
@@ -44,6 +46,10 @@ export abstract class Connection {
 
   get selection(): Selection {
     return this.settings;
+  }
+
+  get cacheError(): string | undefined {
+    return this.#cache.lastError;
   }
 
   /** Gives the instance its first state, from a node or from the cache. */

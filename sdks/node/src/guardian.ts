@@ -38,7 +38,10 @@ export interface Guardian {
     options?: MiddlewareOptions,
   ): (request: Request, response: Response) => void;
 
-  /** With `maxAgeMs`, renews older values; otherwise it does nothing. It never fails: the old values then stay. */
+  /**
+   * With `maxAgeMs`, renews older values; otherwise it does nothing. It never fails: after a failure, or 1 s of a
+   * node's silence, the old values stay.
+   */
   refresh(): Promise<void>;
 
   /**
@@ -118,8 +121,10 @@ export interface Status {
   readonly revision: number;
   /** Whether the client has started from its cache, and no node has answered since. */
   readonly fromCache: boolean;
-  /** The last failure of the connection, until a node answers again. */
+  /** The last failure of the connection or of a task of the SDK, until it works again, or that the client is closed. */
   readonly connectionError: string | undefined;
+  /** The path and the cause of a failed write of the cache, until one succeeds. Changes still arrive. */
+  readonly cacheError?: string | undefined;
   /** The reasons for the stable configs that are rejected or cannot be read, by key. */
   readonly rejectedKeys: Readonly<Record<string, string>>;
   /** The reasons for the rejected candidates, by the number of their change request. */

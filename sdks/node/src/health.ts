@@ -3,7 +3,8 @@
 import type { Instance, RunningCandidate } from './instance.js';
 import { messageOf } from './log.js';
 import type { GuardianOptions } from './settings.js';
-import { APPLICATION_MS, SerialTask, within } from './time.js';
+import { SerialTask } from './task.js';
+import { APPLICATION_MS, within } from './time.js';
 
 const INTERVAL_MS = 1000;
 const START_MS = 60_000;
@@ -23,13 +24,15 @@ export class HealthMonitor {
   #checkedGeneration: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  readonly #task = new SerialTask(() => this.#run());
+  readonly #task: SerialTask;
 
   constructor(
     private readonly instance: Instance,
     private readonly health: NonNullable<GuardianOptions['health']>,
     private readonly onNews: () => void,
-  ) {}
+  ) {
+    this.#task = new SerialTask('guardian-health', instance.log, () => this.#run());
+  }
 
   check(): Promise<void> {
     return this.#task.request();

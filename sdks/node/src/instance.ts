@@ -17,7 +17,7 @@ import {
   overlay,
   type State,
 } from './state.js';
-import { SerialTask } from './time.js';
+import { SerialTask } from './task.js';
 import { KeyUsage } from './usage.js';
 import { WorkMeter } from './work.js';
 
@@ -65,12 +65,13 @@ export class Instance {
   #takesCandidates = true;
   #hasNews = false;
   #isClosed = false;
-  readonly #task = new SerialTask(() => this.#take(this.#state));
+  readonly #task: SerialTask;
 
   constructor(readonly log: Log) {
     this.bindings = new Bindings(log);
     this.signals = new Signals(log);
     this.work = new WorkMeter(this.signals);
+    this.#task = new SerialTask('guardian-changes', log, () => this.#takeNewest());
   }
 
   /** The revision of the stable configs that the application runs. */
@@ -81,7 +82,7 @@ export class Instance {
   /** Resolves when this state or a newer one has been tried. */
   offer(state: State): Promise<void> {
     const isHeartbeat = state.stable === this.#state.stable && this.#takesCandidates;
-    if (!isHeartbeat) this.log.mask.learn(state);
+    if (!isHeartbeat) this.log.mask.learn(state, new Set([...this.bindings.cells].map(({ key }) => key)));
     this.#hasNews ||= !isHeartbeat;
     this.#state = state;
     this.#takesCandidates = true;
@@ -256,6 +257,20 @@ export class Instance {
   #reconsider(): void {
     this.#hasNews = true;
     void this.#task.request();
+  }
+
+  async #takeNewest(): Promise<void> {
+    try {
+      await this.#take(this.#state);
+    } catch (error) {
+      // The next run takes the whole state again.
+      this.#hasNews = true;
+      this.#candidateOnTrial = undefined;
+      this.isTryingStable = false;
+      this.bindings.isChanging = false;
+      this.pending.clear();
+      throw error;
+    }
   }
 
   async #take(state: State): Promise<void> {

@@ -12,6 +12,11 @@ import type { StreamListener } from './stream.js';
 import { atMost, keepAlive, patient } from './time.js';
 
 const ANNOUNCE_MS = patient(1000);
+/** Longer than the shutdown of another client can keep the process alive. */
+const RESUME_MS = 2000;
+const RESUMED =
+  'the process goes on after its event loop was empty, so the client has left the fleet and gets only stable ' +
+  'configs. In serverless code, set the option maxAgeMs';
 
 export class LiveConnection extends Connection {
   readonly #reporter: Reporter;
@@ -41,11 +46,11 @@ export class LiveConnection extends Connection {
       this.#reporter.reportChange();
     };
     this.#stopWatching = watchProcess({
-      drained: () => void this.close(),
+      drained: () => void this.#prepareExit(),
       exiting: (crash) => this.#reporter.closeBlocking(crash && instance.log.reason(crash)),
-      forked: () => this.#becomeSupervisor(),
+      forked: () => this.#becomeReader(),
     });
-    if (hasWorkers()) this.#becomeSupervisor();
+    if (hasWorkers()) this.#becomeReader();
   }
 
   refresh(): undefined {
@@ -76,8 +81,25 @@ export class LiveConnection extends Connection {
     return (this.#departure ??= this.#leaveFleet());
   }
 
-  /** The primary of a cluster serves no request, so it would pass any candidate. It keeps getting stable configs. */
-  #becomeSupervisor(): void {
+  /** An empty event loop need not be the end: a serverless runtime may wait for one, and then take the next call. */
+  async #prepareExit(): Promise<void> {
+    if (this.#departure) return;
+    this.reading.abort();
+    await keepAlive(this.leave());
+    setTimeout(() => this.#resume(), RESUME_MS).unref();
+  }
+
+  /** The client does not join the fleet again, because each new shutdown would delay the exit once more. */
+  #resume(): void {
+    if (this.#closed) return;
+    this.instance.log.warn(RESUMED);
+    this.#becomeReader();
+    this.reading = new AbortController();
+    this.connect({ state: () => undefined, failed: () => undefined });
+  }
+
+  /** Gets only stable configs from now on. The primary of a cluster serves no request, and would pass any candidate. */
+  #becomeReader(): void {
     this.stream.dropInstanceId();
     this.instance.dropCandidates();
     void this.leave();
@@ -86,7 +108,10 @@ export class LiveConnection extends Connection {
   async #leaveFleet(): Promise<void> {
     const crash = crashOf(process.exitCode);
     this.health?.close();
-    await this.#reporter.close(crash && this.instance.log.reason(crash));
+    const { log } = this.instance;
+    await this.#reporter
+      .close(crash && log.reason(crash))
+      .catch((error: unknown) => log.noteFault('guardian-shutdown', error));
     this.#stopWatching();
     this.slot.release();
   }

@@ -7,6 +7,7 @@ import { SecretMask } from './mask.js';
 const REASON_BYTES_MAX = 500;
 /** A long reason keeps its start, which says what failed, and its end, which says why. */
 const REASON_PART_BYTES = 240;
+const ERROR_MARK = Symbol.for('guardian-config-sdk.error');
 
 /** Receives warnings. `console`, pino and winston fit. */
 export interface Logger {
@@ -18,6 +19,17 @@ export interface Logger {
 /** A failure of the SDK. Its message is masked, and it has no `cause`, which could quote a secret value. */
 export class GuardianError extends Error {
   override readonly name = 'GuardianError';
+
+  static {
+    Object.defineProperty(this.prototype, ERROR_MARK, { value: true });
+    // Each bundle of an application may have its own copy of this class.
+    Object.defineProperty(this, Symbol.hasInstance, {
+      value(this: unknown, error: unknown): boolean {
+        if (this === GuardianError) return isObject(error) && ERROR_MARK in error;
+        return Function.prototype[Symbol.hasInstance].call(this, error);
+      },
+    });
+  }
 }
 
 /** Writes to standard error if `NODE_DEBUG` has `guardian`. */
@@ -29,12 +41,22 @@ const STANDARD_ERROR: Logger = { warn: (message) => console.warn(message) };
 export class Log {
   readonly mask = new SecretMask();
   readonly #topics = new Set<string>();
+  readonly #faults = new Map<string, string>();
 
   constructor(private readonly logger: Logger = STANDARD_ERROR) {}
 
-  /** One masked line that fits into a report. */
+  /** The unexpected error of a task that has not worked since. */
+  get fault(): string | undefined {
+    return [...this.#faults.values()][0];
+  }
+
+  /** One masked line that fits into a report. It never fails, because the handlers of errors call it. */
   reason(text: string): string {
-    return oneLine(this.mask.apply(text));
+    try {
+      return oneLine(this.mask.apply(text));
+    } catch {
+      return 'a message is withheld, because its secret values cannot be masked';
+    }
   }
 
   info(text: string): void {
@@ -52,9 +74,17 @@ export class Log {
     this.warn(text);
   }
 
+  /** Logs an unexpected error, and keeps it for the status. The task's name is the topic. */
+  noteFault(task: string, error: unknown): void {
+    const text = this.reason(`the task ${task} has failed: ${messageOf(error)}`);
+    this.#faults.set(task, text);
+    this.warnOnce(task, text);
+  }
+
   /** Ends a topic, so that its next failure is logged again. */
   resolve(topic: string): void {
     this.#topics.delete(topic);
+    this.#faults.delete(topic);
   }
 
   #write(level: keyof Logger, text: string): void {

@@ -4,7 +4,6 @@ import { isObject, parseJson } from './json.js';
 import type { Config, State } from './state.js';
 
 const VERSIONS_MAX = 16;
-const DELETED_KEYS_MAX = 1024;
 /** Parts of a value are masked from this length on, because programs shorten what they quote. */
 const PART_LENGTH = 6;
 
@@ -13,20 +12,26 @@ const hasSecrets = (config?: Config) => Boolean(config?.secrets.length);
 export class SecretMask {
   readonly #versions = new Map<string, Config[]>();
 
-  /** Remembers the configs of a state, from the first secret value on. */
-  learn({ stable, candidates }: State): void {
+  /**
+   * Remembers the configs of a state, from the first secret value on. An earlier version without secret values stays
+   * only if its key is bound, because the application cannot quote the others.
+   */
+  learn({ stable, candidates }: State, boundKeys: ReadonlySet<string>): void {
     const configs = [...stable, ...[...candidates.values()].flatMap(({ changes }) => [...changes])];
     if (this.#versions.size === 0 && !configs.some(([, config]) => hasSecrets(config))) return;
-    if (this.#versions.size > configs.length + DELETED_KEYS_MAX) {
-      for (const [key, versions] of this.#versions) {
-        if (!stable.has(key) && !versions.some(hasSecrets)) this.#versions.delete(key);
-      }
-    }
+
     for (const [key, config] of configs) {
       const known = this.#versions.get(key) ?? [];
       if (!config || config === known[0]) continue;
       const others = known.filter((other) => other.json !== config.json);
       this.#versions.set(key, [config, ...others].slice(0, VERSIONS_MAX));
+    }
+
+    const current = new Set(configs.map(([, config]) => config));
+    for (const [key, versions] of this.#versions) {
+      const kept = versions.filter((config) => boundKeys.has(key) || current.has(config) || hasSecrets(config));
+      if (kept.length > 0) this.#versions.set(key, kept);
+      else this.#versions.delete(key);
     }
   }
 

@@ -21,6 +21,7 @@ const PROBE_AGENTS = [
   'guardian-health/',
 ];
 const PROBE = new RegExp(`^(?:${PROBE_AGENTS.join('|')})`);
+const SWITCHING_PROTOCOLS = 101;
 
 export interface MiddlewareOptions {
   /** A response that begins later is bad in the signal `http_slow`. Default: 1000. */
@@ -32,6 +33,11 @@ export type Middleware = (request: IncomingMessage, response: ServerResponse, ne
 interface Meters {
   readonly work: WorkMeter;
   readonly signals: Signals;
+}
+
+/** A WebSocket library passes its requests through the middleware with a response that it never sends. */
+export function isUpgrade(request: Partial<IncomingMessage>): boolean {
+  return ('upgrade' in request && request.upgrade === true) || request.method === 'CONNECT';
 }
 
 /** Counts one request, once. */
@@ -53,8 +59,7 @@ export class RequestTimer {
     this.#work = PROBE.test(request.headers?.['user-agent'] ?? '') ? undefined : meters.work.begin(slowMs);
     // In HTTP/2, the socket says nothing about one request.
     this.#socket = request.httpVersionMajor === 1 ? request.socket : undefined;
-    // A WebSocket library passes its requests through the middleware with a response that it never sends.
-    if (response.headersSent || ('upgrade' in request && request.upgrade)) this.#start(outcomeOf(response));
+    if (response.headersSent) this.#start(outcomeOf(response));
     // The caller may have left during an earlier middleware.
     if (response.destroyed) this.#close();
   }
@@ -66,7 +71,8 @@ export class RequestTimer {
     const writeHead = response.writeHead.bind(response) as (...parameters: unknown[]) => ServerResponse;
     response.writeHead = (...parameters: unknown[]) => {
       const result = writeHead(...parameters);
-      this.#start(outcomeOf(response));
+      if (response.statusCode === SWITCHING_PROTOCOLS) this.#abandon();
+      else this.#start(outcomeOf(response));
       return result;
     };
     response.on('close', () => this.#close());
@@ -96,9 +102,13 @@ export class RequestTimer {
     } else if (this.#outcome) {
       this.#end(true);
     } else {
-      this.#hasEnded = true;
-      if (this.#work) this.meters.work.abandon(this.#work);
+      this.#abandon();
     }
+  }
+
+  #abandon(): void {
+    this.#hasEnded = true;
+    if (this.#work) this.meters.work.abandon(this.#work);
   }
 
   /**

@@ -1,14 +1,24 @@
 /** The link to the cluster for serverless code: nothing runs between uses, and a use of old values renews them. */
 
-import { Connection } from './connection.js';
+import { Connection, USED_AFTER_CLOSE } from './connection.js';
 import type { Instance } from './instance.js';
 import type { Settings } from './settings.js';
 import type { StreamListener } from './stream.js';
-import { keepAlive, within } from './time.js';
+import { DeadlineError, keepAlive, patient, SilenceTimer, within } from './time.js';
+
+const TASK = 'guardian-refresh';
+/** A use has good values, so it waits only briefly for better ones. */
+const SILENCE_MS = patient(1000);
+const PAUSE_MS = 30_000;
+const PAUSE_MAX_MS = 120_000;
 
 export class OnDemandConnection extends Connection {
   /** On the wall clock, because the steady one may stand still while the process is frozen. */
   #checkedAt = 0;
+  /** How long after `#checkedAt` no use asks a node. */
+  #validMs: number;
+  /** The attempts that have ended at a deadline since the last success. */
+  #timeouts = 0;
   #renewal: Promise<void> | undefined;
   #isClosed = false;
 
@@ -18,6 +28,7 @@ export class OnDemandConnection extends Connection {
     private readonly maxAgeMs: number,
   ) {
     super(settings, instance);
+    this.#validMs = maxAgeMs;
   }
 
   override async start(signal?: AbortSignal): Promise<void> {
@@ -27,14 +38,15 @@ export class OnDemandConnection extends Connection {
   }
 
   refresh(): Promise<void> | undefined {
-    const isFresh = Math.abs(Date.now() - this.#checkedAt) < this.maxAgeMs;
+    if (Math.abs(Date.now() - this.#checkedAt) < this.#validMs) return undefined;
+    if (this.#isClosed) this.instance.log.warnOnce('closed', USED_AFTER_CLOSE);
     // A callback that asks must not wait for the change of which it is a part.
-    if (isFresh || this.#isClosed || this.instance.bindings.isChanging) return undefined;
+    if (this.#isClosed || this.instance.bindings.isChanging) return undefined;
     return (this.#renewal ??= keepAlive(this.#renew()));
   }
 
   protected connect(start: StreamListener): void {
-    void this.#readOne(start);
+    void this.stream.follow(this.#untilFirstState(start), this.reading.signal);
   }
 
   protected leave(): Promise<void> {
@@ -42,37 +54,62 @@ export class OnDemandConnection extends Connection {
     return Promise.resolve();
   }
 
-  /** Tries each node once. */
   async #renew(): Promise<void> {
-    const { stream, settings } = this;
-    let failures = 0;
-    const failed = (isFinal: boolean) => {
-      if (isFinal || ++failures === settings.servers.length) this.reading.abort();
-    };
+    const { stream, maxAgeMs } = this;
+    const { log } = this.instance;
+    let validMs = maxAgeMs;
     try {
-      await within(settings.timeoutMs, () => this.#readOne({ state: () => undefined, failed }));
-    } catch {
-      this.reading.abort();
-      stream.lastError = `${stream.node}: no state in time`;
-      this.instance.freshness.noteLoss();
-      // After a restore, the nodes may need longer than the timeout to say that they are behind this id.
-      stream.lastId = undefined;
+      if (!(await this.#readInTime())) {
+        const pauseMs = Math.max(PAUSE_MS, maxAgeMs) * 2 ** this.#timeouts++;
+        validMs = Math.max(Math.min(pauseMs, PAUSE_MAX_MS), maxAgeMs);
+      }
+      if (stream.lastError) {
+        log.warnOnce('outage', `keeps its old values: ${stream.lastError}`);
+      } else {
+        this.#timeouts = 0;
+        await this.deliver(stream.state);
+      }
+      log.resolve(TASK);
+    } catch (error) {
+      log.noteFault(TASK, error);
     }
-    if (stream.lastError) this.instance.log.warnOnce('outage', `keeps its old values: ${stream.lastError}`);
-    else await this.deliver(stream.state);
+
     this.#checkedAt = Date.now();
+    this.#validMs = validMs;
     this.#renewal = undefined;
   }
 
-  #readOne(listener: StreamListener): Promise<void> {
+  /** Returns false if a node is silent, or the timeout passes. */
+  async #readInTime(): Promise<boolean> {
+    const { stream } = this;
     const reading = (this.reading = new AbortController());
-    const once: StreamListener = {
+    const silence = new SilenceTimer(SILENCE_MS);
+    const restart = () => silence.restart();
+    const listener = this.#untilFirstState({ progressed: restart, state: restart, failed: restart });
+    try {
+      const read = () => Promise.race([stream.tryEachNode(listener, reading.signal), silence.expiry]);
+      await within(this.settings.timeoutMs, read);
+      return true;
+    } catch (error) {
+      reading.abort();
+      if (!(error instanceof DeadlineError)) throw error;
+      stream.leaveNode(new DeadlineError(`no state in time: ${error.message}`));
+      // After a restore, the nodes need longer than this to say that they are behind this id.
+      stream.lastId = undefined;
+      return false;
+    } finally {
+      silence.stop();
+    }
+  }
+
+  #untilFirstState(listener: StreamListener): StreamListener {
+    const { reading } = this;
+    return {
       ...listener,
       state: (state) => {
         reading.abort();
         listener.state(state);
       },
     };
-    return this.stream.follow(once, reading.signal);
   }
 }

@@ -1,6 +1,7 @@
 /** Puts a client together. */
 
 import { Client } from './client.js';
+import { registerClient } from './duplicates.js';
 import type { Guardian, GuardianClient } from './guardian.js';
 import { Instance } from './instance.js';
 import { LiveConnection } from './live.js';
@@ -50,11 +51,13 @@ async function connect(options: GuardianOptions): Promise<GuardianClient> {
     options.maxAgeMs === undefined
       ? new LiveConnection(settings, instance, await claimSlot(settings.labels.service), options.health)
       : new OnDemandConnection(settings, instance, options.maxAgeMs);
+  const unregister = registerClient(settings, instance.log);
   try {
     await connection.start(options.signal);
   } catch (error) {
+    unregister();
     await connection.close();
     throw error;
   }
-  return new Client(instance, connection);
+  return new Client(instance, connection, unregister);
 }

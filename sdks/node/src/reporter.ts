@@ -5,7 +5,8 @@ import { type Log, messageOf } from './log.js';
 import { asVersion1, eventCount, type Report } from './report.js';
 import { ReportDelay } from './report-delay.js';
 import { SDK, type Settings } from './settings.js';
-import { atMost, backoffMs, patient, SerialTask, within } from './time.js';
+import { SerialTask } from './task.js';
+import { atMost, backoffMs, patient, within } from './time.js';
 import { readBody, Refusal, reportVersionOf, type Transport } from './transport.js';
 
 const INTERVAL_MS = 15_000;
@@ -25,7 +26,7 @@ export interface ReportSource {
 export class Reporter {
   readonly delay = new ReportDelay();
   readonly #bootId = randomUUID();
-  readonly #task = new SerialTask(() => this.#sendOrWait());
+  readonly #task: SerialTask;
   /** The nodes in the order in which they are tried. It is empty until the stream has a state. */
   #nodes: string[] = [];
   #request: AbortController | undefined;
@@ -46,7 +47,9 @@ export class Reporter {
     private readonly transport: Transport,
     private readonly log: Log,
     private readonly source: ReportSource,
-  ) {}
+  ) {
+    this.#task = new SerialTask('guardian-reports', log, () => this.#sendOrWait());
+  }
 
   /** Resolves after an attempt to send what is true now. */
   report(): Promise<void> {
@@ -136,8 +139,9 @@ export class Reporter {
     // Each API key has its own instances, so the one of a replaced key would count as lost.
     if (this.#apiKey && this.#apiKey !== this.transport.apiKey) await this.#reportShutdown(node, CLOSE_MS);
     this.#apiKey = this.transport.apiKey;
+    const report = this.source.report();
     try {
-      const afterMs = await within(REPORT_MS, () => this.#put(node, request.signal));
+      const afterMs = await within(REPORT_MS, () => this.#put(node, report, request.signal));
       this.#failures = 0;
       this.log.resolve('report');
       this.#schedule(
@@ -157,8 +161,7 @@ export class Reporter {
   }
 
   /** Returns the time after which the node wants the next report. */
-  async #put(node: string, signal: AbortSignal, version = this.#version): Promise<number> {
-    const report = this.source.report();
+  async #put(node: string, report: Report, signal: AbortSignal, version = this.#version): Promise<number> {
     try {
       const body = this.#body(report, version);
       const response = await this.transport.send(node, this.#path(), { method: 'PUT', body, signal });
@@ -171,7 +174,9 @@ export class Reporter {
       return Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
     } catch (error) {
       // Behind a load balancer, a report may reach an older node than the stream did.
-      if (version >= 2 && error instanceof Refusal && meansInvalid(error.status)) return this.#put(node, signal, 1);
+      if (version >= 2 && error instanceof Refusal && meansInvalid(error.status)) {
+        return this.#put(node, report, signal, 1);
+      }
       throw error;
     }
   }

@@ -74,7 +74,9 @@ export class StateBuilder {
   add(part: Record<string, unknown>): void {
     for (const [key, config] of changesOf(part)) {
       this.#errors.delete(key);
-      if (config) this.#stable.set(key, config);
+      // A full state repeats unchanged configs, which keep their memory and their prepared flags.
+      const last = this.previous.stable.get(key);
+      if (config) this.#stable.set(key, last && isSame(last, config) ? last : config);
       else this.#stable.delete(key);
     }
     for (const [key, detail] of this.#errorsOf(part)) {

@@ -17,6 +17,8 @@ const LEADERLESS_STAY_MS = 3000;
 const STEADY_MS = 2000;
 
 export interface StreamListener {
+  /** A node has completed a step of the request, or has sent more bytes. */
+  progressed?: () => void;
   /** A node has sent its first state or heartbeat. */
   connected?(node: string, reportVersion: number): void;
   /** Precedes `state`, except for a heartbeat. It has the state's unchecked `report_within_ms`. */
@@ -90,6 +92,25 @@ export class StateStream {
     }
   }
 
+  /** Tries each node once, without pauses, until the signal aborts or a failure is final. */
+  async tryEachNode(listener: StreamListener, signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => this.#connection?.abort());
+    for (let left = this.#nodes.length; left > 0; left--) {
+      const error = await this.#read(listener, RESPONSE_MS).catch((error: unknown) => error);
+      if (signal.aborted) return;
+      const isFinal = this.leaveNode(error);
+      listener.failed(isFinal);
+      if (isFinal) return;
+    }
+  }
+
+  /** Notes a failure, so that the next attempt goes to another node. Returns whether the failure is final. */
+  leaveNode(error: unknown): boolean {
+    const isFinal = this.#noteFailure(error, error instanceof Refusal ? error : undefined);
+    this.#index++;
+    return isFinal;
+  }
+
   /** Connects again as a plain reader, which gets no candidates. */
   dropInstanceId(): void {
     if (!this.instanceId) return;
@@ -123,7 +144,7 @@ export class StateStream {
       silence = leaveAfter(2 * intervalMs + 3000, 'the stream is silent');
     };
     try {
-      const response = await this.#open(connection.signal);
+      const response = await this.#open(connection.signal, listener.progressed);
       connection.signal.throwIfAborted();
       this.ended = once(connection.signal, 'abort');
       expectHeartbeats(Number(response.headers['guardian-heartbeat-ms']) || 15_000);
@@ -155,6 +176,7 @@ export class StateStream {
             stay ??= leaveAfter(LEADERLESS_STAY_MS, 'it has no leader');
           }
         }
+        listener.progressed?.();
       }
       throw new Error('the stream has ended');
     } catch (error) {
@@ -167,7 +189,7 @@ export class StateStream {
     }
   }
 
-  async #open(signal: AbortSignal) {
+  async #open(signal: AbortSignal, progressed: StreamListener['progressed']) {
     const { labels } = this.settings;
     const headers: Record<string, string> = {};
     if (this.lastId) headers['Last-Event-ID'] = this.lastId;
@@ -176,7 +198,7 @@ export class StateStream {
       headers['Guardian-Instance'] = `"${this.instanceId}"${parameters.join('')}`;
     }
     await this.transport.loadCredential();
-    return openWatch(this.transport, this.node, { selection: this.settings, headers, signal });
+    return openWatch(this.transport, this.node, { selection: this.settings, headers, signal, progressed });
   }
 
   #addPart(part: Record<string, unknown>): State | undefined {

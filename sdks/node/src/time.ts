@@ -63,27 +63,29 @@ export async function keepAlive<T>(promise: Promise<T>): Promise<T> {
   }
 }
 
-/** Runs a task that never fails, one run at a time. All requests that arrive during a run share the next one. */
-export class SerialTask {
-  #last: Promise<void> = Promise.resolve();
-  #isQueued = false;
+/** A deadline that each sign of life moves. */
+export class SilenceTimer {
+  /** Fails with a `DeadlineError`, and never resolves. */
+  readonly expiry: Promise<never>;
+  #timer: NodeJS.Timeout | undefined;
+  #verdict: NodeJS.Immediate | undefined;
 
-  constructor(private readonly task: () => Promise<void>) {}
-
-  /** Resolves after a run that began after this call. */
-  request(): Promise<void> {
-    if (!this.#isQueued) {
-      this.#isQueued = true;
-      this.#last = this.#last.then(() => {
-        this.#isQueued = false;
-        return this.task();
-      });
-    }
-    return this.#last;
+  constructor(ms: number) {
+    this.expiry = new Promise((_, reject) => {
+      const expire = () => reject(new DeadlineError(`the node was silent for ${ms / 1000} s`));
+      // If the application has blocked the event loop, timers run before the bytes that have arrived are read.
+      this.#timer = setTimeout(() => (this.#verdict = setImmediate(expire)), ms).unref();
+    });
   }
 
-  /** Resolves after the runs that were requested so far. */
-  done(): Promise<void> {
-    return this.#last;
+  restart(): void {
+    clearImmediate(this.#verdict);
+    this.#timer?.refresh();
+  }
+
+  stop(): void {
+    clearImmediate(this.#verdict);
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
   }
 }

@@ -13,6 +13,7 @@ const RETRY_AFTER_MAX_MS = 60_000;
 /** With one idle connection for each node, the repetition of a request gets a new one. */
 const AGENT_OPTIONS = { keepAlive: true, maxFreeSockets: 1 };
 const CLOSED_CODES: unknown[] = ['ECONNRESET', 'EPIPE'];
+const CONNECTION_STEPS = ['lookup', 'connect', 'secureConnect'];
 const WRONG_PATH = 'there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers';
 
 export interface Call {
@@ -21,6 +22,8 @@ export interface Call {
   body?: unknown;
   /** Ends the request and its response. The caller aborts it at a deadline. */
   signal: AbortSignal;
+  /** Called after each step up to the head of the response. */
+  progressed?: (() => void) | undefined;
 }
 
 /** A response that is no success. Only a problem document has `code` and `retry`. */
@@ -70,12 +73,12 @@ export class Transport {
     if (this.#apiKey) return attempt(this.#apiKey);
 
     const access = this.#access;
-    const token = access && Date.now() < access.renewAt ? access.token : await this.#exchange(node, call.signal);
+    const token = access && Date.now() < access.renewAt ? access.token : await this.#exchange(node, call);
     try {
       return await attempt(token);
     } catch (error) {
       if (!(error instanceof Refusal && error.retry === 'never')) throw error;
-      return attempt(await this.#exchange(node, call.signal));
+      return attempt(await this.#exchange(node, call));
     }
   }
 
@@ -98,11 +101,11 @@ export class Transport {
     return `${node}/api/v1/projects/${project}/environments/${environment}/${path}`;
   }
 
-  async #exchange(node: string, signal: AbortSignal): Promise<string> {
+  async #exchange(node: string, { signal, progressed }: Call): Promise<string> {
     const { project, credential } = this.#settings;
     const body = { project, rule: credential.rule, token: await readToken(credential) };
     const answer = await readBody(
-      await this.#request(`${node}/api/v1/auth/exchange`, { method: 'POST', body, signal }),
+      await this.#request(`${node}/api/v1/auth/exchange`, { method: 'POST', body, signal, progressed }),
     );
     if (typeof answer.access_token !== 'string') throw new Error('the exchange returned no token');
     this.#access = { token: answer.access_token, renewAt: Date.now() + 0.8 * Number(answer.expires_in) * 1000 };
@@ -110,7 +113,7 @@ export class Transport {
   }
 
   async #request(url: string, call: Call): Promise<IncomingMessage> {
-    const { method, body, signal } = call;
+    const { method, body, signal, progressed } = call;
     signal.throwIfAborted();
     const headers = headersOf(call);
     const request = url.startsWith('https:')
@@ -120,7 +123,11 @@ export class Transport {
     const abort = () => request.destroy();
     signal.addEventListener('abort', abort);
     request.on('close', () => signal.removeEventListener('abort', abort));
-    request.on('socket', (socket) => socket.unref());
+    request.on('socket', (socket) => {
+      socket.unref();
+      if (progressed && socket.connecting) for (const step of CONNECTION_STEPS) socket.once(step, progressed);
+    });
+    if (progressed) request.on('response', progressed);
 
     let response: IncomingMessage;
     try {

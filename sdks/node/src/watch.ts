@@ -10,17 +10,23 @@ interface Watch {
   consistency?: 'stale';
   headers?: Record<string, string>;
   signal: AbortSignal;
+  progressed?: (() => void) | undefined;
 }
 
 export async function openWatch(transport: Transport, node: string, watch: Watch): Promise<IncomingMessage> {
-  const { selection, consistency, signal } = watch;
+  const { selection, consistency, signal, progressed } = watch;
   const query = new URLSearchParams({ form: 'state', reveal: 'true' });
   for (const key of selection.keys) query.append('key', key);
   for (const prefix of selection.prefixes) query.append('prefix', prefix);
   if (consistency) query.append('consistency', consistency);
 
   const headers = { Accept: 'text/event-stream', ...watch.headers };
-  const response = await transport.send(node, `watch?${query.toString()}`, { method: 'GET', headers, signal });
+  const response = await transport.send(node, `watch?${query.toString()}`, {
+    method: 'GET',
+    headers,
+    signal,
+    progressed,
+  });
   const type = response.headers['content-type'] ?? 'no content type';
   if (!/^text\/event-stream/i.test(type)) throw new Error(`the response is no event stream, but has ${type}`);
   return response;

@@ -78,7 +78,7 @@ export class WorkMeter {
     this.#counts.failed++;
   }
 
-  /** Ends a request whose caller left before the response started. */
+  /** Ends a request whose caller left before the response started, or that has switched protocols. */
   abandon(work: OpenWork): void {
     this.#open.delete(work);
     this.#countIfSlow(work, performance.now());

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { get } from 'node:http';
+import { get, ServerResponse } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
 import { test } from 'node:test';
 import express from 'express';
@@ -108,7 +108,7 @@ test('a request whose caller left during an earlier middleware is neither open n
 });
 
 test('a handler can switch protocols', async (t) => {
-  const { guardian } = await observed();
+  const { guardian, events, work } = await observed();
   const headers = { Connection: 'Upgrade', Upgrade: 'echo' };
   const { url } = await serve(
     t,
@@ -117,6 +117,26 @@ test('a handler can switch protocols', async (t) => {
   const [response, socket] = await once(get(url, { headers }), 'upgrade');
   socket.destroy();
   assert.equal(response.headers.upgrade, 'echo');
+  assert.deepEqual(events.http, []);
+  assert.equal(work.read().oldest_open_ms, 0);
+});
+
+test('a connection that a WebSocket library takes over is not counted, however it ends', async (t) => {
+  const { guardian, events, work } = await observed();
+  const { url, server } = await serve(t);
+  const closed = gate();
+  server.on('upgrade', (request, socket) => {
+    const response = new ServerResponse(request);
+    response.assignSocket(socket);
+    guardian.middleware()(request, response, () => socket.destroy());
+    assert.ok(!Object.hasOwn(response, 'writeHead'));
+    socket.on('close', closed.open);
+  });
+  get(url, { headers: { Connection: 'Upgrade', Upgrade: 'echo' } }).on('error', () => undefined);
+
+  await closed;
+  assert.deepEqual(events, { http: [], http_slow: [] });
+  assert.equal(work.read().started, 0);
 });
 
 test('with a maximum age, the middleware refreshes, and concurrent uses share a request', async (t) => {

@@ -97,6 +97,7 @@ test('the status shows an outage and a rejection, and printing a client shows no
     revision: 1,
     source: 'cache',
     fromCache: true,
+    cacheError: undefined,
     rejectedKeys: { count: 'no' },
     rejectedCandidates: {},
   });

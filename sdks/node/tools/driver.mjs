@@ -150,6 +150,11 @@ class Application {
     return this.#guardian.status().source;
   }
 
+  status() {
+    const { connectionError = null, cacheError = null } = this.#guardian.status();
+    return { connection_error: connectionError, cache_error: cacheError };
+  }
+
   contract({ key }) {
     return this.#bindings.get(key).contract();
   }
