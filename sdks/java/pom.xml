@@ -36,6 +36,11 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>dev.openfeature</groupId>
+        <artifactId>sdk</artifactId>
+        <version>1.22.0</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
   <build>
@@ -48,7 +53,8 @@
             <parameters>true</parameters>
             <proc>none</proc>
             <compilerArgs>
-              <arg>-Xlint:all</arg>
+              <!-- OpenFeature's classes have annotations whose library it does not bring. -->
+              <arg>-Xlint:all,-classfile</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>

@@ -54,6 +54,7 @@ public final class Driver {
       new AtomicReference<>(new CountDownLatch(1));
   private volatile Guardian guardian;
   private volatile String healthError;
+  private DriverFlags flags;
 
   public static void main(String[] arguments) throws IOException {
     System.setProperty("java.util.logging.SimpleFormatter.format", "%4$s %5$s%n");
@@ -97,6 +98,8 @@ public final class Driver {
               .put("connection_error", guardian.status().connectionError().orElse(null))
               .put("cache_error", guardian.status().cacheError().orElse(null));
       case "serve" -> serve(duration(command.path("slow_after_ms")));
+      case "flags" -> flags().evaluate(command.path("evaluations"));
+      case "flags_status" -> flags().status();
       case "snapshot" -> snapshot();
       case "calls" -> List.copyOf(calls);
       case "contract" -> JSON.readTree(Contracts.of(Limits.class));
@@ -164,6 +167,13 @@ public final class Driver {
     return defaultValue == null
         ? guardian.atStart(key, Limits.class)
         : guardian.atStartOr(key, Limits.class, defaultValue);
+  }
+
+  private synchronized DriverFlags flags() {
+    if (flags == null) {
+      flags = new DriverFlags(guardian);
+    }
+    return flags;
   }
 
   private int serve(Duration slow) throws Exception {

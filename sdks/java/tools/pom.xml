@@ -34,6 +34,10 @@
       <artifactId>jakarta.validation-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.openfeature</groupId>
+      <artifactId>sdk</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
     </dependency>

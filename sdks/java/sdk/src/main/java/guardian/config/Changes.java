@@ -26,6 +26,7 @@ final class Changes {
   final Bindings bindings = new Bindings(mask);
   final Wakeup due = new Wakeup();
   final ClosedNotice closed = new ClosedNotice();
+  final FlagSource flags = new FlagSource(due);
   final Ledger ledger;
 
   private final Cache cache;
@@ -247,6 +248,7 @@ final class Changes {
     boolean isNew = next.configs() != state.configs();
     state = next;
     takeStable();
+    shareFlags();
     for (long id : state.candidates().keySet()) {
       if (!running.containsKey(id) && !rejected.contains(id)) {
         takeCandidate(id);
@@ -257,11 +259,13 @@ final class Changes {
 
   /** Tells the cache and the ledger what the application has. */
   private void publish(boolean isNew) {
-    if (accepted.isFromCluster()) {
+    shareFlags();
+    State stable = stableInUse();
+    if (stable.isFromCluster()) {
       Set<String> bound = bindings.keys();
       bound.removeIf(
-          key -> isStarting || !runs(accepted, key) || bindings.unparsed().containsKey(key));
-      cache.write(accepted, bound);
+          key -> isStarting || !runs(stable, key) || bindings.unparsed().containsKey(key));
+      cache.write(stable, bound);
     }
 
     var reasons = new HashMap<>(bindings.unparsed());
@@ -278,16 +282,29 @@ final class Changes {
     }
   }
 
+  private void shareFlags() {
+    State newestRunning = state.withConfigs(state.overlay(running.values()));
+    flags.update(state.withConfigs(bindings.current().configs).withFlagsOf(newestRunning));
+  }
+
+  /** A provider takes flags during a refusal, and a restart in an outage must keep them. */
+  private State stableInUse() {
+    return flags.hasProvider() ? accepted.withFlagsOf(state) : accepted;
+  }
+
   private KeyLists keyLists() {
+    Set<String> bound = bindings.keys();
     var heldBack = new HashSet<String>();
     if (isStableRefused()) {
       heldBack.addAll(state.keysChangedSince(accepted));
       heldBack.removeAll(refused.keySet());
+      Set<String> unprovided = state.keysChangedSince(stableInUse());
+      heldBack.removeIf(key -> !unprovided.contains(key) && !bound.contains(key));
     }
 
-    Set<String> bound = bindings.keys();
     var unused = new HashSet<String>();
     running.values().forEach(candidate -> unused.addAll(candidate.keys()));
+    unused.removeIf(flags::wasEvaluated);
     unused.removeIf(
         key -> bound.contains(key) && startValues.hasTested(key, bindings.current().configs));
 
@@ -339,6 +356,7 @@ final class Changes {
       ledger.beginChange();
       tryWith(Stream.concat(running.values().stream(), Stream.of(candidate)).toList());
       running.put(id, candidate);
+      shareFlags();
       KeyLists lists = keyLists();
       synchronized (ledger) { // No report may call it applied between these steps.
         ledger.list(lists);

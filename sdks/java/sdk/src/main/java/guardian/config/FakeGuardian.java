@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A client for tests. It has the logic of the real one, and needs no server. */
+/**
+ * A client for tests. It has the logic of the real one, and needs no server. A document with the
+ * members {@code state} and {@code variants} is a flag.
+ */
 public final class FakeGuardian extends Guardian {
   private long revision;
 
@@ -30,8 +33,9 @@ public final class FakeGuardian extends Guardian {
   public void set(String key, String json) {
     changes.bindings.forbidReentry("set");
     try {
-      Document document = Document.of(Json.MAPPER.readValue(json, JsonNode.class));
-      take(key, new State.Config(document, List.of(), false));
+      JsonNode content = Json.MAPPER.readValue(json, JsonNode.class);
+      boolean isFlag = content.has("state") && content.has("variants");
+      take(key, new State.Config(Document.of(content), List.of(), isFlag));
     } catch (IOException e) {
       throw new IllegalArgumentException(key + " is not valid JSON", e);
     }

@@ -151,6 +151,12 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     link.close();
   }
 
+  /** Every evaluation of a flag ends here. The variant is null if the code's default has served. */
+  void evaluated(String key, String variant, boolean ok) {
+    changes.flags.noteEvaluation(key);
+    signals.observe("flags", ok);
+  }
+
   <T> Live<T> live(Binding binding) {
     binding.keys().forEach(link::requireSelected);
     link.refresh();

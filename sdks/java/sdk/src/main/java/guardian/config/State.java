@@ -70,6 +70,22 @@ record State(
     return new State(revision, merged, errors, candidates, source);
   }
 
+  /** Returns these configs with the flags of a newer state, so that no refusal holds up a kill. */
+  State withFlagsOf(State newer) {
+    var merged = configs;
+    for (String key : newer.keysChangedSince(this)) {
+      if (newer.configs.getOrDefault(key, configs.get(key)).isFlag()) {
+        merged = merged == configs ? new HashMap<>(configs) : merged;
+        merged.compute(key, (same, older) -> newer.configs.get(key));
+      }
+    }
+    return new State(revision, merged, newer.errors, candidates, newer.source);
+  }
+
+  State withConfigs(Map<String, Config> others) {
+    return new State(revision, others, errors, candidates, source);
+  }
+
   State withoutCandidates() {
     return new State(revision, configs, errors, Map.of(), source);
   }

@@ -287,6 +287,7 @@ final class StateStream {
   }
 
   private void failed(String node, String cause) {
+    changes.flags.noteLeader(false);
     // A single failure is routine: streams end with their token, and nodes restart.
     boolean isOutage = failure != null && state != State.EMPTY;
     failure = changes.mask.reason(node + ": " + cause);
@@ -331,6 +332,7 @@ final class StateStream {
       behind.clear();
       outdated.clear();
       supervisor.succeeded();
+      changes.flags.noteLeader(!data.path("leaderless").asBoolean());
       publish(next, null);
       if (!isEstablished) {
         isEstablished = true;

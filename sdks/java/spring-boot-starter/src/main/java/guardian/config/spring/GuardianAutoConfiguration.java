@@ -22,6 +22,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /** Adds {@link LiveProperties}, and for a client also the servlet filter and a health indicator. */
 @AutoConfiguration
@@ -41,6 +43,26 @@ public final class GuardianAutoConfiguration {
         && guardian.getIfUnique() instanceof FakeGuardian fake) {
       ApplicationLifecycle.ofFake(fake, context).beforeBeans();
     }
+    return new BeanPostProcessor() {};
+  }
+
+  /**
+   * As a post-processor, it runs before any ordinary bean can evaluate a flag. The provider
+   * outlasts the context, so that a flag stays killed during the shutdown.
+   */
+  @Bean
+  @ConditionalOnProperty(name = "guardian.openfeature", havingValue = "true")
+  static BeanPostProcessor guardianOpenFeature(ObjectProvider<Guardian> guardian) {
+    Assert.state(
+        ClassUtils.isPresent(
+            "dev.openfeature.sdk.OpenFeatureAPI", GuardianAutoConfiguration.class.getClassLoader()),
+        "guardian.openfeature needs the dependency dev.openfeature:sdk");
+    Guardian client = guardian.getIfAvailable();
+    Assert.state(
+        client != null,
+        "guardian.openfeature needs a client, but spring.config.import has no guardian:KEY,"
+            + " or an optional import was skipped");
+    OpenFeatureSetup.setProvider(client);
     return new BeanPostProcessor() {};
   }
 

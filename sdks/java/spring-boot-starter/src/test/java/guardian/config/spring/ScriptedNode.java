@@ -14,7 +14,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.function.Predicate;
 
-/** A node with the one config {@code web}. Documents are JSON with single quotes. */
+/** A node with the config {@code web} and a flag. Documents are JSON with single quotes. */
 final class ScriptedNode implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -23,6 +23,7 @@ final class ScriptedNode implements AutoCloseable {
   private JsonNode report = MissingNode.getInstance();
   private String request;
   private String stable;
+  private String flagItem = "";
   private byte[] event;
   private int revision;
   private boolean hasShutdown;
@@ -39,6 +40,17 @@ final class ScriptedNode implements AutoCloseable {
   synchronized void set(String document) {
     stable = document;
     send("");
+  }
+
+  synchronized void setFlag(String key, String definition) {
+    flagItem =
+        ",{'key':'%s','content':%s,'schema':{'name':'guardian.flag','version':0}}"
+            .formatted(key, definition);
+    send("");
+  }
+
+  synchronized void goAway() {
+    stable = null;
   }
 
   synchronized void stage(String document) {
@@ -72,8 +84,8 @@ final class ScriptedNode implements AutoCloseable {
   private void send(String candidate) {
     revision++;
     String state =
-        "{'revision':%d,'full':true,'put':[{'key':'web','content':%s}],'candidates':[%s]}"
-            .formatted(revision, stable, candidate)
+        "{'revision':%d,'full':true,'put':[{'key':'web','content':%s}%s],'candidates':[%s]}"
+            .formatted(revision, stable, flagItem, candidate)
             .replace('\'', '"');
     event = ("event: state\ndata: " + state + "\nid: " + revision + "\n\n").getBytes(UTF_8);
     flush();
