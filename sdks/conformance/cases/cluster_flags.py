@@ -34,7 +34,7 @@ def evaluate(app: Client, key: str, kind: str = "boolean") -> Answer:
     return ask_provider(app, [Question(key, kind, {"targetingKey": "ann", "staff": True})])[0]
 
 
-@case(needs="flags")
+@case()
 def random_rules_give_the_answers_of_the_server(t: Testbed) -> None:
     comparison = comparison_for(t, int(os.environ.get("GUARDIAN_FLAGS_SEED", "1")))
     reasons = [answer.reason for answers in comparison.expected for answer in answers]
@@ -43,7 +43,7 @@ def random_rules_give_the_answers_of_the_server(t: Testbed) -> None:
     comparison.check(t.open(comparison.project))
 
 
-@case(needs="flags")
+@case()
 def a_flag_is_created_changed_and_deleted(t: Testbed) -> None:
     project = t.project()
     app = t.open(project)
@@ -56,7 +56,7 @@ def a_flag_is_created_changed_and_deleted(t: Testbed) -> None:
     eventually("the deleted flag", lambda: evaluate(app, "cart"), NOT_FOUND)
 
 
-@case(needs="flags")
+@case()
 def a_flag_follows_its_segment(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"beta": {"users": []}}, "guardian.segment")
@@ -71,7 +71,7 @@ def a_flag_follows_its_segment(t: Testbed) -> None:
     eventually("a condition", lambda: evaluate(app, "cart"), outside)
 
 
-@case(needs="flags")
+@case()
 def only_its_schema_makes_a_config_a_flag(t: Testbed) -> None:
     project, types = t.project(), {"cart": "object", "size": "integer"}
     project.put("cart", FOR_STAFF)
@@ -82,7 +82,7 @@ def only_its_schema_makes_a_config_a_flag(t: Testbed) -> None:
     eventually("the same document as a flag", lambda: evaluate(app, "cart"), MATCH)
 
 
-@case(needs="flags")
+@case()
 def another_type_gives_the_default_of_the_code(t: Testbed) -> None:
     project = t.project()
     values = {"boolean": True, "string": "1", "integer": 1, "float": 1.5, "object": {"a": 1}}
@@ -97,7 +97,7 @@ def another_type_gives_the_default_of_the_code(t: Testbed) -> None:
                   Answer(value, "off", "STATIC") if fits else failed(kind, "TYPE_MISMATCH"))
 
 
-@case(needs="flags")
+@case()
 def a_rollout_reaches_only_its_cohort_until_the_abort(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"cart": flag(), "old": flag()})
@@ -117,7 +117,7 @@ def a_rollout_reaches_only_its_cohort_until_the_abort(t: Testbed) -> None:
     eventually("after the abort", lambda: answers(canary), [OFF, OFF])
 
 
-@case(needs="flags")
+@case()
 def flags_work_in_an_outage_and_from_the_cache(t: Testbed) -> None:
     project, gate = t.project(), Gate(t.cluster().entry.port)
     t.callback(gate.close)

@@ -3,7 +3,7 @@ from flags.answers import Answer, Question, ask_provider, flag, write_flags
 from harness.checks import contains, equal
 from harness.starts import BIG
 from harness.states import limits
-from harness.testbed import LACKING, Testbed, case
+from harness.testbed import Testbed, case
 
 
 @case()
@@ -25,9 +25,8 @@ def an_export_with_a_base_a_secret_and_a_flag(t: Testbed) -> None:
     app = t.open(project).bind("a", "db")
     equal("the source", app.call("source"), "file")
     equal("the values", (app.max("a"), app.note("a"), app.note("db")), (BIG, "of the base", "the password"))
-    if t.language not in LACKING["flags"]:
-        equal("the flag", ask_provider(app, [Question("cart", "boolean", {})]), [Answer(False, "off", "STATIC")])
-        equal("the provider's status", app.call("flags_status"), "READY")
+    equal("the flag", ask_provider(app, [Question("cart", "boolean", {})]), [Answer(False, "off", "STATIC")])
+    equal("the provider's status", app.call("flags_status"), "READY")
 
     export()
     contains("the error", t.open(project).bind("a").fails("bind", key="db"), "db", "--reveal")

@@ -23,7 +23,7 @@ def measures_and_a_needed_restart_reach_the_fleet(t: Testbed) -> None:
     project.hears_keys("needs_restart", "pool")
 
 
-@case(needs="flags")
+@case()
 def a_kill_switch_arrives_while_another_config_is_held_back(t: Testbed) -> None:
     project = t.project()
     write_flags(project, {"cart": flag(defaultVariant="on")})

@@ -104,7 +104,7 @@ def a_failed_start_names_every_node(t: Testbed) -> None:
     contains("the error", t.open_fails(script, timeout_ms=SHORT_MS), *script.urls, *answers, "no cache")
 
 
-@case(needs="flags")
+@case()
 def a_provider_is_stale_during_an_outage(t: Testbed) -> None:
     script = t.script(nodes=2)
     running = t.open(script)

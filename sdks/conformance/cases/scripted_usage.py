@@ -84,7 +84,7 @@ def a_value_for_the_start_validates_changes(t: Testbed) -> None:
     script.hears(rejected=["a"])
 
 
-@case(needs="flags")
+@case()
 def flags_move_on_during_a_refusal(t: Testbed) -> None:
     script = t.script({"a": limits(1), "b": limits(1), "cart": ON, "old": ON, "staged": Flag(flag())})
     app = t.open(script).bind("a", "b")
@@ -104,7 +104,7 @@ def flags_move_on_during_a_refusal(t: Testbed) -> None:
     equal("the killed flag after a start from the cache", variant(t.open(script, timeout_ms=300), "cart"), "off")
 
 
-@case(needs="flags")
+@case()
 def an_evaluation_is_counted_and_uses_its_flag(t: Testbed) -> None:
     script = t.script({"cart": OFF, "other": OFF})
     script.report_after_ms = 200

@@ -16,7 +16,6 @@ from .states import Configs, limits
 # The only exceptions: a case that needs one of these is not played to the listed languages. The runner prints them.
 LACKING = {
     "fork": ("rust", "go", "node", "java"),
-    "flags": (),
     "contract": ("rust",),
     "max_age": ("rust",),
     "example": ("rust",),
