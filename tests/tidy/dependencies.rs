@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
-    ("guardian-client", &["guardian-api", "user-files"]),
+    // `flag-rules` only with the feature `open-feature`.
+    ("guardian-client", &["flag-rules", "guardian-api", "user-files"]),
     (
         "guardian-toolkit",
         &["exact-json", "format-writers", "guardian-client", "operating-system", "user-files"],
@@ -189,6 +190,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "application",
             "domain",
             "guardian",
+            "guardian-client",
             "operating-system",
         ],
     ),
@@ -212,6 +214,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "http",
             "http-body",
             "nix",
+            "open-feature",
             "percent-encoding",
             "pin-project-lite",
             "reqwest",
@@ -327,7 +330,7 @@ fn the_client_is_a_small_dependency() {
     let built_with = tree("guardian-client");
     assert!(built_with.contains("reqwest"), "cargo tree lists no reqwest");
     assert!(built_with.len() <= CLIENT_TREE_MAX, "{} packages: {built_with:?}", built_with.len());
-    for name in ["ring", "native-tls", "utoipa", "granit-parser"] {
+    for name in ["ring", "native-tls", "utoipa", "granit-parser", "open-feature"] {
         assert!(!built_with.contains(name), "guardian-client is built with {name}");
     }
 }
@@ -336,7 +339,7 @@ fn the_client_is_a_small_dependency() {
 fn the_program_has_no_planted_faults() {
     let built_with = tree("guardian");
     assert!(built_with.contains("adapter-raft"), "cargo tree lists no adapter-raft");
-    for name in ["planted", "unify"] {
+    for name in ["open-feature", "planted", "unify"] {
         assert!(!built_with.contains(name), "guardian is built with {name}");
     }
 }

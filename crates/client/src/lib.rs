@@ -1,6 +1,7 @@
 //! The Rust client of Guardian, a distributed configuration service.
 //!
 //! - [`Guardian`]: typed configs for an application, which are always current and take part in rollouts.
+//! - `GuardianProvider`, with the feature `open-feature`: evaluates the flags of a [`Guardian`] for OpenFeature.
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
 //! - [`EnvironmentClient`]: reads and changes the configs of one environment, and evaluates its feature flags.
 //! - [`Watch`]: every change, once and in order, even across reconnections.
@@ -65,6 +66,7 @@ mod node_failures;
 mod nodes;
 mod operation;
 mod pages;
+mod panics;
 mod patience;
 mod precondition;
 mod private_file;
@@ -94,6 +96,8 @@ pub use error::Error;
 pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
+#[cfg(feature = "open-feature")]
+pub use instance::GuardianProvider;
 pub use instance::{
     ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding,
     InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,

@@ -1,8 +1,8 @@
 //! Files with secrets, which only their owner may read.
 
 use crate::error::Error;
-use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::fs::{self, File, Metadata};
+use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
 /// Reads a file. On Unix, fails if other users have permission to read the file.
@@ -21,14 +21,23 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 
 /// Replaces a file atomically, or creates it.
 pub(crate) fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
+    replace_with(path, |out| out.write_all(text)).map(drop)
+}
+
+/// As [`replace`], with a function that writes the text. Returns the metadata of the new file.
+pub(crate) fn replace_with(
+    path: &Path,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<Metadata> {
     let temporary = path.with_extension(format!("tmp{}", std::process::id()));
-    let written = write_new(&temporary, text).and_then(|()| fs::rename(&temporary, path));
+    let written =
+        write_new(&temporary, write).and_then(|metadata| fs::rename(&temporary, path).map(|()| metadata));
     written.inspect_err(|_| drop(fs::remove_file(&temporary)))
 }
 
 /// Creates a file that only its owner can read. An existing file is removed first, because it may have another mode or
 /// be a link.
-fn write_new(path: &Path, text: &[u8]) -> io::Result<()> {
+fn write_new(path: &Path, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<Metadata> {
     if let Err(error) = fs::remove_file(path)
         && error.kind() != io::ErrorKind::NotFound
     {
@@ -41,9 +50,12 @@ fn write_new(path: &Path, text: &[u8]) -> io::Result<()> {
         use std::os::unix::fs::OpenOptionsExt as _;
         options.mode(0o600);
     }
-    let mut file = options.open(path)?;
-    file.write_all(text)?;
-    file.sync_all()
+
+    let mut out = BufWriter::new(options.open(path)?);
+    write(&mut out)?;
+    let file = out.into_inner()?;
+    file.sync_all()?;
+    file.metadata()
 }
 
 /// The error for a file that cannot be used.

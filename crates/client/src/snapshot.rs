@@ -1,6 +1,7 @@
 //! The configs of an environment in memory, updated with every change.
 
 use crate::error::Error;
+use crate::panics::caught_async;
 use crate::secrets::mismatch;
 use crate::watch::{
     ConfigDeletion, OfferedCandidates, ReportAllowance, StaleConfigs, Watch, WatchCalls, WatchUpdate,
@@ -186,7 +187,9 @@ impl Snapshot {
             let mut pause = REFUSED_PAUSE_MIN;
             loop {
                 let error = match watch {
-                    Ok(watch) => follow(watch, is_new, &sender, &on_change).await,
+                    Ok(watch) => caught_async(Box::pin(follow(watch, is_new, &sender, &on_change)))
+                        .await
+                        .unwrap_or_else(|cause| panicked(&calls, &cause)),
                     Err(error) => error,
                 };
                 let was_refused = sender.borrow().error.is_some();
@@ -198,7 +201,9 @@ impl Snapshot {
                     view.candidates = Arc::default();
                 });
                 sleep(calls.pause(pause)).await;
-                watch = Watch::start(calls.clone()).await;
+                watch = caught_async(Box::pin(Watch::start(calls.clone())))
+                    .await
+                    .unwrap_or_else(|cause| Err(panicked(&calls, &cause)));
                 is_new = true;
             }
         });
@@ -261,6 +266,15 @@ async fn follow(
         }
     }
     ended()
+}
+
+/// Shows a panic in the status of the stream, and returns it as the error of the watch.
+fn panicked(calls: &WatchCalls, cause: &str) -> Error {
+    let text = format!("the task that reads the stream has {cause}");
+    if let Some(rounds) = &calls.rounds {
+        rounds.set_failure(Some(text.clone()));
+    }
+    Error::Invalid(text)
 }
 
 /// The error for a watch that ends without reporting one, which should not happen.

@@ -102,7 +102,8 @@ impl ReportContent {
         let mut measured = extended.clone();
         measured.signals = reading.signals;
         measured.measures = Some(counters);
-        body::add_usage(&mut measured, &status, &order.usage, order.complete_revision);
+        let usage = self.signals.flag_use().amended(&order.usage);
+        body::add_usage(&mut measured, &status, &usage, order.complete_revision);
 
         if let Some(InstanceEnd::Crash(reason)) = &order.end {
             extended.stopping = false;

@@ -179,3 +179,62 @@ fn outcome_of(status: StatusCode) -> WorkOutcome {
         500.. => WorkOutcome::Failed,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::InstanceOptions;
+    use axum::body::Bytes;
+    use std::convert::Infallible;
+    use std::future::poll_fn;
+    use tower::{ServiceExt as _, service_fn};
+
+    /// Announces seven bytes, and has only trailers.
+    struct TrailingBody(Option<HeaderMap>);
+
+    impl Body for TrailingBody {
+        type Data = Bytes;
+        type Error = Infallible;
+
+        fn poll_frame(
+            mut self: Pin<&mut Self>,
+            _: &mut Context<'_>,
+        ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
+            Poll::Ready(self.0.take().map(|trailers| Ok(Frame::trailers(trailers))))
+        }
+
+        fn is_end_stream(&self) -> bool {
+            self.0.is_none()
+        }
+
+        fn size_hint(&self) -> SizeHint {
+            SizeHint::with_exact(7)
+        }
+    }
+
+    #[tokio::test]
+    async fn bodies_and_upgrades_pass_unchanged() -> Result<(), Infallible> {
+        let signals = InstanceSignals::new(InstanceOptions::new("web"));
+        let trailers = HeaderMap::from_iter([(USER_AGENT, 1.into())]);
+        let service = service_fn(|request: Request<()>| {
+            let mut response = Response::new(TrailingBody(Some(trailers.clone())));
+            *response.status_mut() = StatusCode::SWITCHING_PROTOCOLS;
+            // A server hands over the connection in an extension.
+            response.extensions_mut().clone_from(request.extensions());
+            std::future::ready(Ok::<_, Infallible>(response))
+        });
+        let mut request = Request::new(());
+        request.extensions_mut().insert("the connection");
+
+        let response = signals.layer().layer(service).oneshot(request).await?;
+        assert_eq!(response.extensions().get(), Some(&"the connection"));
+        let mut body = response.into_body();
+        assert_eq!((body.size_hint().exact(), body.is_end_stream()), (Some(7), false));
+        let frame = poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await.expect("a frame")?;
+        assert_eq!((frame.trailers_ref(), body.is_end_stream()), (Some(&trailers), true));
+
+        drop(body);
+        assert_eq!(signals.read().signals[SIGNAL].bad, 0);
+        Ok(())
+    }
+}

@@ -6,6 +6,14 @@ use tracing::{Dispatch, dispatcher};
 
 const TARGET: &str = "guardian_client";
 
+pub(super) fn error(text: &str) {
+    if has_subscriber() {
+        tracing::error!(target: TARGET, "{text}");
+    } else {
+        print(text);
+    }
+}
+
 pub(super) fn warn(text: &str) {
     if has_subscriber() {
         tracing::warn!(target: TARGET, "{text}");

@@ -70,26 +70,32 @@ impl SecretMask {
         for (at, fragment) in lower.as_bytes().windows(FRAGMENT_BYTES).enumerate() {
             fragments.entry(fragment).or_default().push(at);
         }
-        // A writer could otherwise put guesses into a config, and learn a secret byte by byte from what is masked.
-        let plain = self.public.values().flat_map(|(_, known)| known).map(whole_text);
-        let keys = self.public.keys().chain(self.secret.keys()).map(|key| key.to_ascii_lowercase());
-        for public in self.secret.values().flatten().filter_map(public_text).chain(plain).chain(keys) {
-            for part in public.as_bytes().windows(FRAGMENT_BYTES) {
-                if let Some(places) = fragments.get_mut(part) {
-                    places.clear();
-                }
-            }
-        }
+
         let mut is_secret = vec![false; text.len()];
+        let mut suspects = HashMap::new();
         for form in self.values().iter().flat_map(|value| encodings(value)) {
             for (at, _) in lower.match_indices(&form) {
                 is_secret[at..at + form.len()].fill(true);
             }
-            let found = form.as_bytes().windows(FRAGMENT_BYTES).filter_map(|part| fragments.remove(part));
-            for at in found.flatten() {
-                is_secret[at..at + FRAGMENT_BYTES].fill(true);
+            let parts = form.as_bytes().windows(FRAGMENT_BYTES);
+            suspects.extend(parts.filter_map(|part| fragments.remove_entry(part)));
+        }
+
+        // A writer could otherwise put guesses into a config, and learn a secret byte by byte from what is masked.
+        // This reads all configs, which only a text with a suspect part is worth.
+        if !suspects.is_empty() {
+            for public in self.public_texts() {
+                for part in public.as_bytes().windows(FRAGMENT_BYTES) {
+                    if let Some(places) = suspects.get_mut(part) {
+                        places.clear();
+                    }
+                }
             }
         }
+        for at in suspects.into_values().flatten() {
+            is_secret[at..at + FRAGMENT_BYTES].fill(true);
+        }
+
         let mut masked = String::new();
         for (at, character) in text.char_indices() {
             if !is_secret[at] {
@@ -99,6 +105,13 @@ impl SecretMask {
             }
         }
         masked
+    }
+
+    /// All that is known and not secret, in lower case.
+    fn public_texts(&self) -> impl Iterator<Item = String> {
+        let plain = self.public.values().flat_map(|(_, known)| known).map(whole_text);
+        let keys = self.public.keys().chain(self.secret.keys()).map(|key| key.to_ascii_lowercase());
+        self.secret.values().flatten().filter_map(public_text).chain(plain).chain(keys)
     }
 
     fn values(&self) -> BTreeSet<String> {
@@ -118,6 +131,11 @@ impl SecretMask {
 }
 
 fn remember(known: &mut VecDeque<Document>, document: &Document) {
+    // An unchanged document shares its text, which is then not read.
+    let is_shared = |last: &Document| std::ptr::eq(last.as_str(), document.as_str());
+    if known.front().is_some_and(|last| is_shared(last) && last.secrets() == document.secrets()) {
+        return;
+    }
     known.retain(|other| other != document);
     known.push_front(document.clone());
     known.truncate(DOCUMENTS_MAX);

@@ -5,6 +5,7 @@ mod condition;
 mod content;
 mod cpu;
 mod delay;
+mod faults;
 mod layer;
 mod ledger;
 mod link;
@@ -22,6 +23,7 @@ mod work;
 
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
+use crate::panics::caught_async;
 use crate::snapshot::{Snapshot, SnapshotState};
 use crate::watch::{Selection, WatchCalls};
 use ledger::{ConfigOffer, OfferLedger};
@@ -36,6 +38,8 @@ use tokio::task::JoinSet;
 
 pub use condition::{HealthFinding, InstanceCondition};
 pub use layer::{CountedBody, WorkLayer, WorkService};
+#[cfg(feature = "open-feature")]
+pub use live::GuardianProvider;
 pub use live::{
     ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
 };
@@ -123,7 +127,9 @@ impl InstanceClient {
                     _ => {}
                 }
                 is_refused = view.error().is_some();
-                link.receive(view);
+                // Each view is a whole state, so the next one makes up for a failure.
+                let result = caught_async(async { link.receive(view) }).await;
+                link.reporter.signals().faults().note_step("offers changes", result);
             }
         });
         Self { state, ledger, delivered: 0, tasks }

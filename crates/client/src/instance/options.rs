@@ -2,6 +2,7 @@
 
 use super::log;
 use crate::error::Error;
+use crate::panics::caught;
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, TryFutureExt as _};
 use std::collections::{BTreeMap, BTreeSet};
@@ -126,18 +127,28 @@ impl InstanceOptions {
     }
 
     pub(super) fn notify(&self, text: &str) {
-        match &self.on_notice {
-            Some(hook) => hook(text),
-            None => log::warn(text),
-        }
+        self.log(log::warn, text);
+    }
+
+    /// As [`Self::notify`], for an error of the client itself.
+    pub(super) fn notify_error(&self, text: &str) {
+        self.log(log::error, text);
     }
 
     /// As [`Self::notify`], for what is no warning.
     pub(super) fn inform(&self, text: &str) {
-        match &self.on_notice {
-            Some(hook) => hook(text),
-            None => log::info(text),
-        }
+        self.log(log::info, text);
+    }
+
+    fn log(&self, default: fn(&str), text: &str) {
+        // Rust prints the panic of a hook, which must not end the task that logs.
+        drop(caught(|| {
+            match &self.on_notice {
+                Some(hook) => hook(text),
+                None => default(text),
+            }
+            Ok(())
+        }));
     }
 }
 

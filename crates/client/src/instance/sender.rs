@@ -11,6 +11,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::nodes::Extra;
 use crate::operation;
+use crate::panics::caught_async;
 use crate::patience::patient;
 use crate::request::Request;
 use crate::watch::Selection;
@@ -103,10 +104,11 @@ impl ReportSender {
                 }
                 None | Some(InstanceEnd::Crash(_)) => {
                     let wanted = tokio::select! {
-                        wanted = self.send(&environment, &order) => wanted,
+                        wanted = caught_async(Box::pin(self.send(&environment, &order))) => wanted,
                         // The watch may have left a node that hangs.
                         () = environment.reconnected() => continue,
                     };
+                    let wanted = self.content.signals.faults().note_step("reports", wanted).flatten();
                     may_wait = wanted.is_some() && self.refusal.is_none() && sent_binds.is_empty();
                     pause = wanted.unwrap_or_else(|| jittered(retry));
                     retry = if wanted.is_some() { RETRY_MIN } else { (retry * 2).min(RETRY_MAX) };

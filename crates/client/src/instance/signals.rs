@@ -1,7 +1,9 @@
 //! Counts the good and bad events and the work of an application, for its reports.
 
+use super::faults::ClientFaults;
 use super::lock::locked;
 use super::options::{InstanceOptions, is_label_name};
+use super::usage::FlagUse;
 use super::work::{WorkOutcome, WorkTally};
 use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
 use std::collections::BTreeMap;
@@ -23,6 +25,8 @@ struct SignalCounters {
     slots: [OnceLock<SignalCounter>; SIGNALS_MAX],
     built_in: [SignalCounter; BUILT_IN_SIGNALS.len()],
     work: Mutex<WorkTally>,
+    flag_use: FlagUse,
+    faults: ClientFaults,
     options: InstanceOptions,
     has_warned: AtomicBool,
 }
@@ -59,6 +63,8 @@ impl InstanceSignals {
             slots,
             built_in,
             work: Mutex::default(),
+            flag_use: FlagUse::default(),
+            faults: ClientFaults::new(options.clone()),
             options,
             has_warned: AtomicBool::new(false),
         }))
@@ -95,6 +101,14 @@ impl InstanceSignals {
 
     pub(super) fn work(&self) -> MutexGuard<'_, WorkTally> {
         locked(&self.0.work)
+    }
+
+    pub(super) fn flag_use(&self) -> &FlagUse {
+        &self.0.flag_use
+    }
+
+    pub(super) fn faults(&self) -> &ClientFaults {
+        &self.0.faults
     }
 
     pub(super) fn read(&self) -> SignalsAndWork {
@@ -146,6 +160,7 @@ impl WorkTimer {
         signal: &'static str,
         slow_after: Option<Duration>,
     ) -> Self {
+        signals.faults().note_work();
         let number = Some(signals.work().begin(slow_after));
         Self { signals: signals.clone(), number, signal, outcome: WorkOutcome::Abandoned }
     }

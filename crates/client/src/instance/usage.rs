@@ -1,15 +1,56 @@
 //! The keys of which an application does not have, or does not use, what the cluster has sent.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{PoisonError, RwLock};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub(super) struct KeyUsage {
     /// Keys whose newest stable version waits for another key, which is refused.
     pub(super) held_back: BTreeSet<String>,
+    /// Those of `held_back` that a flag provider has, if there is one.
+    pub(super) provided: BTreeSet<String>,
     /// During a refusal: the revision of the stable configs that run.
     pub(super) held_back_since: Option<u64>,
     /// Keys of the running candidates that the application has never read.
     pub(super) unused: BTreeSet<String>,
     /// Keys that were read for the start, and have changed since.
     pub(super) needs_restart: BTreeSet<String>,
+}
+
+/// What flag providers have done. Evaluations cause no report, so this is read when one is sent.
+#[derive(Debug, Default)]
+pub(super) struct FlagUse {
+    has_provider: AtomicBool,
+    evaluated: RwLock<BTreeSet<String>>,
+}
+
+impl FlagUse {
+    #[cfg(feature = "open-feature")]
+    pub(super) fn note_provider(&self) {
+        self.has_provider.store(true, Ordering::Relaxed);
+    }
+
+    #[cfg(feature = "open-feature")]
+    pub(super) fn note_evaluation(&self, key: &str, exists: bool) {
+        /// Beyond so many keys, the evaluation of a flag that does not exist is not remembered.
+        const EVALUATED_MAX: usize = 10_000;
+
+        let evaluated = self.evaluated.read().unwrap_or_else(PoisonError::into_inner);
+        if !evaluated.contains(key) && (exists || evaluated.len() < EVALUATED_MAX) {
+            drop(evaluated);
+            self.evaluated.write().unwrap_or_else(PoisonError::into_inner).insert(key.to_owned());
+        }
+    }
+
+    /// The usage without the keys that providers have or use.
+    pub(super) fn amended(&self, usage: &KeyUsage) -> KeyUsage {
+        let mut usage = usage.clone();
+        if self.has_provider.load(Ordering::Relaxed) {
+            usage.held_back.retain(|key| !usage.provided.contains(key));
+            let evaluated = self.evaluated.read().unwrap_or_else(PoisonError::into_inner);
+            usage.unused.retain(|key| !evaluated.contains(key));
+        }
+        usage
+    }
 }

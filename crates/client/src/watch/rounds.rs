@@ -13,7 +13,7 @@ use reqwest::Response;
 use std::mem;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
 /// The pauses between two rounds. Jitter makes them up to twice as long.
@@ -36,6 +36,8 @@ struct StreamStatus {
     failure: Option<String>,
     /// Whether a node has accepted the stream since its last failure.
     is_accepted: bool,
+    /// Since when no node with a leader has been heard.
+    lost_at: Option<Instant>,
 }
 
 impl NodeRounds {
@@ -56,8 +58,27 @@ impl NodeRounds {
         PAUSE_MAX.mul_f64(1.0 + f64::from(Uuid::now_v7().as_bytes()[15]) / 255.0)
     }
 
-    pub(super) fn set_failure(&self, failure: Option<String>) {
-        self.0.send_replace(StreamStatus { is_accepted: failure.is_none(), failure });
+    pub(crate) fn set_failure(&self, failure: Option<String>) {
+        if failure.is_some() {
+            self.note_leader(false);
+        }
+        self.0.send_modify(|status| {
+            status.is_accepted = failure.is_none();
+            status.failure = failure;
+        });
+    }
+
+    /// Records whether the stream comes from a node with a leader.
+    pub(crate) fn note_leader(&self, is_heard: bool) {
+        self.0.send_modify(|status| {
+            status.lost_at = (!is_heard).then(|| status.lost_at.unwrap_or_else(Instant::now));
+        });
+    }
+
+    /// For how long no node with a leader has been heard.
+    #[cfg(feature = "open-feature")]
+    pub(crate) fn outage(&self) -> Duration {
+        self.0.borrow().lost_at.map_or(Duration::ZERO, |at| at.elapsed())
     }
 
     /// Also fails if every node is too old, or is behind the id with which the call `resumes`.

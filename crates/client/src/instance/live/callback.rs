@@ -2,7 +2,7 @@
 
 use super::values::AnyValue;
 use crate::instance::lock::locked;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use crate::panics::caught;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::runtime::Handle;
@@ -72,13 +72,4 @@ impl ChangeCallback {
         activity.is_running = activity.owed.is_some();
         activity.owed.take()
     }
-}
-
-/// Turns a panic into an error.
-pub(super) fn caught<T>(function: impl FnOnce() -> Result<T, String>) -> Result<T, String> {
-    catch_unwind(AssertUnwindSafe(function)).unwrap_or_else(|panic| {
-        let text =
-            panic.downcast_ref::<String>().map(String::as_str).or_else(|| panic.downcast_ref().copied());
-        Err(format!("panicked: {}", text.unwrap_or("no message")))
-    })
 }

@@ -1,6 +1,7 @@
 //! A [`Guardian`] for the tests of an application.
 
 use super::Guardian;
+use super::document::LiveDocument;
 use super::running::RunningConfigs;
 use super::values::DocumentSet;
 use crate::{Error, InstanceOptions, InstanceSignals, Selection};
@@ -13,7 +14,8 @@ use std::collections::BTreeMap;
 pub struct FakeGuardian(Guardian);
 
 impl FakeGuardian {
-    /// A fake with these documents, by key. Fails if one cannot be written as JSON.
+    /// A fake with these documents, by key. An object with `state` and `variants` is a flag. Fails if a document
+    /// cannot be written as JSON.
     pub fn new(
         documents: impl IntoIterator<Item = (impl Into<String>, impl Serialize)>,
     ) -> Result<Self, Error> {
@@ -38,13 +40,15 @@ impl FakeGuardian {
         stable.documents.extend([entry(key.to_owned(), &document)?]);
         running.check_for_start(key, stable.documents.get(key)).map_err(Error::Invalid)?;
         running.take_stable(stable, &BTreeMap::new()).await;
+        #[cfg(feature = "open-feature")]
+        self.0.core.flags.publish(&running);
         running.refused.pop_first().map_or(Ok(()), |(_, reason)| Err(Error::Invalid(reason)))
     }
 }
 
-fn entry(key: String, value: &impl Serialize) -> Result<(String, Document), Error> {
+fn entry(key: String, value: &impl Serialize) -> Result<(String, LiveDocument), Error> {
     match Document::from_value(value) {
-        Ok(document) => Ok((key, document)),
+        Ok(document) => Ok((key, LiveDocument::by_shape(document))),
         Err(source) => Err(Error::Document { key, source }),
     }
 }
@@ -86,6 +90,15 @@ mod tests {
         });
         fake.set("a", 2).await?;
         assert_eq!(*seen.lock().expect("the list"), [1, 2]);
+        Ok(())
+    }
+
+    #[tokio::test]
+    async fn a_closed_client_says_so() -> Result<(), Error> {
+        let guardian = FakeGuardian::new([("a", 1)])?.guardian();
+        assert_eq!(guardian.status().connection_error, None);
+        guardian.close().await;
+        assert_eq!(guardian.status().connection_error.as_deref(), Some("the client is closed"));
         Ok(())
     }
 

@@ -2,6 +2,7 @@
 
 use super::cache::StableCache;
 use super::crash::{CrashGuard, record_panics};
+use super::document::LiveDocument;
 use super::outage::OutageStart;
 use super::running::{CandidateDocuments, RunningConfigs};
 use super::slot::InstanceSlot;
@@ -12,12 +13,13 @@ use crate::error::Error;
 use crate::instance::link::InstanceLink;
 use crate::instance::lock::locked;
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
+use crate::panics::caught_async;
 use crate::patience::patient;
 use crate::snapshot::Snapshot;
 use crate::watch::{NodeRounds, Selection, WatchCalls};
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, OptionFuture};
-use guardian_api::Code;
+use guardian_api::{Code, WatchPut};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -27,6 +29,8 @@ use tokio::time::{sleep, timeout};
 const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// Leaves a margin within the 2 s of `close`.
 const GOODBYE_TIMEOUT: Duration = Duration::from_millis(1900);
+/// The pause before an offer is tried again after a panic.
+const PANIC_PAUSE: Duration = Duration::from_secs(1);
 const WRONG_PATH: &str =
     "there is no API at this URL: check the path in GUARDIAN_SERVER or the option `servers`";
 
@@ -48,13 +52,16 @@ pub(super) struct OfferFollower {
     pub(super) slot: InstanceSlot,
 }
 
+/// Lives in the task of the follower, which a runtime that shuts down drops without a word.
+struct FollowedCore(Arc<LiveCore>);
+
 impl OfferFollower {
     /// Takes the first state, or else stale configs or the cache, and starts the task. `limit` is the user's timeout.
     pub(super) async fn open(
         self,
         environment: EnvironmentClient,
         selection: Selection,
-        mut cache: StableCache,
+        cache: StableCache,
         limit: Option<Duration>,
     ) -> Result<Guardian, Error> {
         let origin = format!("environment {} of project {}", environment.name(), environment.project());
@@ -113,26 +120,32 @@ impl OfferFollower {
             demand: guardian.stop.0.subscribe(),
             instance: locked(&guardian.core.fleet).instance.upgrade(),
         };
-        tokio::spawn(self.run(guardian.core.clone(), instance, guard));
+        tokio::spawn(self.run(FollowedCore(guardian.core.clone()), instance, guard));
         Ok(guardian)
     }
 
     async fn run(
         self,
-        core: Arc<LiveCore>,
+        followed: FollowedCore,
         connecting: BoxFuture<'static, InstanceClient>,
         mut guard: CrashGuard,
     ) {
+        let core = &followed.0;
         let mut connected = None;
         let follow = async {
             let instance = connected.insert(connecting.await);
             guard.instance = Some(instance.state.clone());
             loop {
-                self.take(&core, instance.next().await).await;
+                let mut offer = instance.next().await;
+                while !self.try_take(core, offer.clone()).await {
+                    offer = timeout(PANIC_PAUSE, instance.next()).await.unwrap_or(offer);
+                }
             }
         };
         // In this order, an instance that has reported is never dropped without a goodbye.
         tokio::select! { biased; () = follow => {}, _ = guard.demand.changed() => {} }
+        core.signals.faults().note_closed("the client is closed, because all its handles were dropped");
+
         if let Some(instance) = connected.filter(|_| !guard.has_failed()) {
             guard.instance = None;
             let mut cache = locked(&core.cache).take();
@@ -145,6 +158,19 @@ impl OfferFollower {
         let callbacks = std::mem::take(&mut *locked(&core.published.callbacks));
         drop(callbacks);
         drop(self.slot);
+    }
+
+    /// Returns false after a panic, such as that of a value's destructor.
+    async fn try_take(&self, core: &LiveCore, offer: InstanceSnapshot) -> bool {
+        let instance = offer.instance.upgrade();
+        let result = caught_async(Box::pin(self.take(core, offer))).await;
+        if result.is_err() {
+            core.running.lock().await.forget_trials();
+        }
+
+        let masked = |cause: String| instance.map(|link| link.ledger.borrow().mask.apply(&cause));
+        let result = result.map_err(|cause| masked(cause).unwrap_or_default());
+        core.signals.faults().note_step("takes changes", result).is_some()
     }
 
     async fn take(&self, core: &LiveCore, offer: InstanceSnapshot) {
@@ -164,6 +190,9 @@ impl OfferFollower {
             }
         }
 
+        #[cfg(feature = "open-feature")]
+        core.flags.publish(&running);
+
         let rejections = running.rejections();
         let earlier = locked(&core.fleet).status().rejected;
         for (_, reason) in rejections.iter().filter(|(key, reason)| earlier.get(*key) != Some(reason)) {
@@ -174,7 +203,21 @@ impl OfferFollower {
     }
 }
 
+impl Drop for FollowedCore {
+    fn drop(&mut self) {
+        self.0.signals.faults().note_closed("the client is closed, because its runtime has shut down");
+        locked(&self.0.fleet).rounds.note_leader(false);
+    }
+}
+
 impl FleetLink {
+    /// Whether the configs may be outdated, because no node with a leader is heard.
+    #[cfg(feature = "open-feature")]
+    pub(super) fn is_stale(&self) -> bool {
+        const OUTAGE_MIN: Duration = Duration::from_secs(5);
+        matches!(self.source, ConfigSource::Stale | ConfigSource::Cache) || self.rounds.outage() >= OUTAGE_MIN
+    }
+
     pub(super) fn reject(&mut self, reason: String) {
         match &self.answered {
             Some(offer) if !self.is_changing || !offer.candidates().is_empty() => offer.reject(reason),
@@ -213,6 +256,7 @@ impl FleetLink {
             source: self.source,
             from_cache: self.source == ConfigSource::Cache,
             connection_error: self.rounds.failure(),
+            cache_error: None,
             rejected: status.rejected,
             rejected_candidates: candidates.collect(),
         }
@@ -274,7 +318,9 @@ async fn connect(
 fn candidates_of(offer: &InstanceSnapshot) -> BTreeMap<u64, CandidateDocuments> {
     let documents = |request| {
         let configs = offer.stable().candidates().configs(request);
-        configs.map(|(key, put)| (key.to_owned(), put.map(|put| put.content.clone()))).collect()
+        let document =
+            |put: &Arc<WatchPut>| LiveDocument::with_schema(put.content.clone(), put.meta.schema.as_ref());
+        configs.map(|(key, put)| (key.to_owned(), put.map(document))).collect()
     };
     offer.candidates().iter().map(|request| (*request, documents(*request))).collect()
 }

@@ -3,14 +3,20 @@
 
 mod builder;
 mod cache;
+mod cache_file;
 mod callback;
 mod config;
 mod crash;
 mod defaults;
+mod document;
 mod fake;
+#[cfg(feature = "open-feature")]
+mod flags;
 mod follower;
 mod offline;
 mod outage;
+#[cfg(feature = "open-feature")]
+mod provider;
 mod running;
 mod slot;
 mod start;
@@ -34,6 +40,8 @@ use values::{AnyValue, BoundType, PublishedValues};
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
+#[cfg(feature = "open-feature")]
+pub use provider::GuardianProvider;
 pub use status::{ConfigSource, GuardianStatus};
 
 const KEY_BYTES_MAX: usize = 255;
@@ -57,6 +65,8 @@ pub struct Guardian {
 /// What the handles share with the follower.
 struct LiveCore {
     published: Arc<PublishedValues>,
+    #[cfg(feature = "open-feature")]
+    flags: flags::PublishedFlags,
     /// Locked for the whole of a change, with its callbacks.
     running: tokio::sync::Mutex<RunningConfigs>,
     fleet: Mutex<FleetLink>,
@@ -73,8 +83,15 @@ impl Guardian {
 
     fn new(running: RunningConfigs, signals: InstanceSignals) -> Self {
         let published = running.values.published.clone();
+        #[cfg(feature = "open-feature")]
+        let flags = flags::PublishedFlags::default();
+        #[cfg(feature = "open-feature")]
+        flags.publish(&running);
+
         let core = LiveCore {
             published,
+            #[cfg(feature = "open-feature")]
+            flags,
             running: running.into(),
             fleet: Mutex::default(),
             cache: Mutex::default(),
@@ -163,14 +180,22 @@ impl Guardian {
         self.core.signals.job(job).await
     }
 
-    /// The revision, the state of the connection, and the rejections.
+    /// The revision, the state of the connection and of the cache, and the rejections.
     pub fn status(&self) -> GuardianStatus {
-        GuardianStatus { revision: self.snapshot().revision(), ..locked(&self.core.fleet).status() }
+        let faults = self.core.signals.faults();
+        let status = locked(&self.core.fleet).status();
+        GuardianStatus {
+            revision: self.snapshot().revision(),
+            connection_error: faults.connection_error().or(status.connection_error),
+            cache_error: faults.cache_error(),
+            ..status
+        }
     }
 
     /// Leaves the fleet within 2 s. It may be repeated, and the values stay readable. An exit without it looks like a
     /// crash to the cluster, and can abort a rollout.
     pub async fn close(&self) {
+        self.core.signals.faults().note_closed("the client is closed");
         self.stop.0.send_replace(ConnectionDemand::Close);
         self.stop.0.closed().await;
     }
@@ -185,7 +210,7 @@ impl LiveCore {
             && let Some(request) = running.candidate_with(&bound.key)
         {
             locked(&self.fleet).reject_candidate(request, reason);
-            running.drop_candidate(request).await;
+            self.drop_candidate(&mut running, request).await;
             result = running.values.bind(&bound);
         }
         self.end_read(running, &bound.key, result.as_ref().err()).await;
@@ -199,11 +224,17 @@ impl LiveCore {
             let candidate = running.values.documents.get(&bound.key).cloned();
             if let Err(reason) = running.check_for_start(&bound.key, candidate.as_ref()) {
                 locked(&self.fleet).reject_candidate(request, &reason);
-                running.drop_candidate(request).await;
+                self.drop_candidate(&mut running, request).await;
             }
         }
         self.end_read(running, &bound.key, result.as_ref().err()).await;
         result
+    }
+
+    async fn drop_candidate(&self, running: &mut RunningConfigs, request: u64) {
+        running.drop_candidate(request).await;
+        #[cfg(feature = "open-feature")]
+        self.flags.publish(running);
     }
 
     async fn begin_read(&self) -> MutexGuard<'_, RunningConfigs> {
@@ -240,7 +271,7 @@ impl LiveCore {
 
     fn store(&self, running: &RunningConfigs) {
         if let Some(cache) = locked(&self.cache).as_mut() {
-            cache.write(&running.accepted, &running.parsed_keys(), &running.values.options);
+            cache.write(running, &self.signals);
         }
     }
 }

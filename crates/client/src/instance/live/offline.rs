@@ -1,8 +1,10 @@
 //! A [`Guardian`] for development without a server, on the file that `guardian export` writes.
 
+use super::document::LiveDocument;
 use super::running::RunningConfigs;
 use super::values::DocumentSet;
 use super::{ConfigSource, Guardian};
+use crate::flag::FLAG_SCHEMA;
 use crate::instance::lock::locked;
 use crate::{Error, InstanceOptions, InstanceSignals, Selection};
 use guardian_api::{CIPHERTEXT_PREFIX, Document};
@@ -36,6 +38,12 @@ struct OfflineConfig {
     content: Document,
     #[serde(default)]
     secrets: Vec<String>,
+    schema: Option<OfflineSchema>,
+}
+
+#[derive(Deserialize)]
+struct OfflineSchema {
+    name: String,
 }
 
 pub(super) fn open(path: &Path, options: InstanceOptions, selection: Selection) -> Result<Guardian, Error> {
@@ -80,9 +88,9 @@ fn parse(text: &str) -> Result<DocumentSet, String> {
         if line.export.is_some() {
             return Err(damaged(number, "the header is repeated"));
         }
-        if let Some(OfflineConfig { key, content, secrets }) = line.config
-            && set.documents.insert(key, content.with_secrets(secrets)).is_some()
-        {
+        let Some(OfflineConfig { key, content, secrets, schema }) = line.config else { continue };
+        let is_flag = schema.is_some_and(|schema| schema.name == FLAG_SCHEMA);
+        if set.documents.insert(key, LiveDocument::new(content.with_secrets(secrets), is_flag)).is_some() {
             return Err(damaged(number, "an earlier line has the same key"));
         }
     }

@@ -1,7 +1,7 @@
 //! Chooses the configs of a start that got none in time: the stale ones of a node, or those of the cache.
 
 use super::ConfigSource;
-use super::cache::CachedConfigs;
+use super::cache_file::CachedConfigs;
 use super::running::RunningConfigs;
 use super::values::DocumentSet;
 use crate::{Error, InstanceOptions, Selection, SnapshotState, StaleConfigs};
@@ -21,7 +21,7 @@ impl OutageStart {
         selection: Selection,
     ) -> Result<(RunningConfigs, ConfigSource), Error> {
         let delay = format!("no configs have arrived from Guardian within {:?}", self.waited);
-        let cached_revision = self.cached.as_ref().map_or(0, |cached| cached.revision);
+        let cached_revision = self.cached.as_ref().map_or(0, CachedConfigs::newest_revision);
 
         let cause = match self.stale {
             Ok(stale) if stale.revision >= cached_revision => {

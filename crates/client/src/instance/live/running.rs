@@ -1,6 +1,7 @@
 //! Decides which documents an application runs. The stable configs and each candidate are tried apart, so that a
 //! failure is blamed on its cause.
 
+use super::document::{LiveDocument, LiveDocuments, is_flag_change};
 use super::start::StartValues;
 use super::values::{AnyValue, BoundType, BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
 use crate::flag::FLAG_SCHEMA;
@@ -8,11 +9,10 @@ use crate::instance::InstanceOptions;
 use crate::instance::usage::KeyUsage;
 use crate::snapshot::SnapshotState;
 use crate::watch::Selection;
-use guardian_api::Document;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The documents of a candidate by key; `None` for a config that it deletes.
-pub(super) type CandidateDocuments = BTreeMap<String, Option<Document>>;
+pub(super) type CandidateDocuments = BTreeMap<String, Option<LiveDocument>>;
 
 pub(super) struct RunningConfigs {
     pub(super) values: BoundValues,
@@ -21,9 +21,9 @@ pub(super) struct RunningConfigs {
     /// Why `newest` was refused; empty if it was not.
     pub(super) refused: ReasonsByKey,
     /// The cached documents that may stand in for stable ones that fail their first read.
-    pub(super) fallbacks: BTreeMap<String, Document>,
+    pub(super) fallbacks: LiveDocuments,
     starts: StartValues,
-    newest: DocumentSet,
+    pub(super) newest: DocumentSet,
     candidates: BTreeMap<u64, CandidateDocuments>,
 }
 
@@ -43,6 +43,16 @@ impl RunningConfigs {
     /// Records what a node withholds, and which cached versions its state rules out.
     pub(super) fn note_state(&mut self, stable: &SnapshotState) {
         self.fallbacks.retain(|key, cached| cached.secrets().is_empty() && may_fall_back(stable, key));
+        for (key, cached) in &mut self.fallbacks {
+            // Equal documents share their text, or each config would take twice its size.
+            if let Some(item) = stable.item(key) {
+                let newest = LiveDocument::new(item.content.clone(), false);
+                if newest == *cached {
+                    *cached = newest;
+                }
+            }
+        }
+
         self.values.withheld =
             stable.unreadable().map(|config| (config.key.clone(), config.detail.clone())).collect();
     }
@@ -93,7 +103,11 @@ impl RunningConfigs {
         Ok(())
     }
 
-    pub(super) fn check_for_start(&mut self, key: &str, document: Option<&Document>) -> Result<(), String> {
+    pub(super) fn check_for_start(
+        &mut self,
+        key: &str,
+        document: Option<&LiveDocument>,
+    ) -> Result<(), String> {
         self.starts.check(&mut self.values, key, document)
     }
 
@@ -162,19 +176,34 @@ impl RunningConfigs {
             let differing =
                 wanted.keys().chain(running.keys()).filter(|key| wanted.get(*key) != running.get(*key));
             usage.held_back = differing.filter(|key| !self.refused.contains_key(*key)).cloned().collect();
+            let is_provided = |key: &&String| is_flag_change(key, running, &wanted) && !self.is_bound(key);
+            usage.provided = usage.held_back.iter().filter(is_provided).cloned().collect();
             usage.held_back_since = Some(self.accepted.revision);
         }
         usage
     }
 
-    /// The keys whose documents in `accepted` all their types have parsed.
-    pub(super) fn parsed_keys(&self) -> Vec<&str> {
+    /// What flag providers evaluate: the running documents, with the newest flags even during a refusal.
+    #[cfg(feature = "open-feature")]
+    pub(super) fn flags(&self) -> LiveDocuments {
+        super::document::with_newest_flags(&self.values.documents, &self.covered(&self.newest).documents)
+    }
+
+    /// Has the next state tried anew, after a panic has left open how far a trial had come.
+    pub(super) fn forget_trials(&mut self) {
+        self.refused.clear();
+        self.candidates.clear();
+    }
+
+    /// The documents in `accepted` that all their types have parsed.
+    pub(super) fn parsed(&self) -> LiveDocuments {
         let is_parsed = |key: &&str| {
             let document = self.accepted.documents.get(*key);
             (document == self.values.documents.get(*key) || !self.is_bound(key))
                 && self.starts.is_valid(key, document)
         };
-        self.used_keys().into_iter().filter(is_parsed).collect()
+        let keys = self.used_keys().into_iter().filter(is_parsed);
+        keys.filter_map(|key| Some((key.to_owned(), self.accepted.documents.get(key)?.clone()))).collect()
     }
 
     pub(super) fn candidate_with(&self, key: &str) -> Option<u64> {
@@ -196,7 +225,7 @@ impl RunningConfigs {
     }
 
     /// The cached document, if the type accepts it. Warns with the reason why it is needed.
-    fn cached_for(&mut self, bound: &BoundType, reason: &str) -> Option<Document> {
+    fn cached_for(&mut self, bound: &BoundType, reason: &str) -> Option<LiveDocument> {
         let cached = self.fallbacks.get(&bound.key)?;
         self.values.try_parse(bound, Some(cached)).ok()?;
         self.values

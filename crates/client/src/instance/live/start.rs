@@ -1,7 +1,7 @@
 //! The values that an application has read once, for its start. Later documents are checked, but never delivered.
 
+use super::document::LiveDocument;
 use super::values::{BoundType, BoundValues, DocumentSet, ReasonsByKey};
-use guardian_api::Document;
 
 #[derive(Default)]
 pub(super) struct StartValues(Vec<StartValue>);
@@ -9,14 +9,14 @@ pub(super) struct StartValues(Vec<StartValue>);
 struct StartValue {
     bound: BoundType,
     /// The document that the application has; `None` for its default.
-    read: Option<Document>,
+    read: Option<LiveDocument>,
     /// The newest stable document that the type accepts.
-    valid: Option<Document>,
+    valid: Option<LiveDocument>,
 }
 
 impl StartValues {
     /// Of repeated reads, the first counts, because its value may still be in use.
-    pub(super) fn add(&mut self, bound: &BoundType, read: Option<Document>) {
+    pub(super) fn add(&mut self, bound: &BoundType, read: Option<LiveDocument>) {
         if !self.0.iter().any(|start| start.bound.is_like(bound)) {
             self.0.push(StartValue { bound: bound.clone(), valid: read.clone(), read });
         }
@@ -31,7 +31,7 @@ impl StartValues {
         &self,
         values: &mut BoundValues,
         key: &str,
-        document: Option<&Document>,
+        document: Option<&LiveDocument>,
     ) -> Result<(), String> {
         let mut readers = self.0.iter().filter(|start| start.bound.key == key);
         readers.try_for_each(|start| values.try_parse(&start.bound, document).map(drop))
@@ -55,15 +55,14 @@ impl StartValues {
     }
 
     /// Whether the types of a key are known to accept this document.
-    pub(super) fn is_valid(&self, key: &str, document: Option<&Document>) -> bool {
+    pub(super) fn is_valid(&self, key: &str, document: Option<&LiveDocument>) -> bool {
         self.0.iter().all(|start| start.bound.key != key || document == start.valid.as_ref())
     }
 
     /// The keys whose documents differ from those that were read.
     pub(super) fn outdated(&self, stable: &DocumentSet) -> impl Iterator<Item = String> {
         let outdated = self.0.iter().filter(|start| {
-            stable.documents.get(&start.bound.key).map(Document::as_str)
-                != start.read.as_ref().map(Document::as_str)
+            !LiveDocument::is_same_text(stable.documents.get(&start.bound.key), start.read.as_ref())
         });
         outdated.map(|start| start.bound.key.clone())
     }

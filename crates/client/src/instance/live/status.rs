@@ -12,8 +12,10 @@ pub struct GuardianStatus {
     pub source: ConfigSource,
     /// Whether it has started from the cache, and no node has answered since.
     pub from_cache: bool,
-    /// Why no changes arrive at present.
+    /// Why no changes arrive at present, which includes a closed client, or which of its tasks has panicked.
     pub connection_error: Option<String>,
+    /// Why the last write of the cache has failed.
+    pub cache_error: Option<String>,
     /// The reasons for the rejected stable configs, by key.
     pub rejected: BTreeMap<String, String>,
     /// The reasons for the rejected candidates, by change request.

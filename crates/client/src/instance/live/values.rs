@@ -1,13 +1,14 @@
 //! Moves all bound values to other documents, or none of them. It knows no candidates and no cluster.
 
-use super::callback::{CALLBACKS_TIMEOUT, ChangeCallback, STILL_RUNNING, caught};
+use super::callback::{CALLBACKS_TIMEOUT, ChangeCallback, STILL_RUNNING};
+use super::document::{LiveDocument, LiveDocuments};
 use crate::instance::body::one_line;
 use crate::instance::lock::locked;
 use crate::instance::{InstanceOptions, SecretMask};
+use crate::panics::caught;
 use crate::patience::patient;
 use crate::snapshot::SnapshotState;
 use crate::watch::Selection;
-use guardian_api::Document;
 use serde::de::DeserializeOwned;
 use std::any::{Any, TypeId};
 use std::collections::BTreeMap;
@@ -17,12 +18,12 @@ use tokio::time::Instant;
 
 pub(super) type AnyValue = Arc<dyn Any + Send + Sync>;
 pub(super) type ReasonsByKey = BTreeMap<String, String>;
-type ValueParser = Arc<dyn Fn(&Document) -> Result<AnyValue, String> + Send + Sync>;
+type ValueParser = Arc<dyn Fn(&LiveDocument) -> Result<AnyValue, String> + Send + Sync>;
 
 #[derive(Clone, Default)]
 pub(super) struct DocumentSet {
     pub(super) revision: u64,
-    pub(super) documents: BTreeMap<String, Document>,
+    pub(super) documents: LiveDocuments,
 }
 
 #[derive(Clone, Default)]
@@ -66,7 +67,7 @@ pub(super) struct BoundValues {
     pub(super) origin: String,
     bindings: Vec<BoundType>,
     /// The running documents. That of a bound key changes only in [`Self::switch`].
-    pub(super) documents: BTreeMap<String, Document>,
+    pub(super) documents: LiveDocuments,
     mask: SecretMask,
     pub(super) options: InstanceOptions,
     selection: Selection,
@@ -74,7 +75,9 @@ pub(super) struct BoundValues {
 
 impl DocumentSet {
     pub(super) fn of(state: &SnapshotState) -> Self {
-        let documents = state.iter().map(|(key, item)| (key.to_owned(), item.content.clone()));
+        let documents = state.iter().map(|(key, item)| {
+            (key.to_owned(), LiveDocument::with_schema(item.content.clone(), item.schema.as_ref()))
+        });
         Self { revision: state.revision(), documents: documents.collect() }
     }
 }
@@ -105,7 +108,7 @@ impl BoundType {
         key: &str,
         check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
     ) -> Self {
-        let parser = move |document: &Document| {
+        let parser = move |document: &LiveDocument| {
             let value: T = document.parse().map_err(|error| {
                 let text = error.to_string();
                 match text.rsplit_once(" at line ") {
@@ -135,7 +138,7 @@ impl BoundValues {
         let published = Arc::<PublishedValues>::default();
         published.replace(ValueSet { revision: first.revision, values: Vec::new() });
         let mut mask = SecretMask::default();
-        mask.learn_all(first.documents.iter().map(|(key, document)| (key.as_str(), document)));
+        mask.learn_all(first.documents.iter().map(|(key, document)| (key.as_str(), &**document)));
         Self {
             published,
             withheld: BTreeMap::new(),
@@ -168,7 +171,7 @@ impl BoundValues {
     pub(super) fn try_parse(
         &mut self,
         bound: &BoundType,
-        document: Option<&Document>,
+        document: Option<&LiveDocument>,
     ) -> Result<AnyValue, String> {
         if let Some(document) = document {
             self.mask.learn(&bound.key, document);
@@ -187,13 +190,13 @@ impl BoundValues {
 
     /// Parses the documents that differ, calls their callbacks, and publishes the values. Returns the failures.
     pub(super) async fn switch(&mut self, mut target: DocumentSet, kind: SwitchKind) -> ReasonsByKey {
-        self.mask.learn_all(target.documents.iter().map(|(key, document)| (key.as_str(), document)));
+        self.mask.learn_all(target.documents.iter().map(|(key, document)| (key.as_str(), &**document)));
         let old = self.published.current().clone();
         let mut new = ValueSet { revision: target.revision, values: old.values.clone() };
         let mut failures = ReasonsByKey::new();
         for (bound, value) in self.bindings.iter().zip(&mut new.values) {
             let document = target.documents.get(&bound.key);
-            if document.map(Document::as_str) != self.documents.get(&bound.key).map(Document::as_str) {
+            if !LiveDocument::is_same_text(document, self.documents.get(&bound.key)) {
                 match self.parse(bound, document) {
                     Ok(parsed) => *value = parsed,
                     Err(reason) => failures.extend([(bound.key.clone(), reason)]),
@@ -219,7 +222,7 @@ impl BoundValues {
         failures
     }
 
-    fn replace_documents(&mut self, documents: BTreeMap<String, Document>) {
+    fn replace_documents(&mut self, documents: LiveDocuments) {
         for key in self.documents.keys().filter(|key| !documents.contains_key(*key)) {
             if self.bound_keys().any(|bound| bound == key) {
                 self.log_default(key);
@@ -266,7 +269,7 @@ impl BoundValues {
         }
     }
 
-    fn parse(&self, bound: &BoundType, document: Option<&Document>) -> Result<AnyValue, String> {
+    fn parse(&self, bound: &BoundType, document: Option<&LiveDocument>) -> Result<AnyValue, String> {
         let key = &bound.key;
         let Some(document) = document else {
             let is_absent = self.is_selected(key) && !self.withheld.contains_key(key);

@@ -79,6 +79,10 @@ impl WatchConnection {
                 self.delivered.complete(heartbeat.revision, &mut self.ready);
             }
         }
+        if let Some(rounds) = &self.calls.rounds {
+            rounds.note_leader(!is_leaderless);
+        }
+
         self.state_id = id.map(str::to_owned);
         let Some(link) = &self.link else { return };
         let mut errors = self.extras.unreadable.values().chain(self.extras.candidates.errors.values());
