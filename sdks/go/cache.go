@@ -50,9 +50,10 @@ func (o cacheOwner) fileName() string {
 
 type cacheFile struct {
 	cacheOwner
-	Revision uint64    `json:"revision"`
-	Configs  configSet `json:"configs,omitzero"`
-	Withheld []string  `json:"withheld,omitempty"` // the keys of configs with secret values
+	Revision      uint64    `json:"revision"`
+	FlagsRevision uint64    `json:"flags_revision,omitempty"`
+	Configs       configSet `json:"configs,omitzero"`
+	Withheld      []string  `json:"withheld,omitempty"` // the keys of configs with secret values
 	// Bound has the last version of each config that fitted a binding. A process writes Configs before it binds them.
 	Bound configSet `json:"bound,omitzero"`
 }
@@ -136,6 +137,7 @@ func (c *cache) read() (*state, error) {
 		return nil, err
 	}
 	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, source: SourceCache}
+	s.flagsRevision = file.FlagsRevision
 	for _, key := range file.Withheld {
 		s.errors[key] = "it has secret values, which the cache keeps only with the option CacheSecrets"
 	}
@@ -152,6 +154,7 @@ func (c *cache) write(s *state, bound configSet) error {
 	c.written = nil // After a failure, even a return to the written configs must be written, to clear the status.
 
 	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}, Bound: c.boundInFile().with(bound)}
+	file.FlagsRevision = s.flagsRevision
 	maps.DeleteFunc(file.Bound, isExcluded)
 	file.Bound.share(s.stable)
 	for key := range s.errors {

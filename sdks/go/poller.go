@@ -61,6 +61,7 @@ func (p *poller) refresh() {
 		} else if isTimeout(err) {
 			p.pause = max(min(2*p.pause, maxRefreshPause), minRefreshPause, c.settings.maxAge)
 			interval = p.pause
+			p.stream.lastID = "" // After a restore, the nodes need longer than this to say that they are behind it.
 		}
 	})
 	p.interval.Store(int64(interval))

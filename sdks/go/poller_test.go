@@ -32,7 +32,12 @@ func TestARefreshPausesAfterSilence(t *testing.T) {
 	c.Snapshot()
 	equal(t, c.poller.polledAt.Load(), polledAt)
 
-	equal(t, intervalAfter(endless, http.NotFound), time.Nanosecond)
+	equal(t, intervalAfter(endless, func(w http.ResponseWriter, r *http.Request) {
+		if id := r.Header.Get("Last-Event-ID"); id != "" {
+			t.Errorf("a node that is behind %s would be silent again", id)
+		}
+		http.NotFound(w, r)
+	}), time.Nanosecond)
 	equal(t, intervalAfter(short, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		w.(http.Flusher).Flush()

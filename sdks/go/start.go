@@ -142,7 +142,7 @@ func (c *Client) fallBack(answers []staleAnswer) error {
 
 	first, err := c.cache.read()
 	switch stale := newestAnswer(answers); {
-	case stale != nil && (err != nil || stale.state.revision >= first.revision):
+	case stale != nil && (err != nil || stale.state.revision >= max(first.revision, first.flagsRevision)):
 		first = stale.state
 		c.settings.log().Warn("guardian: starting from stale configs", "server", stale.server, "revision", first.revision)
 	case err == nil:

@@ -98,6 +98,8 @@ type state struct {
 	candidates map[uint64]*delta
 	source     Source
 	cutOff     bool // the candidates were dropped after a refusal, and may return
+	// flagsRevision is above revision in a cache whose flags were taken during a refusal.
+	flagsRevision uint64
 }
 
 // isProvisional reports whether the state only bridges the time until a node with a leader answers.

@@ -129,7 +129,12 @@ func (c *Client) saveCache() {
 		return
 	}
 	var flags, bound configSet
-	c.locked(func() { flags, bound = c.deliveredFlagsLocked(), c.boundConfigsLocked() })
+	c.locked(func() {
+		flags, bound = c.deliveredFlagsLocked(), c.boundConfigsLocked()
+		if c.usage.hasProvider {
+			accepted.flagsRevision = c.ledger.state.revision
+		}
+	})
 	if accepted.isProvisional() && len(flags) == 0 {
 		return
 	}

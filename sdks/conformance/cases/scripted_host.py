@@ -1,11 +1,12 @@
 """An SDK does no harm to its host, and says when its updates have ended."""
 import time
 
+from flags.switch import OFF, ON, variant
 from harness.checks import Failure, contains, equal, eventually, until_passes
 from harness.driver import Client, Driver
-from harness.script import Action
+from harness.script import Action, Script, no_leader
 from harness.starts import BIG, ENDLESS_MS, SHORT_MS
-from harness.states import large_configs, limits, price_list
+from harness.states import Secret, large_configs, limits, price_list, state
 from harness.testbed import Testbed, case
 from harness.wire import Request
 
@@ -158,3 +159,44 @@ def a_small_change_beside_large_configs_arrives_and_is_cached(t: Testbed) -> Non
     equal("the values", started.snapshot(), {"a": BIG, "prices0": 2**63 - 1})
     equal("the note", started.note("prices0"), note)
     equal("the cached rows", t.cached().count("item "), str(large_configs()).count("item "))
+
+
+def kill_during_a_refusal(t: Testbed, script: Script, app: Client) -> None:
+    """Leaves a cache with the accepted configs and the killed flag."""
+    equal("the flag", variant(app, "cart"), "on")
+    script.publish({"a": limits(-1)})
+    script.on_stream = script.follow
+    script.hears(rejected=["a"])
+    script.publish({"cart": OFF})
+    until_passes(lambda: contains("the cache", t.cached(), "carts are lost"))
+    app.call("close")
+    script.on_stream = no_leader
+
+
+@case()
+def a_lagging_node_does_not_undo_a_cached_kill(t: Testbed) -> None:
+    configs = {"a": limits(1), "cart": ON}
+    script = t.script(configs)
+    kill_during_a_refusal(t, script, t.open(script).bind("a"))
+
+    def lag_behind(request: Request) -> None:
+        request.begin_stream()
+        request.write(state(script.revision - 1, configs | {"a": limits(-1)}, full=True))
+        request.hang()
+
+    script.on_stale_stream = lag_behind
+    started = t.open(script, timeout_ms=SHORT_MS)
+    equal("the flag and the source", (variant(started, "cart"), started.call("source")), ("off", "cache"))
+
+
+@case(needs="withheld_keys")
+def a_refusal_after_a_start_from_the_cache_keeps_the_key_of_a_secret(t: Testbed) -> None:
+    script = t.script({"a": limits(BIG), "cart": ON, "db": Secret(limits(1, "the password"))})
+    first = t.open(script).bind("a")
+    until_passes(lambda: contains("the cache", t.cached(), str(BIG)))
+    first.call("close")
+
+    script.on_stream = no_leader
+    kill_during_a_refusal(t, script, t.open(script, timeout_ms=SHORT_MS).bind("a"))
+    error = t.open(script, timeout_ms=SHORT_MS).fails("bind", key="db", default=limits(7))
+    contains("the error", error, "db", "secret")

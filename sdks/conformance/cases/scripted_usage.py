@@ -1,18 +1,10 @@
 """What the application really has: keys that are held back, unused or read only at the start, and flags."""
-from flags.answers import Question, ask_provider, flag
+from flags.answers import flag
+from flags.switch import OFF, ON, variant
 from harness.checks import contains, equal, eventually, until_passes
-from harness.driver import Client
 from harness.states import Flag, limits
 from harness.testbed import Testbed, case
 from harness.wire import Request
-
-ON = Flag(flag(defaultVariant="on"))
-OFF = Flag(flag(metadata={"why": "carts are lost"}))
-
-
-def variant(app: Client, key: str, kind: str = "boolean") -> str:
-    answer = ask_provider(app, [Question(key, kind, {})])[0]
-    return answer.error or answer.variant
 
 
 @case()

@@ -14,6 +14,7 @@ import { codeOf, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import {
   allowsFallback,
+  type CachedState,
   changedKeys,
   type Config,
   type Configs,
@@ -37,10 +38,9 @@ export class Cache {
   readonly #task: SerialTask;
   /** The file that this client wrote last. It is not read again while it has this stamp. */
   #written: { readonly stamp: string | undefined; readonly bound: Configs } | undefined;
-  #configs: Configs | undefined;
+  #state: CachedState | undefined;
   /** The result of the one search for the file of an earlier list of servers. */
   #predecessor: Promise<string | undefined> | undefined;
-  #revision = 0;
   #boundKeys: readonly string[] = [];
 
   constructor(
@@ -54,7 +54,7 @@ export class Cache {
   }
 
   /** Fails with the reason why there is no usable cache. */
-  async load(): Promise<State> {
+  async load(): Promise<State & CachedState> {
     const path = this.#path();
     const text = await this.#read(path).catch((error: unknown) => {
       throw new Error(`there is no cache at ${path} (${String(codeOf(error))})`);
@@ -70,12 +70,13 @@ export class Cache {
   }
 
   /** Writes in the background, if anything differs from the last time, or if that write has failed. */
-  save(configs: Configs, revision: number, boundKeys: readonly string[]): void {
-    const hasSameConfigs = this.#configs && changedKeys(this.#configs, configs).length === 0;
+  save(state: CachedState, boundKeys: readonly string[]): void {
+    const last = this.#state;
+    const hasSameConfigs =
+      last && changedKeys(last.stable, state.stable).length === 0 && isDeepStrictEqual(last.errors, state.errors);
     if (!this.lastError && hasSameConfigs && isDeepStrictEqual(this.#boundKeys, boundKeys)) return;
     this.#boundKeys = boundKeys;
-    this.#configs = configs;
-    this.#revision = revision;
+    this.#state = state;
     void this.#task.request();
   }
 
@@ -166,8 +167,12 @@ export class Cache {
   #content(earlierBound: Configs): { bound: Configs; texts: string[] } {
     const bound = new Map<string, Config>();
     const put = [];
-    const errors = [];
-    for (const [key, config] of this.#configs ?? []) {
+    const state = this.#state ?? { ...EMPTY_STATE, flagsRevision: 0 };
+    // An unreadable config must not look deleted, or a default would hide it.
+    const errors = [...state.errors]
+      .filter(([key]) => !state.stable.has(key))
+      .map(([key, detail]) => ({ key, detail }));
+    for (const [key, config] of state.stable) {
       const lastBound = this.#boundKeys.includes(key) ? config : earlierBound.get(key);
       if (lastBound && allowsFallback(config)) bound.set(key, lastBound);
 
@@ -176,7 +181,8 @@ export class Cache {
       else put.push({ fields: { key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, json });
     }
 
-    const head = openField({ owner: this.#owner, revision: this.#revision, errors }, 'bound');
+    const { revision, flagsRevision } = state;
+    const head = openField({ owner: this.#owner, revision, flags_revision: flagsRevision, errors }, 'bound');
     const boundEntries = [...bound].map(([key, { json }]) => ({ fields: { key }, json }));
     return { bound, texts: [head, ...arrayOf(boundEntries), '\n,"put":', ...arrayOf(put), '}'] };
   }
@@ -231,13 +237,14 @@ async function stampOf(path: string): Promise<string | undefined> {
   return file && `${file.ino}:${file.mtimeMs}:${file.size}`;
 }
 
-function parseFile(text: string, field: 'put' | 'bound'): { owner: unknown; state: State } | undefined {
+function parseFile(text: string, field: 'put' | 'bound'): { owner: unknown; state: State & CachedState } | undefined {
   try {
     const file = parseJson(text);
     if (!isObject(file) || !file.owner || !file[field]) return undefined;
     const builder = new StateBuilder(EMPTY_STATE, true);
     builder.add({ put: file[field], errors: file.errors });
-    return { owner: file.owner, state: builder.build(file.revision) };
+    const flagsRevision = typeof file.flags_revision === 'number' ? file.flags_revision : 0;
+    return { owner: file.owner, state: { ...builder.build(file.revision), flagsRevision } };
   } catch {
     return undefined;
   }

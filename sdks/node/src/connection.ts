@@ -37,8 +37,8 @@ export abstract class Connection {
     this.stream = new StateStream(settings, this.transport, instance.log, instance.freshness, instanceId);
     this.#cache = new Cache(settings, instance.log);
     instance.bindings.origin = `environment ${settings.environment} of project ${settings.project}`;
-    instance.listener.accepted = (configs, revision, boundKeys) => {
-      if (this.source === 'cluster') this.#cache.save(configs, revision, boundKeys);
+    instance.listener.accepted = (state, boundKeys) => {
+      if (this.source === 'cluster') this.#cache.save(state, boundKeys);
     };
     instance.listener.lastBound = (key) =>
       within(CACHE_READ_MS, () => this.#cache.lastBound(key)).catch(() => undefined);
@@ -120,7 +120,9 @@ export abstract class Connection {
     // A node may have answered meanwhile.
     if (this.stream.state !== EMPTY_STATE) return;
 
-    if (stale && (cached.status === 'rejected' || cached.value.revision <= stale.state.revision)) {
+    const cachedRevision =
+      cached.status === 'fulfilled' ? Math.max(cached.value.revision, cached.value.flagsRevision) : 0;
+    if (stale && cachedRevision <= stale.state.revision) {
       this.#startFrom('stale', stale.state, `the stale configs of ${stale.node}`);
     } else if (cached.status === 'fulfilled') {
       this.#startFrom('cache', cached.value, 'the cache');

@@ -8,6 +8,7 @@ import type { Schema } from './schema.js';
 import { Signals } from './signals.js';
 import {
   allowsFallback,
+  type CachedState,
   type Candidate,
   changedKeys,
   type Changes,
@@ -28,7 +29,7 @@ export interface RunningCandidate {
 
 export interface InstanceListener {
   /** The application has accepted other stable configs, or has bound more of them. */
-  accepted?(configs: Configs, revision: number, boundKeys: string[]): void;
+  accepted?(state: CachedState, boundKeys: string[]): void;
   /** The cached version of a key that was bound last. */
   lastBound?(key: string): Promise<Config | undefined>;
   /** A candidate is pending, or a bind has failed. The application learns of it when this resolves. */
@@ -60,7 +61,8 @@ export class Instance {
   #state = EMPTY_STATE;
   #accepted: Configs = EMPTY_STATE.stable;
   #acceptedRevision = 0;
-  #refused: { stable: Configs; reasons: Reasons } | undefined;
+  #acceptedErrors = EMPTY_STATE.errors;
+  #refused: { stable: Configs; revision: number; reasons: Reasons } | undefined;
   #candidateOnTrial: number | undefined;
   #takesCandidates = true;
   #hasNews = false;
@@ -237,7 +239,7 @@ export class Instance {
     }
 
     const layers = [new Map([[key, cached]])];
-    this.#refused ??= { stable: this.#accepted, reasons: new Map() };
+    this.#refused ??= { stable: this.#accepted, revision: this.#acceptedRevision, reasons: new Map() };
     this.#refused.reasons.set(key, reason);
     this.#accepted = overlay(this.#accepted, layers);
     if (this.#candidateOf(key) === undefined) this.bindings.configs = overlay(this.bindings.configs, layers);
@@ -316,7 +318,7 @@ export class Instance {
         this.#accept(state, layers);
       } else {
         this.lastChange = previous;
-        this.#refused = { stable, reasons };
+        this.#refused = { stable, revision, reasons };
         this.log.warn(`rejected revision ${revision}: ${[...reasons.values()].join('; ')}`);
         this.#save();
       }
@@ -349,19 +351,27 @@ export class Instance {
   }
 
   /** A stable config beneath a candidate was not tried, so its accepted predecessor stays. */
-  #accept({ stable, revision }: State, layers: Changes[]): void {
+  #accept({ stable, errors, revision }: State, layers: Changes[]): void {
     const previous = this.#accepted;
     const untried = layers.map((layer) => new Map([...layer.keys()].map((key) => [key, previous.get(key)])));
     this.#accepted = overlay(stable, untried);
     this.#acceptedRevision = revision;
+    this.#acceptedErrors = errors;
     this.#save();
   }
 
   /** The cache gets the newest flags, so that a killed one stays off after a start during an outage. */
   #save(): void {
     if (this.#isClosed) return;
-    const configs = this.#refused ? overlay(this.#accepted, [this.#newerFlags()]) : this.#accepted;
-    this.listener.accepted?.(configs, this.#acceptedRevision, this.bindings.boundKeysIn(configs));
+    const stable = this.#refused ? overlay(this.#accepted, [this.#newerFlags()]) : this.#accepted;
+    const revision = this.#acceptedRevision;
+    const state = {
+      stable,
+      errors: this.#acceptedErrors,
+      revision,
+      flagsRevision: this.#refused?.revision ?? revision,
+    };
+    this.listener.accepted?.(state, this.bindings.boundKeysIn(stable));
   }
 
   /** The changes of unbound flags among the refused stable configs. */

@@ -27,6 +27,11 @@ export interface State {
   readonly candidates: ReadonlyMap<number, Candidate>;
 }
 
+export interface CachedState extends Omit<State, 'candidates'> {
+  /** It is above `revision` if flags were taken during a refusal. */
+  readonly flagsRevision: number;
+}
+
 export const EMPTY_STATE: State = { revision: 0, stable: new Map(), errors: new Map(), candidates: new Map() };
 export const FLAG_SCHEMA = { name: 'guardian.flag', version: 0 };
 

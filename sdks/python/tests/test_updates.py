@@ -100,8 +100,10 @@ class Updates(unittest.TestCase):
         stream = self.guardian._source._stream
         for pauses in ((30, 60, 120, 120), (30,)):
             self.node.is_silent = True
+            self.assertTrue(stream.state.event_id)
             with mock.patch("guardian_config._source.SILENCE_SECONDS", 0):
                 self.assertTrue(waits_after(1))
+                self.assertEqual(stream.state.event_id, "", "a node that is behind the id would be silent again")
                 for pause in pauses:
                     self.assertEqual((waits_after(pause - 1), waits_after(1)), (False, True))
             self.assertIn("timed out", self.error())

@@ -62,7 +62,7 @@ class Cache:
             saved = self._read(self._path_to_read(), "")
         except StartError:
             return None
-        if saved.revision <= state.revision:
+        if saved.newest_revision <= state.newest_revision:
             return None
         withheld = {key: document for key, document in state.stable.items() if key in saved.errors}
         return replace(saved, stable={**saved.stable, **withheld})
@@ -90,7 +90,7 @@ class Cache:
         kept: Documents = {}
         try:
             kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
-            self._replace(self._pieces(state.revision, {**kept, **bound}, configs))
+            self._replace(self._pieces(state, {**kept, **bound}, configs))
             self.error = None
         except Exception as error:
             cause = error.strerror if isinstance(error, OSError) and error.strerror else describe(error)
@@ -122,7 +122,8 @@ class Cache:
                 raise StartError(f"{failure}; the cache {path} belongs to another environment or selection")
             stable = self._documents(content["configs"])
             errors = {key: WITHHELD for key in content["configs"] if key not in stable}
-            return State(expect(int, content["revision"]), stable, errors, source="cache")
+            revision, flags_revision = expect(int, content["revision"]), expect(int, content.get("flags_revision", 0))
+            return State(revision, stable, errors, source="cache", flags_revision=flags_revision)
         except OSError as error:
             raise StartError(f"{failure}; there is no cache at {path} ({error.strerror})") from None
         except DAMAGE:
@@ -159,8 +160,11 @@ class Cache:
     def _may_keep(self, document: Document | None) -> bool:
         return document is not None and (self._secrets or not document.secrets)
 
-    def _pieces(self, revision: int, bound: Documents, configs: Mapping[str, Document | None]) -> Iterator[str]:
-        yield f'{{"owner": {json.dumps(self._owner)}, "revision": {revision}{BEFORE_BOUND}'
+    def _pieces(self, state: State, bound: Documents, configs: Mapping[str, Document | None]) -> Iterator[str]:
+        head = {"owner": self._owner, "revision": state.revision}
+        if state.flags_revision > state.revision:
+            head["flags_revision"] = state.flags_revision
+        yield json.dumps(head).removesuffix("}") + BEFORE_BOUND
         yield from self._entries(bound)
         yield BEFORE_CONFIGS
         yield from self._entries(configs)

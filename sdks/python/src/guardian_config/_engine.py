@@ -118,7 +118,7 @@ class Engine:
         """Return the accepted configs with the newest flags, so that a restart in an outage keeps a kill switch."""
         accepted = self.running.accepted
         stable = with_newest_flags(accepted.stable, self.state.stable)
-        return replace(accepted, stable=stable, source=self.state.source)
+        return replace(accepted, stable=stable, source=self.state.source, flags_revision=self.state.revision)
 
     def bound_versions(self) -> Documents:
         """Return the stable documents that the bindings have accepted."""

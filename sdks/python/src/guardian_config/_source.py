@@ -254,6 +254,8 @@ class OnDemandSource(ClusterSource):
             except NodeError as error:
                 self._stream.failed(error)
                 if error.is_timeout or time.monotonic() >= deadline:
+                    # After a restore, the nodes need longer than this to say that they are behind the id.
+                    self._stream.forget_event_id()
                     self._pause = min(max(2 * self._pause, PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX)
                     return self._pause
                 if error.retry in ("never", "later"):

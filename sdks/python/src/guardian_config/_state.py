@@ -39,6 +39,12 @@ class State:
     candidates: Mapping[int, Candidate] = field(default_factory=dict)
     event_id: str = ""
     source: SourceName = "cluster"
+    #: In the cache, it is above `revision` if flags were taken during a refusal.
+    flags_revision: int = 0
+
+    @property
+    def newest_revision(self) -> int:
+        return max(self.revision, self.flags_revision)
 
 
 class StateDraft:

@@ -74,6 +74,10 @@ class Stream:
         self.initial = state
         self.received = None
 
+    def forget_event_id(self) -> None:
+        if self.received:
+            self.received = replace(self.received, event_id="")
+
     def states(
         self, head_deadline: float = math.inf, deadline: float = math.inf, *, silence: float = math.inf
     ) -> Generator[State, None, None]:
@@ -101,8 +105,8 @@ class Stream:
         if error.code == "unknown_parameter":
             error.detail = "the SDK needs Guardian 0.3 or later"
             error.retry = "never" if is_unanimous else "next-node"
-        elif error.code == "behind" and is_unanimous and self.received:
-            self.received = replace(self.state, event_id="")
+        elif error.code == "behind" and is_unanimous:
+            self.forget_event_id()
         if not error.is_timeout or self.node not in self.node_failures:
             self.node_failures[self.node] = error.detail
         self._note_loss()

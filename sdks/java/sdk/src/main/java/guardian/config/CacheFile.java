@@ -229,7 +229,9 @@ final class CacheFile implements Cache {
       throw new IOException("the cache " + file + " is damaged", e);
     }
     Set<String> unbound = texts(content.path("unbound"));
-    return new Content(content.path("owner"), state.finish(Status.Source.CACHE), unbound);
+    long flagsRevision = content.path("flags_revision").asLong();
+    State saved = state.finish(Status.Source.CACHE).withFlagsRevision(flagsRevision);
+    return new Content(content.path("owner"), saved, unbound);
   }
 
   /** Returns the state that the file may have. */
@@ -244,12 +246,14 @@ final class CacheFile implements Cache {
         errors.put(key, WITHHELD);
       }
     }
-    return new State(state.revision(), configs, errors, Map.of(), Status.Source.CACHE);
+    return new State(
+        state.revision(), state.flagsRevision(), configs, errors, Map.of(), Status.Source.CACHE);
   }
 
   private static ObjectNode describe(Content next) {
     State state = next.state();
     ObjectNode content = Json.object().put("revision", state.revision()).set("owner", next.owner());
+    content.put("flags_revision", state.flagsRevision());
     next.unbound().forEach(content.putArray("unbound")::add);
     ArrayNode put = content.putArray("put");
     for (String key : state.configs().keySet()) {

@@ -11,7 +11,8 @@ record StartFallback(State state, String warning) {
       Optional<StaleRead.Answer> stale, CacheFile cache, boolean mayBeEmpty, String cause) {
     try {
       State cached = cache.read();
-      if (stale.isEmpty() || cached.revision() > stale.get().state().revision()) {
+      long newest = Math.max(cached.revision(), cached.flagsRevision());
+      if (stale.isEmpty() || newest > stale.get().state().revision()) {
         return new StartFallback(cached, "starting from the cache: " + cause);
       }
     } catch (IOException e) {

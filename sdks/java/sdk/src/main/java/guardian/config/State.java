@@ -13,14 +13,27 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The stable configs, their errors and the candidates at one revision. Nobody modifies it. */
+/**
+ * The stable configs, their errors and the candidates at one revision. Nobody modifies it. The
+ * revision of its flags is higher if they were taken during a refusal.
+ */
 record State(
     long revision,
+    long flagsRevision,
     Map<String, Config> configs,
     Map<String, String> errors,
     Map<Long, Candidate> candidates,
     Status.Source source) {
   static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), Status.Source.NONE);
+
+  State(
+      long revision,
+      Map<String, Config> configs,
+      Map<String, String> errors,
+      Map<Long, Candidate> candidates,
+      Status.Source source) {
+    this(revision, revision, configs, errors, candidates, source);
+  }
 
   /** A document, with the JSON Pointers of its secret values. */
   record Config(Document document, List<String> secrets, boolean isFlag) {
@@ -60,6 +73,10 @@ record State(
     return configs.containsKey(key) ? configs.get(key).document() : null;
   }
 
+  State withFlagsRevision(long newRevision) {
+    return new State(revision, newRevision, configs, errors, candidates, source);
+  }
+
   State at(long newRevision) {
     return new State(newRevision, configs, errors, candidates, source);
   }
@@ -67,7 +84,7 @@ record State(
   State with(Map<String, Config> replacements) {
     var merged = new HashMap<>(configs);
     merged.putAll(replacements);
-    return new State(revision, merged, errors, candidates, source);
+    return new State(revision, flagsRevision, merged, errors, candidates, source);
   }
 
   /** Returns these configs with the flags of a newer state, so that no refusal holds up a kill. */
@@ -79,15 +96,19 @@ record State(
         merged.compute(key, (same, older) -> newer.configs.get(key));
       }
     }
-    return new State(revision, merged, newer.errors, candidates, newer.source);
+
+    // After a start from the cache, only its error shows that a config with secret values exists.
+    var allErrors = new HashMap<>(errors);
+    allErrors.putAll(newer.errors);
+    return new State(revision, newer.flagsRevision, merged, allErrors, candidates, newer.source);
   }
 
   State withConfigs(Map<String, Config> others) {
-    return new State(revision, others, errors, candidates, source);
+    return new State(revision, flagsRevision, others, errors, candidates, source);
   }
 
   State withoutCandidates() {
-    return new State(revision, configs, errors, Map.of(), source);
+    return new State(revision, flagsRevision, configs, errors, Map.of(), source);
   }
 
   /** Returns the configs as these candidates change them. */

@@ -53,6 +53,13 @@ final class StateStream {
   private String lastId;
   private boolean hasWarned;
   private boolean hasTimedOut;
+
+  /**
+   * How long a use of old values waits for the head of a response. The JDK's client does not show
+   * the steps before that, so a distant node looks like a silent one until it gets more time.
+   */
+  private Duration headTime = SILENCE_MAX;
+
   private volatile State state = State.EMPTY;
   private volatile String connectedNode;
   private volatile String failure;
@@ -105,6 +112,8 @@ final class StateStream {
       }
       position = (asked + 1) % order.size();
       if (hasTimedOut || end.hasPassed()) {
+        // After a restore, the nodes need longer than this to say that they are behind the id.
+        forgetLastId();
         return false;
       }
     }
@@ -196,10 +205,12 @@ final class StateStream {
     boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
     Duration share = settings.timeout.dividedBy(settings.servers.size());
     Duration patience = isHurried && share.compareTo(ANSWER_TIME) < 0 ? share : ANSWER_TIME;
-    Deadline answerEnd = isRevalidating() ? end.within(SILENCE_MAX) : end.within(patience);
     hasTimedOut = false;
 
-    try (Response response = transport.send(node, request(node), answerEnd)) {
+    try (Response response =
+        isRevalidating()
+            ? sendForRefresh(node, end)
+            : transport.send(node, request(node), end.within(patience))) {
       ended = new CompletableFuture<>();
       read(node, response, readEnd);
       return Duration.ZERO;
@@ -221,6 +232,25 @@ final class StateStream {
     }
     position = (position + 1) % settings.servers.size();
     return backoff.next();
+  }
+
+  /** Gives the next refresh twice the time that this one has needed, or has waited in vain. */
+  private Response sendForRefresh(String node, Deadline end)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    try {
+      Response response = transport.send(node, request(node), end.within(headTime));
+      planHeadTime(began);
+      return response;
+    } catch (HttpTimeoutException e) {
+      planHeadTime(began);
+      throw e;
+    }
+  }
+
+  private void planHeadTime(long beganNanos) {
+    headTime =
+        Duration.ofNanos(Math.max(2 * (System.nanoTime() - beganNanos), SILENCE_MAX.toNanos()));
   }
 
   private boolean isRevalidating() {

@@ -1,8 +1,11 @@
 package guardian.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -32,6 +36,9 @@ class ResilienceTest {
   @TempDir Path cache;
   private HttpServer node;
   private volatile int revision = 1;
+  private volatile long headDelayMs;
+  private volatile CompletableFuture<Void> silence = CompletableFuture.completedFuture(null);
+  private volatile String lastEventId;
 
   @BeforeEach
   void startNode() throws IOException {
@@ -42,6 +49,7 @@ class ResilienceTest {
 
   @AfterEach
   void stopNode() {
+    silence.complete(null);
     node.stop(0);
   }
 
@@ -69,6 +77,24 @@ class ResilienceTest {
       revision = 2;
       await(() -> value.get() == 2 && connectionError(guardian).isEmpty());
     }
+  }
+
+  @Test
+  void aRefreshAfterATimeoutHasMoreTimeAndNoId() throws Exception {
+    var settings = new Settings(builder(), name -> null);
+    var transport = new Transport(settings);
+    var stream =
+        new StateStream(settings, transport, new Changes(new Ledger(false), new Cache() {}), null);
+    await(() -> revalidates(stream));
+
+    silence = new CompletableFuture<>();
+    assertFalse(stream.revalidate());
+
+    headDelayMs = 1100;
+    silence.complete(null);
+    await(() -> revalidates(stream));
+    assertNull(lastEventId);
+    transport.close();
   }
 
   @Test
@@ -140,6 +166,10 @@ class ResilienceTest {
     return isBroken;
   }
 
+  private static boolean revalidates(StateStream stream) {
+    return assertDoesNotThrow(stream::revalidate) && stream.failure() == null;
+  }
+
   private static String connectionError(Guardian guardian) {
     return guardian.status().connectionError().orElse("");
   }
@@ -170,6 +200,9 @@ class ResilienceTest {
         exchange.sendResponseHeaders(204, -1);
         return;
       }
+      lastEventId = exchange.getRequestHeaders().getFirst("Last-Event-ID");
+      assertDoesNotThrow(() -> Thread.sleep(headDelayMs));
+      silence.join();
       String event =
           """
           event: state
