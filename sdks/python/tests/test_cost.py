@@ -54,6 +54,14 @@ class Cost(unittest.TestCase):
         file.write_text(json.dumps(content))
         self.assertEqual(self.cache().bound_versions(), {"content": tricky})
 
+    def test_a_bound_config_that_the_cache_withholds_gets_one_warning(self):
+        cache, configs = self.cache(), {"db": SECRET, "unbound": SECRET, "k": Document("1")}
+        with self.assertLogs("guardian_config") as logs:
+            for revision in (1, 2):
+                cache.save(State(revision, configs), {"db": SECRET, "k": Document("1")})
+        [line] = logs.output
+        self.assertRegex(line, "db: .*cannot start during an outage.*cache_secrets")
+
     def test_a_damaged_version_is_not_copied(self):
         configs = {"k": Document("[1]")}
         self.cache().save(State(1, configs), configs)

@@ -86,6 +86,23 @@ class Updates(unittest.TestCase):
             self.check_change(4)
         self.assertEqual((len(logs.records), self.guardian.status().cache_error), (1, None))
 
+    def test_a_failed_write_of_the_cache_is_repeated_without_a_change_and_at_the_end(self):
+        def fail_to_write(value):
+            with mock.patch("os.fsync", side_effect=OSError):
+                self.check_change(value)
+                eventually(lambda: bool(self.guardian.status().cache_error), True)
+
+        def cached():
+            return self.guardian._source._cache.bound_versions()["k"].text
+
+        self.start()
+        with mock.patch("guardian_config._live.CACHE_RETRY_SECONDS", 0.01):
+            fail_to_write(2)
+            eventually(lambda: (cached(), self.guardian.status().cache_error), ("2", None))
+        fail_to_write(3)
+        self.guardian.close()
+        self.assertEqual(cached(), "3")
+
     def test_a_silent_node_is_asked_after_growing_pauses(self):
         clock = mock.Mock(return_value=0)
         self.patch("guardian_config._source.time.time", clock)

@@ -42,6 +42,7 @@ class Cache:
         name = hashlib.sha256(json.dumps(self._owner).encode()).hexdigest()[:32]
         self._path = Path(folder or variable("GUARDIAN_CACHE_DIR") or default, f"{name}.json").absolute()
         self._secrets = secrets
+        self._warned_keys: set[str] = set()
         self._has_searched = False
         self._predecessor: Path | None = None
         self._saved: Mapping[str, Document | None] | None = None
@@ -80,10 +81,14 @@ class Cache:
         return {}
 
     def save(self, state: State, bound: Documents) -> None:
-        """A failure is only recorded, and the next change tries again."""
+        """A failure is only recorded, and the next call tries again."""
+        if state.source != "cluster":
+            return
+        self._warn_of_secrets(bound)
+
         # A config that could not be read keeps its key, so that no default takes its place.
         configs = {**dict.fromkeys(state.errors), **state.stable}
-        if state.source != "cluster" or (configs == self._saved and bound.items() <= self._saved_bound.items()):
+        if self.error is None and configs == self._saved and bound.items() <= self._saved_bound.items():
             return
         self._saved = configs
 
@@ -98,6 +103,12 @@ class Cache:
             if was_written:
                 log.warning("%s", self.error)
         self._saved_bound = {**kept, **bound}
+
+    def _warn_of_secrets(self, bound: Documents) -> None:
+        for key, document in bound.items():
+            if not self._may_keep(document) and key not in self._warned_keys:
+                self._warned_keys.add(key)
+                log.warning("%s: the application cannot start during an outage, because %s", key, WITHHELD)
 
     def _read_bound(self, file: TextIO) -> Documents:
         documents = {}

@@ -28,6 +28,7 @@ HELPER_FORKERS = ("multiprocessing", "subprocess")
 WORKER_FORKERS = ("celery", "gunicorn")
 #: How long an exception that has closed the client may take to end the process, and still count as a crash.
 UNWIND_SECONDS = 1
+CACHE_RETRY_SECONDS = 15
 PAUSED = "the client is closed until another lifespan or request begins"
 
 
@@ -70,6 +71,7 @@ class LiveSource(ClusterSource):
         self._close_deadline = self._close_deadline or time.monotonic() + CLOSE_SECONDS
         self._stop(self._crash_reason(crash))
         self._note_closure(CLOSED)
+        self._repeat_failed_save()
         for thread in list(self._threads):
             waits_for_caller = thread.name == "guardian changes" and self.engine.callbacks.current()
             if thread is not threading.current_thread() and not waits_for_caller:
@@ -95,6 +97,7 @@ class LiveSource(ClusterSource):
         if reporter:
             reporter.stop(self._crash_reason(crash))
             reporter.thread.join(CLOSE_SECONDS)
+        self._repeat_failed_save()
 
     def begin_serving(self, *, is_lifespan: bool) -> None:
         if not self._is_paused:
@@ -301,7 +304,7 @@ class LiveSource(ClusterSource):
             if (state := self._newest) and not self._is_paused:
                 self._take(state)
                 self.engine.faults.clear("changes")
-            self._wake.wait()
+            self._wake.wait(CACHE_RETRY_SECONDS if self._cache.error else None)
 
     def _take(self, state: State) -> None:
         old = self.engine.running

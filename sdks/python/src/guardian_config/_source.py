@@ -24,6 +24,8 @@ OUTAGE_SECONDS = 5
 SILENCE_SECONDS = patient(1)
 PAUSE_SECONDS_MIN = 30
 PAUSE_SECONDS_MAX = 120
+#: How long the end of a client waits for a change that is under way, to repeat a failed write of the cache.
+LAST_SAVE_SECONDS = patient(1)
 CLOSED = "the client is closed"
 
 
@@ -143,6 +145,17 @@ class ClusterSource(Source):
     def close(self, crash: str | None = None) -> None:
         super().close()
         self._release()
+        self._repeat_failed_save()
+
+    def _repeat_failed_save(self) -> None:
+        """The last change may have been a kill, which a restart in an outage must not undo."""
+        if self._cache.error and not self.engine.callbacks.current():
+            lock = self.engine.write_lock()
+            if lock.acquire(timeout=LAST_SAVE_SECONDS):
+                try:
+                    self.save()
+                finally:
+                    lock.release()
 
     def _release(self) -> None:
         self.engine.is_closed = True
