@@ -109,7 +109,7 @@ constructors! {
     RejectedKeyBody(key: String, reason: String;)
     RetentionChange(; versions, age_days)
     RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only,
-        max_unavailable_percent, guard_seconds, untested, signals, min_events, ignore)
+        max_unavailable_percent, guard_seconds, untested, signals, min_events, ignore, ignore_routes)
     RotateSecretKeyBody(; skip_unreported)
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
@@ -209,6 +209,7 @@ impl InstanceReportBody {
             unused: Vec::new(),
             needs_restart: Vec::new(),
             crash: None,
+            routes: None,
         }
     }
 }

@@ -25,7 +25,7 @@ pub const RESTART_HEADER: &str = "guardian-restart";
 ///
 /// Send `health`, `pending`, `reloads_by_restart`, `restart_for`, `sdk`, `signals`, `stopping` and a change's
 /// `proven_ms` only to a server that has responded with `Guardian-Report-After-Ms`. `crash`, `held_back`,
-/// `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`.
+/// `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`, and `routes` needs 3.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"labels": {"zone": "a"}, "boot_id": "7f3a9c", "applied_revision": 1042})))]
 #[non_exhaustive]
@@ -109,6 +109,9 @@ pub struct InstanceReportBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_length = 500))]
     pub crash: Option<String>,
+    /// Its routes that may be broken. Without this member, its routes are untested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub routes: Option<crate::RoutesBody>,
 }
 
 /// A config that an instance refuses.
@@ -219,7 +222,7 @@ pub struct InstanceBody {
         skip_serializing_if = "Option::is_none"
     )]
     pub measures: Option<crate::MeasuresBody>,
-    /// Why a measure or a signal of its last report was dropped.
+    /// Why a measure, a signal or the routes of its last report were dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measure_fault: Option<String>,
     /// The keys whose changes it takes only at its next start, as far as the caller may read them.

@@ -52,6 +52,7 @@ mod purge;
 mod role;
 mod rollout;
 mod rollout_evidence;
+mod route;
 mod schema;
 mod schema_warning;
 mod secret;
@@ -160,6 +161,9 @@ pub use rollout::{
     RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
 };
 pub use rollout_evidence::{CohortGroupBody, GuardBody, MeasurementBody, SignalBody, UntestedKeyBody};
+pub use route::{
+    ROUTES_HEADER, ROUTES_REPORT_VERSION, RouteBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody,
+};
 pub use schema::{
     FailureListBody, NewSchema, SchemaChange, SchemaItem, SchemaModeBody, SchemaUseBody, SchemaVersionBody,
     UpdatedSchemaBody,

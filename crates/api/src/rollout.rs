@@ -53,6 +53,14 @@ pub struct RolloutPlanBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(pattern = "measure"))]
     pub ignore: Option<Vec<String>>,
+    /// The routes that may fail or refuse their callers, such as `GET /old`. Without this member, a minimum plan keeps
+    /// those that it has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(
+        feature = "openapi",
+        schema(max_items = 50, min_length = 1, max_length = 160, pattern = "line")
+    )]
+    pub ignore_routes: Option<Vec<String>>,
 }
 
 /// One stage of a plan. Its cohort includes those of the earlier stages.

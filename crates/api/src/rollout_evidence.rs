@@ -25,6 +25,12 @@ pub struct CohortGroupBody {
     /// The cohort beside the stable instances. Empty with `signals: false`, and for requests from before format version 5.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measures: Vec<crate::MeasureResultBody>,
+    /// The route for which the change was stopped, as `ignore_routes` takes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_route: Option<String>,
+    /// Whether its cohort counts work, but has only older clients, which report no routes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub routes_untested: bool,
 }
 
 /// The rate of bad events of one kind in a group. Rates are from 0 to 1.

@@ -110,6 +110,7 @@ pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPl
 pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
 };
+pub use entities::rollout::route::{FailedRoute, RouteId, RouteName, RouteVariant, RunKind};
 pub use entities::rollout::stop_code::StopCode;
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,

@@ -171,6 +171,14 @@ pub const PREVIEW_FORMAT_VERSION: u32 = 5;
 pub const COPIED_SEALS_FORMAT_VERSION: u32 = 6;
 /// The format version that has automatic policies.
 pub const AUTOMATIC_FORMAT_VERSION: u32 = 6;
+/// The format version from which rollouts and alerts judge single routes.
+pub const ROUTE_FORMAT_VERSION: u32 = 6;
+/// Maximum length of the name of a route, in bytes.
+pub const ROUTE_NAME_BYTES_MAX: usize = 160;
+/// Maximum length of the name of a flag's variant in a report, in bytes.
+pub const VARIANT_NAME_BYTES_MAX: usize = 64;
+/// Maximum number of routes that a plan ignores.
+pub const IGNORED_ROUTES_MAX: usize = 50;
 /// How long the key of `guardian recover-access` is valid, in milliseconds.
 pub const RECOVERY_API_KEY_LIFETIME_MS: i64 = 60 * 60 * 1000;
 /// Maximum number of approvals that a policy demands.

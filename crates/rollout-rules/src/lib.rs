@@ -78,14 +78,17 @@ mod verdict;
 pub use choosing::NextStep;
 pub use decision::{RolloutDecision, decide};
 pub use invariant::Invariant;
-pub use judging::{SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result};
+pub use judging::{
+    RouteSuspicion, RouteWitness, SampleVerdict, StageTimes, fails_more_than, gravest_route, judge_samples,
+    pending_result,
+};
 pub use memory::RolloutMemory;
 pub use observations::{
     CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS,
     EndKind, EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport,
     InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, NewerGuards, Observations, PacedChanges,
-    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, StoppedChange, WorkCounters,
-    WorkHistory, WorkSample,
+    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, RoutePast, RouteReport,
+    RouteReports, RouteRun, StoppedChange, WorkCounters, WorkHistory, WorkSample, routes_ignored_in,
 };
 pub use planted::RolloutFault;
 pub use rule_set::RuleSet;

@@ -73,6 +73,16 @@ faults! {
     ExitsUnbounded,
     /// Shared errors last until the timeout.
     SharedFailureIgnored,
+    /// A route that only fails does not count.
+    FailedRouteIgnored,
+    /// A route that only refuses or redirects does not count.
+    RefusedRouteIgnored,
+    /// A variant that only fails does not count.
+    VariantsIgnored,
+    /// A stage passes while a route is suspicious.
+    NoHoldForRoutes,
+    /// A route counts as broken although it fails on the stable instances too.
+    StableRoutesIgnored,
 }
 
 #[cfg(feature = "testing")]

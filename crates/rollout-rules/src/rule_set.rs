@@ -1,8 +1,10 @@
 //! Which rules apply to a rollout. Nothing else in this crate asks for a format version or a planted fault.
 
 use crate::planted::RolloutFault;
-use domain::limits::{AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
-use domain::{ChangeRequest, FORMAT_VERSION_MAX, Measure, Rollout};
+use domain::limits::{
+    AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, ROUTE_FORMAT_VERSION,
+};
+use domain::{ChangeRequest, FORMAT_VERSION_MAX, Measure, Rollout, RunKind};
 
 /// A request keeps the rules of the format version under which it was submitted, so an upgrade does not change how a
 /// running rollout is judged. Outside the simulations no fault is planted, and every `is_free_of` is true.
@@ -101,6 +103,10 @@ impl RuleSet {
         self.is_since(AUTOMATIC_FORMAT_VERSION)
     }
 
+    pub(crate) fn judges_routes(self) -> bool {
+        self.is_since(ROUTE_FORMAT_VERSION)
+    }
+
     /// An undo or a rollback is judged only by errors and hangs, because the earlier configs may well be slower or
     /// stricter.
     pub(crate) fn judges(self, measure: Measure) -> bool {
@@ -193,6 +199,25 @@ impl RuleSet {
 
     pub(crate) fn exchanges_idle_cohort(self) -> bool {
         self.is_free_of(RolloutFault::IdleCohortKept)
+    }
+
+    pub(crate) fn judges_run(self, kind: RunKind) -> bool {
+        self.is_free_of(match kind {
+            RunKind::Failure => RolloutFault::FailedRouteIgnored,
+            RunKind::ClientError | RunKind::Redirect => RolloutFault::RefusedRouteIgnored,
+        })
+    }
+
+    pub(crate) fn judges_variants(self) -> bool {
+        self.is_free_of(RolloutFault::VariantsIgnored)
+    }
+
+    pub(crate) fn holds_for_routes(self) -> bool {
+        self.is_free_of(RolloutFault::NoHoldForRoutes)
+    }
+
+    pub(crate) fn compares_routes_with_stable(self) -> bool {
+        self.is_free_of(RolloutFault::StableRoutesIgnored)
     }
 
     pub(crate) fn needs_proof_of_health(self) -> bool {

@@ -3,8 +3,8 @@
 
 use crate::invariant::Invariant;
 use domain::{
-    CheckName, CohortTag, ConfigKey, InstanceName, LabelName, Measure, MeasureResult, MetricValue,
-    SignalResult, StopCode,
+    CheckName, CohortTag, ConfigKey, FailedRoute, InstanceName, LabelName, Measure, MeasureResult,
+    MetricValue, SignalResult, StopCode,
 };
 use std::collections::BTreeSet;
 
@@ -30,6 +30,10 @@ pub enum AbortReason {
     SharedFailure { group: String, signal: Box<SignalResult> },
     /// See the rules `confirmed_measure` and `hang_explains`.
     WorseMeasure { group: String, result: Box<MeasureResult>, cohort: NameSample<InstanceName> },
+    /// See the rule `failed_route`.
+    FailedRoute { group: String, route: Box<FailedRoute> },
+    /// Another rule was quicker. See the rule `route_explains`.
+    ExplainedByRoute { reason: Box<Self>, group: String, route: Box<FailedRoute> },
     /// See the rule `repeated_exits`.
     RepeatedExits(NameSample<InstanceName>),
     /// See the rule `restart_loop`.
@@ -114,6 +118,8 @@ pub enum Obstacle {
     SharedFailure { group: String, signal: LabelName },
     /// See the rule `confirmed_measure`.
     WorseMeasure { group: String, measure: Measure },
+    /// See the rule `suspicious_route`.
+    SuspiciousRoute { group: String, route: Box<FailedRoute> },
     /// See the rule `too_little_work`.
     AwaitingWork { group: String },
     /// See the rules `repeated_exits` and `last_stable_instance`.
@@ -216,6 +222,8 @@ impl AbortReason {
             Self::ErrorRate { signal, .. } => code_of(Measure::of_signal(&signal.name)),
             Self::WorseMeasure { result, .. } => code_of(result.measure),
             Self::SharedFailure { .. } => StopCode::SharedFailure,
+            Self::FailedRoute { .. } => StopCode::FailedRoute,
+            Self::ExplainedByRoute { reason, .. } => reason.code(),
             Self::RepeatedExits(_) => StopCode::RepeatedExits,
             Self::RestartLoop(_) => StopCode::RestartLoop,
             Self::RepeatedBakes(_) => StopCode::RepeatedBakes,
@@ -223,6 +231,15 @@ impl AbortReason {
             Self::FailedCheck { .. } => StopCode::FailedCheck,
             Self::UntestedKeys(_) => StopCode::UntestedKeys,
             Self::Timeout(_) => StopCode::Timeout,
+        }
+    }
+
+    /// The route that it blames, with the name of its service group.
+    pub fn route(&self) -> Option<(&str, &FailedRoute)> {
+        if let Self::FailedRoute { group, route } | Self::ExplainedByRoute { group, route, .. } = self {
+            Some((group, route))
+        } else {
+            None
         }
     }
 }
@@ -267,6 +284,7 @@ impl Obstacle {
             Self::SharedErrors { .. } => "shared_errors",
             Self::SharedFailure { .. } => "shared_failure",
             Self::WorseMeasure { .. } => "worse_measure",
+            Self::SuspiciousRoute { .. } => "suspicious_route",
             Self::AwaitingWork { .. } => "awaiting_work",
             Self::UnexplainedExits(_) => "unexplained_exits",
             Self::MostFailed { .. } => "most_failed",
@@ -282,7 +300,13 @@ impl Obstacle {
 
     /// Whether its own rule ends the wait, so that the timeout does not run.
     pub(crate) fn has_own_limit(&self) -> bool {
-        matches!(self, Self::WorseMeasure { .. } | Self::AwaitingWork { .. } | Self::UnexplainedExits(_))
+        matches!(
+            self,
+            Self::WorseMeasure { .. }
+                | Self::SuspiciousRoute { .. }
+                | Self::AwaitingWork { .. }
+                | Self::UnexplainedExits(_)
+        )
     }
 
     /// Whether the wait may need another instance in the cohort to end, which a pause prevents.

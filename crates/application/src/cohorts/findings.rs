@@ -50,6 +50,8 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
                 is_untested: group.is_all_unhealthy && !group.has_tried_candidate,
                 signals: Vec::new(),
                 measures: Vec::new(),
+                failed_route: None,
+                has_untested_routes: moment.judges_routes() && group.has_untested_routes(),
             });
         }
     }
@@ -81,6 +83,7 @@ pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindi
     findings.groups.sort_by_key(|group| {
         let lacks = |verdict| group.measures.iter().all(|measure| measure.verdict != verdict);
         let is_well = group.counts.failed() == 0
+            && group.failed_route.is_none()
             && group.signals.iter().all(|signal| signal.verdict != SignalVerdict::Failing)
             && lacks(MeasureVerdict::Worse);
         (is_well, lacks(MeasureVerdict::Warning), lacks(MeasureVerdict::Untested))

@@ -6,6 +6,7 @@
 mod admission;
 mod alerts;
 mod arrival;
+mod asked_routes;
 mod boot;
 mod by_key;
 mod common_parts;
@@ -44,7 +45,7 @@ pub(crate) use record::InstanceRecord;
 pub use reply::ReportReply;
 pub use rollout_rules::{
     CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance,
-    LOST_AFTER, MeasureCounters, WorkCounters,
+    LOST_AFTER, MeasureCounters, RoutePast, RouteReport, RouteReports, RouteRun, WorkCounters,
 };
 pub(crate) use row_changes::{RowNeed, RowReader};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};

@@ -4,7 +4,7 @@
 use super::arrival::Arrival;
 use super::record::{InstanceRecord, LastReport};
 use domain::{EventCounts, LabelName, Revision};
-use rollout_rules::{ClockOffset, InstanceReport, MeasureCounters, WorkCounters};
+use rollout_rules::{ClockOffset, InstanceReport, MeasureCounters, RouteReports, WorkCounters};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,6 +22,8 @@ pub(crate) struct ReportDifference {
     signals: Vec<(LabelName, u64, u64)>,
     /// The uptime, the CPU time, and the work.
     measures: Option<(u64, Option<u64>, Option<PackedWork>)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    routes: Option<Box<RouteReports>>,
 }
 
 /// The counters of work without their names, and the durations without the empty buckets at their end.
@@ -43,6 +45,7 @@ impl ReportDifference {
             measures: vitals.measures.as_deref().map(|MeasureCounters { uptime_ms, cpu_ms, work }| {
                 (*uptime_ms, *cpu_ms, work.as_ref().map(PackedWork::from))
             }),
+            routes: vitals.routes.clone(),
         })
     }
 
@@ -58,6 +61,7 @@ impl ReportDifference {
         report.vitals.measures = self.measures.map(|(uptime_ms, cpu_ms, work)| {
             MeasureCounters { uptime_ms, cpu_ms, work: work.map(WorkCounters::from) }.into()
         });
+        report.vitals.routes = self.routes;
 
         let last = LastReport {
             report: Arc::new(report),

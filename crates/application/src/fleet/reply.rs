@@ -1,5 +1,5 @@
-//! The answer to a report: when to report again, and whether the instance may restart. Any node gives it without the
-//! leader.
+//! The answer to a report: when to report again, on which routes, and whether the instance may restart. Any node gives
+//! it without the leader.
 
 use super::table::{FleetTable, locked};
 use domain::{Actor, ChangeRequest, CohortTag, EnvironmentId, Revision, State, Timestamp};
@@ -19,12 +19,14 @@ const TURN_MS: i64 = 1_000;
 const TURNS_LIFETIME: Duration = Duration::from_millis(200);
 
 /// What a node answers to a report.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ReportReply {
     /// When the instance should report again.
     pub report_after: Duration,
     /// `None` unless the report asks.
     pub may_restart: Option<bool>,
+    /// The numbers of the routes that the next report should list.
+    pub asked_routes: Vec<u32>,
 }
 
 impl FleetTable {
@@ -48,7 +50,12 @@ impl FleetTable {
         let judging = state.rollouts_in(environment).chain(guards);
         let pauses = judging.filter_map(|request| pause_ms(request, report, time));
         let pause = pauses.chain((may_restart == Some(false)).then_some(TURN_MS)).min().unwrap_or(USUAL_MS);
-        ReportReply { report_after: Duration::from_millis(pause.unsigned_abs()), may_restart }
+
+        let asked_routes = match report.vitals.routes {
+            Some(_) => locked(&self.rows).asked.numbers(environment, report, self.now()),
+            None => Vec::new(),
+        };
+        ReportReply { report_after: Duration::from_millis(pause.unsigned_abs()), may_restart, asked_routes }
     }
 
     fn has_turn(

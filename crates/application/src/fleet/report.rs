@@ -31,6 +31,7 @@ fn differs_only_in_counters(vitals: &InstanceVitals, other: &InstanceVitals) -> 
         reloads_by_restart,
         restart_for,
         measures: _,
+        routes: _,
         measure_fault,
         held_back,
         held_back_since,
@@ -69,8 +70,13 @@ pub(super) fn is_harmless(report: &InstanceReport) -> bool {
 /// An estimate of the memory that its texts need, in bytes. Measures and the signal of flag providers have a fixed size
 /// and do not count, so that no fleet reaches a quota by upgrading its SDKs.
 pub(super) fn report_bytes(report: &InstanceReport) -> usize {
-    let InstanceVitals { held_back, unused, needs_restart, signals, .. } = &report.vitals;
+    let InstanceVitals { held_back, unused, needs_restart, signals, routes, .. } = &report.vitals;
     let signals = signals.keys().filter(|name| name.as_str() != "flags");
+    let routes = routes.iter().flat_map(|routes| &routes.items).flat_map(|item| {
+        let variant =
+            item.route.variant.iter().flat_map(|variant| [variant.flag.as_str(), variant.name.as_str()]);
+        variant.chain([item.route.name.as_str()])
+    });
     let labels = report.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
     let verdicts = report.changes.values().map(|verdict| match verdict {
         CandidateVerdict::Applied => "",
@@ -89,6 +95,7 @@ pub(super) fn report_bytes(report: &InstanceReport) -> usize {
         .chain(report.reads.prefixes().iter().map(String::as_str))
         .chain(report.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
         .chain(verdicts)
+        .chain(routes)
         .chain(failure)
         .chain(report.vitals.crash.as_deref())
         .chain(held_back.iter().chain(unused).chain(needs_restart).map(ConfigKey::as_str))

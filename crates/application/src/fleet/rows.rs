@@ -2,6 +2,7 @@
 //! this log, so there is no queue for each peer.
 
 use super::arrival::Arrival;
+use super::asked_routes::AskedRoutes;
 use super::common_parts::CommonParts;
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
 use super::record::{InstanceRecord, RecordChange};
@@ -53,6 +54,7 @@ pub(crate) struct FleetRows {
     pub(crate) urgent: u64,
     /// The last position that somebody may wait for, but that goes in a batch.
     pub(crate) awaited: u64,
+    pub(super) asked: AskedRoutes,
     loads: FleetLoads,
     common: CommonParts,
     swept: Option<SteadyTime>,
@@ -114,6 +116,9 @@ impl FleetRows {
         }
 
         let rows = self.instances.entry(key.0.clone()).or_default();
+        if let Some(last) = &record.last {
+            self.asked.note(&key.0, rows.len(), &last.report, last.arrival.at);
+        }
         let (old, change, row) = if let Some(row) = rows.get_mut(&key.1) {
             ([1, row.bytes], row.record.merge(record), row)
         } else {
@@ -187,6 +192,7 @@ impl FleetRows {
         }
         self.swept = Some(now);
         self.searched.clear();
+        self.asked.sweep(now);
         self.remove(|_| true, |_, record| record.silent(now) >= FORGOTTEN_AFTER);
     }
 

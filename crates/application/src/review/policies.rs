@@ -115,9 +115,9 @@ impl Policies {
         }
         rules.weekly_freezes.take_if(|freezes| freezes.is_empty());
 
-        // The same holds for the measures that a minimum plan ignores.
+        // The same holds for the measures and routes that a minimum plan ignores.
         let ignoring =
-            view.state.policy(&id).filter(|old| old.rules.plans().any(|plan| plan.ignore.is_some()));
+            view.state.policy(&id).filter(|old| old.rules.plans().any(domain::RolloutPlan::ignores_anything));
         rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
 

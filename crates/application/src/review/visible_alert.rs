@@ -1,5 +1,6 @@
 //! An alert as one caller may see it. More people read alerts than configs, so each key needs its own permission.
 
+use crate::cohorts::sentences::without_route;
 use crate::request::RequestContext;
 use domain::access::authorize;
 use domain::{
@@ -81,6 +82,11 @@ impl VisibleAlert {
         };
 
         let mut alert = alert.clone();
+        if let Some(message) =
+            without_route(&alert.cause.message).filter(|_| !may_know_route(&alert, ctx, state, now))
+        {
+            alert.cause.message = message;
+        }
         let harm = alert.cause.harm.take().map(|harm| VisibleHarm {
             symptoms: harm.symptoms.values().map(|symptom| symptom.code().name()).collect(),
             revisions: harm.revisions(),
@@ -97,6 +103,19 @@ impl VisibleAlert {
         });
         Self { alert, harm }
     }
+}
+
+/// A route belongs to a service that reads the keys of the change. That of a neighbour may read any key.
+fn may_know_route(alert: &Alert, ctx: &RequestContext, state: &State, now: Timestamp) -> bool {
+    let reads_request = alert.cause.change.is_some_and(|number| {
+        let id = ChangeRequestId { project: alert.id.project.clone(), number };
+        state.visible_change(ctx.principal(), &id, now).is_ok()
+    });
+    reads_request
+        || alert.environment().is_some_and(|id| {
+            authorize(state, ctx.principal(), Permission::DocumentRead, Resource::Configs(&id, ""), now)
+                .is_ok()
+        })
 }
 
 impl SuspectRequest {

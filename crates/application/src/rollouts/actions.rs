@@ -25,7 +25,12 @@ pub(super) enum ControllerAction {
 impl ControllerAction {
     pub(super) fn of(decision: &RolloutDecision, state: &State, moment: &RolloutMoment<'_>) -> Option<Self> {
         if let StageVerdict::Abort(reason) = &decision.verdict {
-            let findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
+            let mut findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
+            if let Some((name, failed)) = reason.route() {
+                for group in findings.groups.iter_mut().filter(|group| group.name == name) {
+                    group.failed_route = Some(failed.route.name.clone());
+                }
+            }
             return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings, state)));
         }
 

@@ -120,7 +120,7 @@ impl State {
         let shortfall = match case.plan {
             // Without approvals, the author alone says which effects are intended.
             Some(plan) if rules.is_automatic() && required == 0 => {
-                shortfall_of(&RolloutPlan { ignore: None, ..plan.clone() })
+                shortfall_of(&RolloutPlan { ignore: None, ignore_routes: None, ..plan.clone() })
             }
             plan => plan.and_then(shortfall_of),
         };

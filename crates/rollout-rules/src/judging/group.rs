@@ -7,6 +7,7 @@ use super::group_verdict::{GroupVerdict, RuleFinding};
 use super::idle_cohort::IdleMemory;
 use super::measures::MeasureMemory;
 use super::restarts::{ExitMemory, earlier_ends, is_recycled};
+use super::routes::RouteMemory;
 use super::signals::{SignalMemory, add_earlier_rates};
 use super::{progress, restart_limits, unheard_node, work};
 use crate::observations::RolloutMoment;
@@ -28,6 +29,8 @@ const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     (Always, |memory, facts| memory.signals.judge(facts, &memory.baseline.signals)),
     // `worse_measure` and `confirmed_measure`. They see the end of the bake before the rules below move it.
     (Always, |memory, facts| memory.measures.judge(facts, memory.bake.end())),
+    // `failed_route` and `suspicious_route`. Their hold must not hide those above, which can time out or open an alert.
+    (Always, |memory, facts| memory.routes.judge(facts, memory.bake.end())),
     // `bake_begins_again`, `restart_loop`, `repeated_bakes` and `too_many_replacements`.
     (UnlessFailed, |memory, facts| {
         restart_limits::judge(facts, &mut memory.bake, memory.baseline.replacements)
@@ -70,6 +73,7 @@ impl RuleCondition {
 pub(crate) struct GroupMemory {
     /// How it behaved before the change. Each wave replicates it.
     baseline: GroupBaseline,
+    routes: RouteMemory,
     signals: SignalMemory,
     measures: MeasureMemory,
     bake: BakeMemory,
@@ -91,6 +95,7 @@ impl GroupMemory {
 
         Self {
             baseline,
+            routes: RouteMemory::default(),
             signals: SignalMemory::default(),
             measures: MeasureMemory::default(),
             bake: BakeMemory::new(moment.now),
@@ -103,6 +108,7 @@ impl GroupMemory {
         self.bake = BakeMemory::new(now);
         self.exits = ExitMemory::default();
         self.idle = IdleMemory::default();
+        self.routes = RouteMemory::default();
         self.signals.begin_stage();
         self.measures.begin_stage();
     }
@@ -158,6 +164,7 @@ impl GroupMemory {
             admissions_max: found.admissions_max,
             idle: self.idle.leaving(&facts),
             hang: self.measures.recent_hang(moment.now),
+            route: self.routes.suspect.clone(),
             failures: facts.failures,
             has_signals: !self.signals.is_empty(),
             earliest_abort: found.earliest_abort,

@@ -87,7 +87,9 @@ pub(crate) fn judge_stage(
     let verdict = STAGE_RULES.iter().find_map(|rule| rule(&facts, waits)).unwrap_or(StageVerdict::Pass);
     if let Abort(reason) = verdict {
         return StageJudgement {
-            verdict: Abort(hang_behind(&reason, evidence).unwrap_or(reason)),
+            verdict: Abort(
+                hang_behind(&reason, evidence).or_else(|| route_behind(&reason, evidence)).unwrap_or(reason),
+            ),
             times: StageTimes { bake_end, ..StageTimes::default() },
             tolerated: Vec::new(),
         };
@@ -179,6 +181,21 @@ fn hang_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Abo
         .iter()
         .filter(|group| matches!(group.verdict, GroupVerdict::Failed(_)) || group.failures.count > 0);
     failed.find_map(|group| group.hang.clone()).filter(|_| CONSEQUENCES.contains(&reason.code()))
+}
+
+/// Rule `route_explains`: a large route that breaks raises the rates of its whole service. If they abort the rollout
+/// first, the reason still names the route.
+fn route_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<AbortReason> {
+    let failed = evidence
+        .groups
+        .iter()
+        .find(|group| matches!(&group.verdict, GroupVerdict::Failed(own) if own == reason))?;
+    let route = failed.route.clone()?;
+    route.explains(reason.code()).then(|| AbortReason::ExplainedByRoute {
+        reason: Box::new(reason.clone()),
+        group: failed.group.name.clone(),
+        route: Box::new(route),
+    })
 }
 
 /// A suspicion is the most serious obstacle, and the need for another instance the least.

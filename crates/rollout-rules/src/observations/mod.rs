@@ -1,16 +1,19 @@
 //! The input of a decision: the rollout, what the instances have reported, and how complete that knowledge is.
 
 mod history;
+mod ignored_routes;
 mod input;
 mod measures;
 mod moment;
 mod recalled;
 mod report;
+mod routes;
 mod stopped;
 mod work_history;
 mod work_sample;
 
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
+pub use ignored_routes::routes_ignored_in;
 pub use input::{
     CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, RefusedStep,
 };
@@ -22,6 +25,8 @@ pub(crate) use report::ServiceKey;
 pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
 };
+pub(crate) use routes::chance_of_run;
+pub use routes::{RoutePast, RouteReport, RouteReports, RouteRun};
 pub use stopped::StoppedChange;
 pub use work_history::WorkHistory;
 pub use work_sample::WorkSample;

@@ -4,8 +4,10 @@ use crate::rule_set::RuleSet;
 use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};
 use domain::{
-    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, Timestamp,
+    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, RouteName,
+    Timestamp,
 };
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug)]
@@ -16,6 +18,8 @@ pub struct RolloutMoment<'a> {
     pub(crate) rules: RuleSet,
     /// See [`domain::State::is_automatic`]. Only the leader sets it, because only decisions depend on it.
     pub is_automatic: bool,
+    /// See [`routes_ignored_in`](super::routes_ignored_in). Only the leader sets it too.
+    pub routes_ignored_nearby: Option<&'a BTreeSet<RouteName>>,
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -43,6 +47,7 @@ impl<'a> RolloutMoment<'a> {
             rollout,
             rules,
             is_automatic: false,
+            routes_ignored_nearby: None,
             now,
             wall_time,
             stage_began: now - elapsed(began, wall_time),
@@ -66,6 +71,10 @@ impl<'a> RolloutMoment<'a> {
     /// Rule `ignored_measure`: a plan can ignore measures, and an undo or a rollback ignores all but errors and hangs.
     pub(crate) fn judges(&self, measure: Measure) -> bool {
         self.rules.judges(measure) && !self.plan.ignores(measure)
+    }
+
+    pub fn judges_routes(&self) -> bool {
+        self.rules.judges_routes() && self.plan.judges_signals()
     }
 
     pub(crate) fn stage_index(&self) -> usize {

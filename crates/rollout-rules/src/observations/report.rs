@@ -2,6 +2,7 @@
 //! their names.
 
 use super::measures::MeasureCounters;
+use super::routes::RouteReports;
 use domain::{Actor, ConfigKey, ConsumerName, InstanceName, KeyFilter, Labels, Revision, SignalCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -59,7 +60,10 @@ pub struct InstanceVitals {
     pub restart_for: Option<Revision>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub measures: Option<Box<MeasureCounters>>,
-    /// Why the node has dropped a measure or a signal of this report.
+    /// `None` from an older client, which is no evidence that its routes work.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub routes: Option<Box<RouteReports>>,
+    /// Why the node has dropped a measure, a signal or the routes of this report.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub measure_fault: Option<String>,
     /// The keys whose newest stable version it lacks, because it refuses another key.

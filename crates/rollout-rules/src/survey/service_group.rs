@@ -81,6 +81,15 @@ impl ServiceGroup {
         share_of(stage, certain.max(at_least), self.rules)
     }
 
+    /// Whether its cohort counts work, but has only older clients, which report no routes.
+    pub fn has_untested_routes(&self) -> bool {
+        let mut vitals = self.in_cohort().map(|instance| &instance.report().vitals);
+        let counts_work = vitals
+            .clone()
+            .any(|vitals| vitals.measures.as_ref().is_some_and(|measures| measures.work.is_some()));
+        counts_work && vitals.all(|vitals| vitals.routes.is_none())
+    }
+
     pub(crate) fn selected_by<'a>(
         &'a self,
         stage: &'a PlanStage,
@@ -89,7 +98,7 @@ impl ServiceGroup {
         reached.iter().filter(|instance| stage.selects(&instance.report().identity.labels))
     }
 
-    pub(crate) fn in_cohort(&self) -> impl Iterator<Item = &ClassifiedInstance> {
+    pub(crate) fn in_cohort(&self) -> impl Iterator<Item = &ClassifiedInstance> + Clone {
         self.instances.iter().filter(|instance| instance.is_in_cohort())
     }
 

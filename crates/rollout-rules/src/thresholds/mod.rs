@@ -12,5 +12,6 @@ pub(crate) mod guards;
 pub(crate) mod instances;
 pub(crate) mod measures;
 pub(crate) mod restarts;
+pub(crate) mod routes;
 pub(crate) mod signals;
 pub(crate) mod stages;

@@ -7,8 +7,8 @@ use application::{ChangeSummary, RolloutPhase};
 use domain::{
     CheckName, CohortCounts, CohortMember, ConfigId, ConsumerName, ContractResult, Ending, EnvironmentName,
     GroupFindings, GuardState, LabelName, LabelValue, MetricCheck, MetricResult, MetricServerName,
-    MetricValue, MetricVerdict, NameError, PlanStage, Readers, RolloutGuard, RolloutPlan, SignalResult,
-    SignalVerdict, TimedValue, UntestedRule,
+    MetricValue, MetricVerdict, NameError, PlanStage, Readers, RolloutGuard, RolloutPlan, RouteName,
+    SignalResult, SignalVerdict, TimedValue, UntestedRule,
 };
 use guardian_api::{
     CohortCountsBody, CohortGroupBody, CohortInstanceBody, ContractVerdictBody, GuardBody, MeasurementBody,
@@ -23,10 +23,11 @@ const CHECK_INTERVAL_SECONDS: u32 = 10;
 pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
     let mut plan = checked_plan(field, body)?;
     plan.ignore.take_if(|ignored| ignored.is_empty());
+    plan.ignore_routes.take_if(|routes| routes.is_empty());
     Ok(plan)
 }
 
-/// The plan with an empty `ignore` left as it is, because that clears the one of a minimum plan.
+/// The plan with an empty `ignore` or `ignore_routes` left as it is, because that clears the one of a minimum plan.
 pub(super) fn checked_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
     let plan = unchecked_plan(field, body)?;
     plan.fault().map_or(Ok(plan), |fault| Err(invalid(field, &format!("is refused: {fault}"))))
@@ -66,6 +67,8 @@ pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<Roll
 
     let stages: Result<_, NameError> = body.stages.iter().map(stage).collect();
     let checks: Result<_, NameError> = body.checks.iter().map(check).collect();
+    let routes =
+        body.ignore_routes.as_ref().map(|names| names.iter().map(|name| RouteName::parse(name)).collect());
     let plain = RolloutPlan::new(stages.map_err(|error| refused(&error))?);
 
     Ok(RolloutPlan {
@@ -76,6 +79,8 @@ pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<Roll
         stages: plain.stages,
         guard_seconds: body.guard_seconds,
         ignore: body.ignore.as_deref().map(ignored_measures).transpose().map_err(|why| refused(&why))?,
+        ignore_routes: Option::<Result<_, _>>::transpose(routes)
+            .map_err(|error: domain::TextError| refused(&error))?,
         max_unavailable_percent: body.max_unavailable_percent,
         min_events: body.min_events,
         signals: body.signals,
@@ -120,6 +125,8 @@ pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     body.min_events = plan.min_events;
     body.signals = plan.signals;
     body.ignore = plan.ignore.as_ref().map(measure_names);
+    body.ignore_routes =
+        plan.ignore_routes.as_ref().map(|names| names.iter().map(ToString::to_string).collect());
     body.untested = plan.untested.map(|rule| match rule {
         UntestedRule::Allow => UntestedBody::Allow,
         UntestedRule::Refuse => UntestedBody::Refuse,
@@ -213,6 +220,8 @@ fn group_body(group: &GroupFindings) -> CohortGroupBody {
         untested: group.is_untested,
         signals: group.signals.iter().map(signal_body).collect(),
         measures: group.measures.iter().map(measure_body).collect(),
+        failed_route: group.failed_route.as_ref().map(ToString::to_string),
+        routes_untested: group.has_untested_routes,
     }
 }
 

@@ -60,14 +60,14 @@ impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
         self.0.read(|bytes| parse_untracked(bytes).map_or_else(|| parse(bytes), Ok)).await
     }
 
-    /// Parses the body as if it lacked this member. `None` unless it is an object that has the member.
+    /// Parses the body as if it lacked these members. `None` unless it is an object that has one of them.
     pub(crate) async fn parse_without<T: DeserializeOwned + Send + 'static>(
         &self,
-        member: &'static str,
+        names: &'static [&'static str],
     ) -> Result<Option<T>, Problem> {
         let read = move |bytes: &[u8]| {
             let mut members: serde_json::Map<_, _> = serde_json::from_slice(bytes).unwrap_or_default();
-            if members.remove(member).is_none() {
+            if names.iter().filter_map(|name| members.remove(*name)).count() == 0 {
                 return Ok(None);
             }
             parse(serde_json::Value::Object(members).to_string().as_bytes()).map(Some)

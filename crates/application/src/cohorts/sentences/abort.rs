@@ -2,6 +2,7 @@
 
 use super::measure::{harm, values};
 use super::obstacle::awaited;
+use super::route::{broken_route, ignore_option};
 use super::words::{instances, listed};
 use domain::{Measure, SignalResult};
 use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment};
@@ -29,6 +30,17 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
             values(result),
             result.measure.name(),
             listed(cohort)
+        ),
+        AbortReason::FailedRoute { group, route } => {
+            let option = ignore_option(&route.route.name);
+            format!("{}. That was in group {group}; if it is intended, use {option}", broken_route(route))
+        }
+        AbortReason::ExplainedByRoute { reason, route, .. } => format!(
+            "{}. If that is intended, use {} and --ignore {}, because {}",
+            broken_route(route),
+            ignore_option(&route.route.name),
+            route.kind.measure().name(),
+            abort_reason(reason, moment)
         ),
         AbortReason::RepeatedExits(names) => {
             instances(names, "shut down with the change, and so did a replacement")

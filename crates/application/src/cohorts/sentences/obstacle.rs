@@ -1,6 +1,7 @@
 //! What a stage waits for, and what a person can do about it.
 
 use super::measure::harm;
+use super::route::{ignore_option, route_run};
 use super::words::{command, instances, listed};
 use domain::CheckName;
 use rollout_rules::{CHECK_FAILURES_MAX, CheckObstacle, EmptyCohort, Obstacle, RolloutMoment, StageWait};
@@ -22,6 +23,9 @@ pub(super) fn awaited(wait: &StageWait) -> String {
         }
         Obstacle::WorseMeasure { group, measure } => {
             format!("the cohort of group {group} to recover, where {}", harm(*measure))
+        }
+        Obstacle::SuspiciousRoute { group, route } => {
+            format!("a route of group {group} to work again: {}", route_run(route, true))
         }
         Obstacle::AwaitingWork { group } => {
             format!("the cohort of group {group} to finish some work with the change")
@@ -84,6 +88,11 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
             "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
              the change again with --ignore {}.",
             measure.name()
+        ),
+        Obstacle::SuspiciousRoute { route, .. } => format!(
+            "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
+             the change again with {}.",
+            ignore_option(&route.route.name)
         ),
         Obstacle::AwaitingWork { .. } => {
             "If too little comes, the stage passes, and its measures are shown as untested.".to_owned()

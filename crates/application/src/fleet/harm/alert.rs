@@ -2,8 +2,9 @@
 //! alerts than configs.
 
 use super::timeline::bad_share;
+use crate::cohorts::sentences::{route_past, route_run};
 use domain::limits::CHANGES_PER_ALERT_MAX;
-use domain::{ChangeHarm, HarmSymptom, RateRise, SuspectChange};
+use domain::{ChangeHarm, FailedRoute, HarmSymptom, RateRise, SuspectChange};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -21,6 +22,7 @@ pub(super) fn message(
     harm: &ChangeHarm,
     service: Option<&str>,
     symptom: &HarmSymptom,
+    explaining: Option<&FailedRoute>,
     is_neighbour: bool,
 ) -> String {
     let service = service.unwrap_or("a service");
@@ -32,6 +34,7 @@ pub(super) fn message(
         HarmSymptom::Hang { .. } => format!("the work of {service} began to hang"),
         HarmSymptom::Crashes { .. } => format!("processes of {service} crashed"),
         HarmSymptom::RepeatedExits { .. } => format!("processes of {service} exited again and again"),
+        HarmSymptom::FailedRoute(_) => format!("a route of {service} broke"),
     };
 
     let requests = harm.requests();
@@ -48,9 +51,15 @@ pub(super) fn message(
         format!("{effect} after {changes}")
     };
 
-    match harm.symptoms.len() {
+    let sentence = match harm.symptoms.len() {
         1 => sentence,
         count => format!("{sentence}; {count} service groups are affected"),
+    };
+
+    let route = if let HarmSymptom::FailedRoute(failed) = symptom { Some(failed) } else { explaining };
+    match route {
+        Some(failed) => format!("{sentence}: {}. {}", route_run(failed, false), route_past(failed)),
+        None => sentence,
     }
 }
 

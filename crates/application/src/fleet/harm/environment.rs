@@ -10,11 +10,12 @@ use super::timeline::{SPANS, WATCHED_FOR};
 use super::waves::RolloutWaves;
 use crate::error::Error;
 use crate::ports::View;
-use domain::limits::CHANGES_PER_ALERT_MAX;
+use domain::limits::{CHANGES_PER_ALERT_MAX, ROUTE_FORMAT_VERSION};
 use domain::{
     Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, ConfigKey, EnvironmentId, KeyFilter, State,
+    Timestamp,
 };
-use rollout_rules::{InstanceHistory, SteadyTime};
+use rollout_rules::{InstanceHistory, SteadyTime, routes_ignored_in};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -97,16 +98,22 @@ impl WatchedEnvironment {
         &mut self,
         view: &View,
         mut harm: ChangeHarm,
+        now: Timestamp,
     ) -> Result<Option<AlertCause>, Error> {
         let requests = EnvironmentRequests { state: &view.state, environment: &self.id };
         let readers: Vec<_> = self.groups.values().map(|group| group.reads.clone()).collect();
+        let stores_routes = view.state.header().active_version >= ROUTE_FORMAT_VERSION;
+        let ignored_routes = stores_routes.then(|| routes_ignored_in(&view.state, &self.id, now));
+
         let mut text = None;
         for (tag, group) in self.groups.iter_mut().filter(|(_, group)| !group.changes.is_empty()) {
             if harm.symptoms.contains_key(tag) || harm.symptoms.len() >= CHANGES_PER_ALERT_MAX {
                 continue;
             }
             let reported = requests.reported_until(&group.reads);
-            let Some(finding) = group.finding(self.round, reported) else { continue };
+            let Some(finding) = group.finding(self.round, reported, ignored_routes.as_deref()) else {
+                continue;
+            };
 
             let is_read = |key: &ConfigKey| group.reads.covers(key);
             let is_nearby = |key: &ConfigKey| !is_read(key) && readers.iter().any(|reads| reads.covers(key));
@@ -124,7 +131,8 @@ impl WatchedEnvironment {
             add_suspects(&mut harm, nearby);
             harm.rollouts.extend(finding.rollouts);
             harm.symptoms.insert(*tag, finding.symptom.clone());
-            text = Some(message(&harm, group.service.as_deref(), &finding.symptom, is_neighbour));
+            let service = group.service.as_deref();
+            text = Some(message(&harm, service, &finding.symptom, finding.route.as_ref(), is_neighbour));
         }
 
         let cause =

@@ -3,8 +3,8 @@
 use super::group::{ChangeContact, HarmRound, RecentChange, WatchedGroup};
 use super::symptoms::RecentWork;
 use super::timeline::{SPANS, WATCHED_FOR};
-use domain::{HarmSymptom, Measure, Revision};
-use rollout_rules::SteadyTime;
+use domain::{FailedRoute, HarmSymptom, Measure, Revision, RouteName};
+use rollout_rules::{RouteSuspicion, SteadyTime};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -13,13 +13,16 @@ use std::time::Duration;
 const PROVEN_AFTER: Duration = Duration::from_secs(30);
 /// Harm that begins at the very end of the watch needs half a minute more to show.
 const JUDGED_FOR: Duration = WATCHED_FOR.saturating_add(Duration::from_secs(30));
-/// An older change may still explain the effect of one that is judged.
-pub(super) const REMEMBERED_FOR: Duration = JUDGED_FOR.saturating_add(PROVEN_AFTER);
+/// A route must stay broken for longer before it counts. Until then, an older change may also explain the effect of one
+/// that is judged.
+pub(super) const REMEMBERED_FOR: Duration = WATCHED_FOR.saturating_add(Duration::from_mins(3));
 /// The harm of a neighbour must begin within a minute. The round and the report each add up to ten seconds.
 const NEIGHBOUR_ONSET_MAX: Duration = Duration::from_secs(80);
 
 pub(super) struct HarmFinding {
     pub(super) symptom: HarmSymptom,
+    /// A route that may explain another symptom, which was quicker to show.
+    pub(super) route: Option<FailedRoute>,
     /// For the keys that the group reads.
     pub(super) read: Option<SuspectSpan>,
     /// For the keys that only other groups read.
@@ -38,18 +41,26 @@ pub(super) struct SuspectSpan {
 
 impl WatchedGroup {
     /// The harm since the oldest changes before which the group was better. Only changes after `reported` count.
-    pub(super) fn finding(&self, round: HarmRound, reported: Revision) -> Option<HarmFinding> {
+    /// `ignored_routes` is `None` while the cluster cannot store an alert about a route.
+    pub(super) fn finding(
+        &self,
+        round: HarmRound,
+        reported: Revision,
+        ignored_routes: Option<&[&RouteName]>,
+    ) -> Option<HarmFinding> {
         let oldest = self.changes.first()?.before.at;
         let spans = SPANS.into_iter().filter(|span| round.at - *span >= oldest);
         let recent: Vec<_> = spans.map(|span| RecentWork::of(&self.timeline, round.at, span)).collect();
-        let is_judged = |change: &&RecentChange| {
-            change.newest > reported && round.at.since(change.before.at) <= JUDGED_FOR
+        let harm_to_service = |change: &RecentChange| {
+            let is_judged = round.at.since(change.before.at) <= JUDGED_FOR;
+            is_judged.then(|| {
+                self.harm_to_processes(change, round.at).or_else(|| self.harm_to_work(change, &recent))
+            })?
         };
 
         let mut finding = None;
-        for change in self.changes.iter().filter(is_judged) {
-            let harm =
-                self.harm_to_processes(change, round.at).or_else(|| self.harm_to_work(change, &recent));
+        for change in self.changes.iter().filter(|change| change.newest > reported) {
+            let harm = harm_to_service(change).or_else(|| self.harm_to_route(change, ignored_routes?));
             let Some((symptom, began)) = harm else { continue };
 
             let after = change.before.revision;
@@ -57,7 +68,8 @@ impl WatchedGroup {
             let unproven = rounds.find(|before| before.at > began - PROVEN_AFTER);
             let span = SuspectSpan { after, proven: unproven.unwrap_or(round).revision.max(after) };
 
-            let first = HarmFinding { symptom, read: None, nearby: None, rollouts: BTreeSet::new() };
+            let route = ignored_routes.and_then(|ignored| self.route_behind(&symptom, change, ignored));
+            let first = HarmFinding { symptom, route, read: None, nearby: None, rollouts: BTreeSet::new() };
             let found = finding.get_or_insert(first);
             match change.contact {
                 ChangeContact::Read => found.read = found.read.or(Some(span)),
@@ -88,6 +100,36 @@ impl WatchedGroup {
             .iter()
             .filter(|work| work.began >= change.before.at && change.may_cause_harm_at(work.latest_onset))
             .find_map(|work| Some((work.symptom(&change.work, is_judged)?, work.began)))
+    }
+
+    /// With the time at which it began.
+    fn harm_to_route(
+        &self,
+        change: &RecentChange,
+        ignored: &[&RouteName],
+    ) -> Option<(HarmSymptom, SteadyTime)> {
+        let broken = self.suspicious_route(change, ignored).filter(|suspicion| suspicion.is_certain)?;
+        let is_in_time =
+            broken.began.since(change.before.at) <= JUDGED_FOR && change.may_cause_harm_at(broken.began);
+        is_in_time.then_some((HarmSymptom::FailedRoute(broken.failed), broken.began))
+    }
+
+    fn route_behind(
+        &self,
+        symptom: &HarmSymptom,
+        change: &RecentChange,
+        ignored: &[&RouteName],
+    ) -> Option<FailedRoute> {
+        let failed = self.suspicious_route(change, ignored)?.failed;
+        failed.explains(symptom.code()).then_some(failed)
+    }
+
+    fn suspicious_route(&self, change: &RecentChange, ignored: &[&RouteName]) -> Option<RouteSuspicion> {
+        self.routes.suspicious_since(change.before.at, |route, kind| {
+            !ignored.contains(&&route.name)
+                && (route.variant.is_none() || change.contact == ChangeContact::Read)
+                && !self.changes.iter().any(|other| other.excuses(kind.measure(), change))
+        })
     }
 }
 

@@ -4,6 +4,7 @@ use super::changes::ChangedLayer;
 use super::exits::GroupExits;
 use super::finding::REMEMBERED_FOR;
 use super::requests::{CandidateSet, EnvironmentRequests, candidates_of, ignored_by};
+use super::routes::GroupRoutes;
 use super::symptoms::EarlierWork;
 use super::timeline::{GroupWork, WorkTimeline};
 use domain::{ChangeRequest, CohortTag, KeyFilter, Measure, Revision};
@@ -35,6 +36,7 @@ pub(super) struct WatchedGroup {
     /// The work with the stable configs.
     pub(super) timeline: WorkTimeline,
     pub(super) exits: GroupExits,
+    pub(super) routes: GroupRoutes,
     /// The past before this time is unknown, or belongs to a harm that is over.
     pub(super) known_from: SteadyTime,
     /// The oldest first.
@@ -76,6 +78,7 @@ impl WatchedGroup {
             first_seen: now,
             timeline: WorkTimeline::default(),
             exits: GroupExits::default(),
+            routes: GroupRoutes::default(),
             known_from: now,
             changes: Vec::new(),
             with_candidates: BTreeMap::new(),
@@ -142,6 +145,8 @@ impl WatchedGroup {
         self.counted =
             instances.iter().map(|instance| (instance.tag, instance.latest.report.clone())).collect();
         self.exits.follow(instances, requests, now);
+        self.routes =
+            GroupRoutes::of(instances.iter().filter(|instance| !self.victims.contains(&instance.tag)));
 
         // A rollout judges the groups that it has reached, also by their stable instances.
         let held: CandidateSet =

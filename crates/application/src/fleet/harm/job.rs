@@ -42,7 +42,7 @@ impl Fleet {
         // An open alert grows. An acknowledged one is replaced, so that the new harm is seen.
         let open = alert.filter(|alert| alert.state == AlertState::Open);
         let known = open.and_then(|alert| alert.cause.harm.as_deref()).cloned().unwrap_or_default();
-        let Some(cause) = watched.new_harm(view, known).await? else { return Ok(false) };
+        let Some(cause) = watched.new_harm(view, known, self.replica.now()).await? else { return Ok(false) };
         if let Some(acknowledged) = alert.filter(|_| open.is_none()) {
             self.commit_harm(&watched.id, &acknowledged.cause, false).await?;
         }

@@ -15,6 +15,7 @@ mod group;
 mod job;
 mod recovery;
 mod requests;
+mod routes;
 mod suspects;
 mod symptoms;
 mod timeline;

@@ -34,6 +34,11 @@ impl WatchedGroup {
                 self.by_work(now, |work| of_rate(work.signal(signal), *rise))
             }
             HarmSymptom::ClientErrors(rise) => self.by_work(now, |work| of_rate(work.client_errors(), *rise)),
+            HarmSymptom::FailedRoute(failed) => match self.routes.has_run(failed) {
+                Some(true) => GroupCondition::Harmed,
+                Some(false) => GroupCondition::Recovered,
+                None => GroupCondition::Unknown,
+            },
             HarmSymptom::Hang { usual_per_hour } => self.by_work(now, |work| of_hang(work, *usual_per_hour)),
             HarmSymptom::Crashes { usual_per_hour } | HarmSymptom::RepeatedExits { usual_per_hour } => {
                 let counts_shutdowns = matches!(symptom, HarmSymptom::RepeatedExits { .. });

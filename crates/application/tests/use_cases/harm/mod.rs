@@ -3,5 +3,6 @@
 mod automatic;
 mod plain_changes;
 mod rollouts;
+mod routes;
 mod shop;
 mod staged_changes;

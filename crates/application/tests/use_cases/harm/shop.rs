@@ -3,13 +3,14 @@
 
 use crate::fleet::members::report;
 use crate::world::{World, config, content, environment, page, project};
-use application::fleet::{CandidateVerdict, InstanceReport};
+use application::fleet::{CandidateVerdict, InstanceReport, RoutePast, RouteReport, RouteRun};
 use application::jobs::{Job, JobBoard, JobTime};
 use application::ports::{Clock as _, Freshness};
 use application::{KeyFilter, RequestContext, Step, SuspectRequest, Transact, VisibleAlert, VisibleHarm};
 use domain::{
     AlertKind, AlertState, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, CohortTag, Ending,
     GuardState, InstanceName, LabelName, LabelValue, Message, Precondition, RequestTerms, RolloutPlan,
+    RouteId, RouteName, RunKind,
 };
 use std::time::Duration;
 
@@ -19,6 +20,8 @@ pub enum Conduct {
     /// It finishes 50 requests.
     Works,
     FailsAFifth,
+    /// It works, but one call of a route fails.
+    BreaksRoute,
     Hangs,
     Refuses,
     /// It works, and refuses many more requests of a scanner.
@@ -259,6 +262,7 @@ impl Shop {
             _ => {}
         }
         count_work(&mut instance, conduct);
+        count_route(&mut instance, conduct);
         self.send(instance.clone()).await;
         instance
     }
@@ -272,6 +276,20 @@ impl Shop {
         instance.applied = state.revision();
         test.application.fleet.report(&test.admin, &environment("prod"), instance).await.expect("accepted");
     }
+}
+
+/// Each instance has had 500 calls of the route, and lists it as if it were asked.
+fn count_route(instance: &mut InstanceReport, conduct: Conduct) {
+    let items = &mut instance.vitals.routes.get_or_insert_default().items;
+    let results = items.pop().and_then(|item| item.run).map_or(0, |run| run.results) + 1;
+    let began_ms = results.saturating_sub(2) * 10_000;
+    let run = RouteRun { kind: RunKind::Failure, results, began_ms, last_ms: 0 };
+    items.push(RouteReport {
+        route: RouteId { name: RouteName::parse("POST /checkout").expect("a name"), variant: None },
+        past: RoutePast { elapsed_ms: 900_000, successes: 499, failures: 1, ..RoutePast::default() },
+        last_call_ms: 0,
+        run: matches!(conduct, Conduct::BreaksRoute).then_some(run),
+    });
 }
 
 pub fn count_work(instance: &mut InstanceReport, conduct: Conduct) {

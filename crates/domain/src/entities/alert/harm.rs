@@ -1,9 +1,10 @@
 //! What the alert about harm after a change records: enough to take the change back, and for any leader to see the
 //! recovery. The audit and webhooks get only the alert's message, which names no key.
 
-use crate::limits::{AUTOMATIC_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
+use crate::limits::{AUTOMATIC_FORMAT_VERSION, MEASURE_FORMAT_VERSION, ROUTE_FORMAT_VERSION};
 use crate::{
-    CohortTag, ConfigId, Digest, EventCounts, LabelName, LayerMode, Revision, State, StopCode, Version,
+    CohortTag, ConfigId, Digest, EventCounts, FailedRoute, LabelName, LayerMode, Revision, State, StopCode,
+    Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +40,8 @@ pub enum HarmSymptom {
     RepeatedExits {
         usual_per_hour: u64,
     },
+    /// From format version 6.
+    FailedRoute(FailedRoute),
 }
 
 /// The events before a change, and after it.
@@ -99,8 +102,18 @@ impl ChangeHarm {
         requests.first().copied().filter(|_| requests.len() == 1 && self.direct_revisions().is_empty())
     }
 
+    pub fn has_failed_route(&self) -> bool {
+        self.symptoms.values().any(|symptom| matches!(symptom, HarmSymptom::FailedRoute(_)))
+    }
+
     pub(super) fn format_version(&self) -> u32 {
-        if self.requests().is_empty() { MEASURE_FORMAT_VERSION } else { AUTOMATIC_FORMAT_VERSION }
+        if self.has_failed_route() {
+            ROUTE_FORMAT_VERSION
+        } else if self.requests().is_empty() {
+            MEASURE_FORMAT_VERSION
+        } else {
+            AUTOMATIC_FORMAT_VERSION
+        }
     }
 }
 
@@ -113,6 +126,7 @@ impl HarmSymptom {
             Self::Hang { .. } => StopCode::Hang,
             Self::Crashes { .. } => StopCode::Crashed,
             Self::RepeatedExits { .. } => StopCode::RepeatedExits,
+            Self::FailedRoute(_) => StopCode::FailedRoute,
         }
     }
 }

@@ -2,10 +2,11 @@
 
 use super::measure::MeasureResult;
 use super::plan::MetricValue;
+use super::route::RouteName;
 use super::stop_code::StopCode;
 use crate::limits::{
     AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
-    STOP_CODE_FORMAT_VERSION,
+    ROUTE_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION,
 };
 use crate::{CheckName, ConfigId, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -128,6 +129,12 @@ pub struct GroupFindings {
     pub signals: Vec<SignalResult>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measures: Vec<MeasureResult>,
+    /// The route for which the change was stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_route: Option<RouteName>,
+    /// Whether its cohort counts work, but no instance of it reports routes.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_untested_routes: bool,
 }
 
 /// The rate of bad events of one kind in a group.
@@ -231,6 +238,13 @@ impl StageFindings {
         if version < AUTOMATIC_FORMAT_VERSION {
             self.skipped_bakes = false;
             self.untested_guard = None;
+        }
+        if version < ROUTE_FORMAT_VERSION {
+            self.stop_code.take_if(|code| *code == StopCode::FailedRoute);
+            for group in &mut self.groups {
+                group.failed_route = None;
+                group.has_untested_routes = false;
+            }
         }
         if version < STOP_CODE_FORMAT_VERSION {
             self.stop_code = None;

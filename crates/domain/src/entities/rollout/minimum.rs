@@ -37,6 +37,10 @@ impl RolloutPlan {
         let untested = if min.untested.is_some() { "must be refuse" } else { "must not be allow" };
         let is_demanded = |measure: &&Measure| min.judges_signals() && !min.ignores(**measure);
         let wrongly_ignored = self.ignore.iter().flatten().find(is_demanded);
+        let demands_routes =
+            [Measure::Errors, Measure::ClientErrors].iter().any(|measure| is_demanded(&measure));
+        let wrongly_ignored_route =
+            self.ignore_routes.iter().flatten().find(|route| demands_routes && !min.ignores_route(route));
 
         // The first shortfall becomes a part of the refusal, so this order must not change.
         let shortfalls = [
@@ -57,6 +61,11 @@ impl RolloutPlan {
             }),
             at_least("min_events", self.min_events, min.min_events),
             (caution(self) < caution(min)).then(|| format!("untested {untested}")),
+            wrongly_ignored_route.map(|route| {
+                format!(
+                    "ignore_routes must not include {route}, unless the policy is changed to ignore it too"
+                )
+            }),
         ];
         shortfalls.into_iter().flatten().next()
     }
@@ -182,6 +191,25 @@ mod tests {
         assert!(!cpu.meets(&strict));
         assert!(!cpu.meets(&ignoring(Measure::Traffic)));
         assert!(cpu.meets(&RolloutPlan { signals: Some(false), ..strict }));
+    }
+
+    #[test]
+    fn a_plan_may_ignore_a_route_only_if_the_minimum_would_not_judge_it() {
+        let strict = plan(&[(5, 60)]);
+        let without = |route| {
+            let name = crate::RouteName::parse(route).expect("a name");
+            RolloutPlan { ignore_routes: Some([name].into()), ..strict.clone() }
+        };
+        let ignoring = |measures: &[Measure]| RolloutPlan {
+            ignore: Some(measures.iter().copied().collect()),
+            ..strict.clone()
+        };
+        let old = without("GET /old");
+
+        assert!(old.meets(&old) && strict.meets(&old));
+        assert!(!old.meets(&strict) && !old.meets(&without("GET /other")));
+        assert!(!old.meets(&ignoring(&[Measure::ClientErrors])));
+        assert!(old.meets(&ignoring(&[Measure::ClientErrors, Measure::Errors])));
     }
 
     #[test]

@@ -13,6 +13,7 @@ pub(crate) mod minimum;
 pub(crate) mod pause;
 pub(crate) mod plan;
 pub(crate) mod progress;
+pub(crate) mod route;
 mod shared_failure;
 pub(crate) mod stop_code;
 mod table;

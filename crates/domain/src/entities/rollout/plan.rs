@@ -2,11 +2,11 @@
 
 use crate::limits::{
     BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
-    COHORT_FORMAT_VERSION, ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, LABELS_MAX,
-    MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STAGE_EVENTS_MAX, STAGE_TIMEOUT_SECONDS_MAX,
-    STAGES_PER_PLAN_MAX,
+    COHORT_FORMAT_VERSION, ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, IGNORED_ROUTES_MAX,
+    LABELS_MAX, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, ROUTE_FORMAT_VERSION, STAGE_EVENTS_MAX,
+    STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
 };
-use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName};
+use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName, RouteName, RunKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -23,6 +23,9 @@ pub struct RolloutPlan {
     /// The measures that decide nothing. An empty set is not stored: it only clears those of a minimum plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ignore: Option<BTreeSet<Measure>>,
+    /// The routes that may break. An empty set is not stored either.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ignore_routes: Option<BTreeSet<RouteName>>,
     /// See [`Self::pace_percent`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_unavailable_percent: Option<u8>,
@@ -160,6 +163,7 @@ impl RolloutPlan {
             enrolled_only: false,
             guard_seconds: None,
             ignore: None,
+            ignore_routes: None,
             max_unavailable_percent: None,
             min_events: None,
             signals: None,
@@ -182,6 +186,21 @@ impl RolloutPlan {
         self.ignore.as_ref().is_some_and(|ignored| ignored.contains(&measure))
     }
 
+    pub fn ignores_route(&self, name: &RouteName) -> bool {
+        self.ignore_routes.as_ref().is_some_and(|ignored| ignored.contains(name))
+    }
+
+    /// The refusals of a route that is removed on purpose also count under `*`.
+    pub fn ignores_run(&self, name: &RouteName, kind: RunKind) -> bool {
+        self.ignores_route(name)
+            || (name.is_all_requests() && kind != RunKind::Failure && self.ignore_routes.is_some())
+    }
+
+    /// Whether it has members that [`Self::keep_ignored_of`] would keep.
+    pub fn ignores_anything(&self) -> bool {
+        self.ignore.is_some() || self.ignore_routes.is_some()
+    }
+
     /// The plan without the members that later format versions have added.
     #[must_use]
     pub fn in_format_3(&self) -> Self {
@@ -197,7 +216,9 @@ impl RolloutPlan {
     }
 
     pub(crate) fn format_version(&self) -> u32 {
-        if self.ignore.is_some() {
+        if self.ignore_routes.is_some() {
+            ROUTE_FORMAT_VERSION
+        } else if self.ignore.is_some() {
             MEASURE_FORMAT_VERSION
         } else if self.in_format_3() == *self {
             REVIEW_FORMAT_VERSION
@@ -218,10 +239,13 @@ impl RolloutPlan {
         }
     }
 
-    /// Takes `ignore` from `old` if this plan lacks it.
+    /// Takes `ignore` and `ignore_routes` from `old` if this plan lacks them.
     pub(crate) fn keep_ignored_of(&mut self, old: Option<&Self>) {
         let ignored = self.ignore.take().or_else(|| old?.ignore.clone());
         self.ignore = ignored.filter(|ignored| !ignored.is_empty());
+
+        let routes = self.ignore_routes.take().or_else(|| old?.ignore_routes.clone());
+        self.ignore_routes = routes.filter(|routes| !routes.is_empty());
     }
 
     /// Why the plan cannot be used; `None` if it can.
@@ -287,6 +311,10 @@ impl RolloutPlan {
                 format!("min_events must be at most {STAGE_EVENTS_MAX}"),
             ),
             (self.min_events > Some(0) && !self.judges_signals(), "min_events needs signals".to_owned()),
+            (
+                self.ignore_routes.as_ref().is_some_and(|routes| routes.len() > IGNORED_ROUTES_MAX),
+                format!("a plan ignores at most {IGNORED_ROUTES_MAX} routes"),
+            ),
         ];
 
         let broken = rules.into_iter().find_map(|(is_broken, rule)| is_broken.then_some(rule));

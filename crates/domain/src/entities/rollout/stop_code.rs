@@ -26,6 +26,8 @@ pub enum StopCode {
     CpuUsage,
     RepeatedExits,
     SharedFailure,
+    /// From format version 6.
+    FailedRoute,
 }
 
 impl StopCode {
@@ -51,6 +53,7 @@ impl StopCode {
             Self::CpuUsage => "cpu_usage",
             Self::RepeatedExits => "repeated_exits",
             Self::SharedFailure => "shared_failure",
+            Self::FailedRoute => "failed_route",
         }
     }
 }

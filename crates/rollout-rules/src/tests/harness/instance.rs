@@ -1,10 +1,12 @@
 //! An instance that does what a case says, and the history that a node would have of it.
 
+use super::route::FakeRoute;
 use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady};
 use super::work::{FakeLoad, FakeWork};
 use crate::{
     CandidateAttempt, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
-    InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan, SteadyTime,
+    InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan,
+    RouteReports, SteadyTime,
 };
 use domain::{Actor, ChangeRequest, CohortTag, KeyFilter, Revision};
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,6 +57,12 @@ pub(crate) enum InstanceEvent {
     /// Its work from now on. The first one before the rollout is also that of the last minutes.
     Serves(FakeLoad),
     LeavesUnused(&'static str),
+    /// Its client reports routes, and lists none.
+    CountsRoutes,
+    /// It lists this route from now on.
+    Calls(FakeRoute),
+    /// It says that it does not know this route.
+    Lacks(FakeRoute),
     /// It begins to run the other candidate now, or gives it up after an abort.
     TakesOtherCandidate,
     DropsOtherCandidate,
@@ -80,6 +88,7 @@ pub(super) struct FakeInstance {
     is_check_hanging: bool,
     is_duplicate: bool,
     work: Option<FakeWork>,
+    route: Option<FakeRoute>,
 }
 
 impl FakeInstance {
@@ -109,6 +118,7 @@ impl FakeInstance {
             is_check_hanging: false,
             is_duplicate: false,
             work: None,
+            route: None,
         }
     }
 
@@ -176,6 +186,9 @@ impl FakeInstance {
             }
             Serves(load) => self.work.get_or_insert_with(|| FakeWork::new(load, report, now)).load = load,
             LeavesUnused(key) => report.vitals.unused.extend([name(key)]),
+            CountsRoutes => report.vitals.routes = Some(Box::default()),
+            Calls(route) => self.route = Some(route),
+            Lacks(route) => report.vitals.routes.get_or_insert_default().unknown = vec![route.id().number()],
             TakesOtherCandidate => {
                 report.changes.insert(OTHER_CANDIDATE, CandidateVerdict::Applied);
                 let attempt =
@@ -198,6 +211,11 @@ impl FakeInstance {
         self.record_contact(now);
 
         self.answer_candidate(request, now);
+        if let Some(route) = self.route {
+            let items = route.report(now.as_millis() / 1000).into_iter().collect();
+            Arc::make_mut(&mut self.report).vitals.routes =
+                Some(Box::new(RouteReports { items, unknown: Vec::new() }));
+        }
         if let Some(work) = &mut self.work {
             work.count(Arc::make_mut(&mut self.report), now.as_millis() / 1000);
         }

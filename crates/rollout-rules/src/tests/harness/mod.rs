@@ -7,11 +7,13 @@
 mod instance;
 mod request;
 mod results;
+mod route;
 mod scenario;
 mod values;
 mod work;
 
 pub(super) use instance::InstanceEvent::*;
+pub(super) use route::FakeRoute;
 pub(super) use scenario::StageOutcome::{Aborted, Held, Passed};
 pub(super) use scenario::{Scenario, web};
 pub(super) use values::{Second, metric_check, name, steady};

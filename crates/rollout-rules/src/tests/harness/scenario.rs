@@ -9,7 +9,7 @@ use crate::{
 };
 use domain::{
     ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Message, MetricVerdict, PlanStage, Revision,
-    Rollout, RolloutGuard, RolloutPlan, UntestedGuard,
+    Rollout, RolloutGuard, RolloutPlan, RouteName, UntestedGuard,
 };
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -30,6 +30,8 @@ pub(crate) struct Scenario {
     pub(crate) times: StageTimes,
     /// When the queries of the metric check began.
     pub(crate) queries: Vec<Second>,
+    /// The route that the reason of its abort names.
+    pub(crate) blamed_route: Option<RouteName>,
     pub(super) now: Second,
     pub(super) request: ChangeRequest,
     pub(super) instances: Vec<FakeInstance>,
@@ -54,6 +56,8 @@ pub(crate) struct FakeCluster {
     pub(crate) query_seconds: Second,
     pub(crate) is_automatic: bool,
     pub(crate) newer_guards: NewerGuards,
+    /// By other changes.
+    pub(crate) ignored_routes: BTreeSet<RouteName>,
 }
 
 /// A change to the keys `cache` and `db` in `prod`, a second before its rollout. They are read by `web-1`, `web-2`, ….
@@ -75,12 +79,14 @@ pub(crate) fn web(instances: usize) -> Scenario {
         query_seconds: 0,
         is_automatic: false,
         newer_guards: NewerGuards::Absent,
+        ignored_routes: BTreeSet::new(),
     };
 
     let scenario = Scenario {
         cluster,
         times: StageTimes::default(),
         queries: Vec::new(),
+        blamed_route: None,
         now: -1,
         request: rolling_request(&changed_keys),
         instances: Vec::new(),
@@ -313,7 +319,11 @@ impl Scenario {
         let arrived = self.answers.iter().filter(|(arrival, _)| *arrival <= self.now);
         let moment = RolloutMoment::new(&self.request, self.cluster.format_version, now, wall_time(self.now));
         Observations {
-            moment: RolloutMoment { is_automatic: self.cluster.is_automatic, ..moment.expect("a rollout") },
+            moment: RolloutMoment {
+                is_automatic: self.cluster.is_automatic,
+                routes_ignored_nearby: Some(&self.cluster.ignored_routes),
+                ..moment.expect("a rollout")
+            },
             newer_guards: self.cluster.newer_guards,
             environments: self.environments.iter().map(reports).collect(),
             leader: self.cluster.leader,
@@ -360,7 +370,8 @@ impl Scenario {
             self.queries.push(self.now);
         }
 
-        self.outcome = if matches!(decision.verdict, StageVerdict::Abort(_)) {
+        self.outcome = if let StageVerdict::Abort(reason) = &decision.verdict {
+            self.blamed_route = reason.route().map(|(_, failed)| failed.route.name.clone());
             assert_eq!(decision.step, None, "an abort has no step");
             StageOutcome::Aborted(decision.verdict.code(), self.now)
         } else if decision.step.is_some_and(|step| commit(&mut self.request, step, self.now)) {

@@ -9,6 +9,7 @@ mod metric_checks;
 mod pace;
 mod passing;
 mod restarts;
+mod routes;
 mod signals;
 mod unhealthy;
 mod untested;

@@ -1,6 +1,7 @@
 //! Conversions of reports and instances.
 
 use super::measures::{measure_counters, measures_body};
+use super::routes::route_reports;
 use crate::problem::{Code, Problem};
 use crate::times::rfc3339;
 use application::fleet::{
@@ -133,8 +134,9 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
     let starting = body.health.as_ref().filter(|health| health.state == HealthStateBody::Starting);
     let start_failure = starting.and_then(|health| health.reason.clone());
 
-    // Invalid measures are recorded as a fault. Refusing the report would lose its health and its verdicts too.
+    // Invalid measures and routes are recorded as a fault. Refusing the report would lose its health and its verdicts too.
     let measures = body.measures.as_ref().map(measure_counters).transpose();
+    let routes = body.routes.as_ref().map(route_reports).transpose();
     Ok(InstanceVitals {
         start_failure: start_failure.map(|text| reason("health", text)).transpose()?,
         health: body.health.as_ref().map(health).transpose()?,
@@ -145,8 +147,9 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
         sdk: body.sdk.clone(),
         reloads_by_restart: body.reloads_by_restart,
         restart_for: body.restart_for.map(Revision),
-        measure_fault: measures.as_ref().err().cloned(),
+        measure_fault: measures.as_ref().err().or(routes.as_ref().err()).cloned(),
         measures: measures.unwrap_or_default(),
+        routes: routes.unwrap_or_default(),
         held_back: keys("held_back", &body.held_back)?,
         held_back_since: body.held_back_since.map(Revision),
         unused: keys("unused", &body.unused)?,

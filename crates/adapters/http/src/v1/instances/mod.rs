@@ -2,6 +2,7 @@
 
 mod bodies;
 mod measures;
+mod routes;
 
 use crate::extract::{
     Caller, EnvironmentPath, InstanceListQuery, InstancePath, PageQuery, Query, ReadQuery, ReportBytes,
@@ -19,8 +20,8 @@ use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report};
 use domain::InstanceName;
 use guardian_api::{
-    InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION,
-    REPORT_VERSION_HEADER, RESTART_HEADER,
+    InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER,
+    RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION,
 };
 use http::{HeaderValue, StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
@@ -144,7 +145,8 @@ async fn get_instance(
     tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
     responses((status = 204, description = "Stored", headers(
         ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
-        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 2."),
+        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 3."),
+        ("Guardian-Routes" = Option<String>, description = "The numbers of the routes that the next report should list."),
         ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
         ReportRefusals))]
 async fn report_instance(
@@ -158,10 +160,9 @@ async fn report_instance(
     let report = match bytes.parse_frequent().await {
         Ok(body) => instance_report(&ctx, name, body)?,
         Err(problem) => {
-            // If only the measures are malformed, the rest of the report still counts.
-            let body = bytes.parse_without("measures").await?.ok_or(problem)?;
+            let (body, fault) = without_malformed_counts(&bytes).await?.ok_or(problem)?;
             let mut report = instance_report(&ctx, name, body)?;
-            report.vitals.measure_fault = Some(measures::MALFORMED.to_owned());
+            report.vitals.measure_fault = Some(fault.to_owned());
             report
         }
     };
@@ -176,7 +177,10 @@ async fn report_instance(
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();
             let after = u64::try_from(reply.report_after.as_millis()).unwrap_or(u64::MAX);
             response.headers_mut().insert(REPORT_AFTER_HEADER, after.into());
-            response.headers_mut().insert(REPORT_VERSION_HEADER, REPORT_VERSION.into());
+            response.headers_mut().insert(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION.into());
+            if let Some(asked) = routes::asked_header(&reply.asked_routes) {
+                response.headers_mut().insert(ROUTES_HEADER, asked);
+            }
             if let Some(may_restart) = reply.may_restart {
                 response.headers_mut().insert(
                     RESTART_HEADER,
@@ -192,6 +196,19 @@ async fn report_instance(
                 .with("max", quota.max))
         }
     }
+}
+
+/// If only the routes or the measures are malformed, the rest of the report still counts. Returns it with the fault.
+async fn without_malformed_counts(
+    bytes: &ReportBytes,
+) -> Result<Option<(InstanceReportBody, &'static str)>, Problem> {
+    for (members, fault) in [(&["routes"], routes::MALFORMED), (&["measures"], measures::MALFORMED)] {
+        if let Ok(Some(body)) = bytes.parse_without(members).await {
+            return Ok(Some((body, fault)));
+        }
+    }
+    let body = bytes.parse_without(&["measures", "routes"]).await?;
+    Ok(body.map(|body| (body, measures::MALFORMED)))
 }
 
 #[derive(serde::Deserialize, utoipa::IntoParams)]

@@ -9,6 +9,7 @@ mod intent;
 mod measures;
 mod plans;
 mod root_keys;
+mod routes;
 mod schedules;
 mod steering;
 mod suspension;

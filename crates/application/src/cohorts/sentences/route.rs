@@ -1,0 +1,120 @@
+//! What has happened to a broken route. Its name is an application's own text.
+
+use domain::{FailedRoute, RouteId, RouteName, RunKind};
+
+/// Every text that names a route has these words, and nothing else that Guardian writes into an alert has them.
+const PAST_MARK: &str = ". Before, ";
+
+/// Such as "POST /checkout failed 14 times in a row with the change. Before, 2 of 1,830 calls failed".
+pub(super) fn broken_route(failed: &FailedRoute) -> String {
+    format!("{} with the change. {}", route_run(failed, true), route_past(failed))
+}
+
+/// Such as "POST /checkout failed 14 times in a row". Not everyone who reads it may know the key of a flag.
+pub(crate) fn route_run(failed: &FailedRoute, names_flag: bool) -> String {
+    let verb = match (failed.kind, failed.route.name.is_all_requests()) {
+        (RunKind::Failure, _) => "failed",
+        (RunKind::ClientError, true) => "were refused with a 4xx status",
+        (RunKind::ClientError, false) => "was refused with a 4xx status",
+        (RunKind::Redirect, true) => "were redirected",
+        (RunKind::Redirect, false) => "was redirected",
+    };
+    let times = if failed.results == 1 {
+        "once".to_owned()
+    } else {
+        format!("{} times in a row", grouped(failed.results))
+    };
+    format!("{} {verb} {times}", subject(&failed.route, names_flag))
+}
+
+/// Such as "Before, 2 of 1,830 calls failed".
+pub(crate) fn route_past(failed: &FailedRoute) -> String {
+    let verb = match failed.kind {
+        RunKind::Failure => "failed",
+        RunKind::ClientError => "were refused",
+        RunKind::Redirect => "were redirected",
+    };
+    format!("Before, {} of {} calls {verb}", grouped(failed.earlier.bad), grouped(failed.earlier.total))
+}
+
+/// The message of an alert for someone who may not know its route; `None` if it names none. In each, the route comes
+/// after the first colon.
+pub(crate) fn without_route(message: &str) -> Option<String> {
+    let (start, _) = message.split_once(": ").filter(|(_, rest)| rest.contains(PAST_MARK))?;
+    Some(format!("{start}; only those who may read its configs see the route"))
+}
+
+/// The option as a POSIX shell needs it.
+pub(super) fn ignore_option(name: &RouteName) -> String {
+    format!("--ignore-route '{}'", name.as_str().replace('\'', r"'\''"))
+}
+
+fn subject(route: &RouteId, names_flag: bool) -> String {
+    let name = if route.name.is_all_requests() { "requests" } else { route.name.as_str() };
+    match &route.variant {
+        None => name.to_owned(),
+        Some(variant) if names_flag => {
+            format!("{name} with the variant {} of {}", variant.name, variant.flag)
+        }
+        Some(_) => format!("{name} with one variant of a flag"),
+    }
+}
+
+fn grouped(number: u64) -> String {
+    if number < 1000 {
+        number.to_string()
+    } else {
+        format!("{},{:03}", grouped(number / 1000), number % 1000)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::{ConfigKey, EventCounts, RouteVariant};
+
+    fn failed(name: &str, kind: RunKind) -> FailedRoute {
+        let route = RouteId { name: RouteName::parse(name).expect("a name"), variant: None };
+        FailedRoute { route, kind, results: 14, earlier: EventCounts { total: 1830, bad: 2 } }
+    }
+
+    #[test]
+    fn a_broken_route_is_told_with_its_past() {
+        assert_eq!(
+            broken_route(&failed("POST /checkout", RunKind::Failure)),
+            "POST /checkout failed 14 times in a row with the change. Before, 2 of 1,830 calls failed"
+        );
+        assert_eq!(
+            route_run(&failed("*", RunKind::Redirect), true),
+            "requests were redirected 14 times in a row"
+        );
+    }
+
+    #[test]
+    fn a_variant_is_named_only_where_its_flag_may_be() {
+        let mut failed = failed("GET /", RunKind::Failure);
+        failed.route.variant = RouteVariant::new(ConfigKey::parse("web.cart").expect("a key"), "on").ok();
+        assert_eq!(
+            route_run(&failed, true),
+            "GET / with the variant on of web.cart failed 14 times in a row"
+        );
+        assert_eq!(route_run(&failed, false), "GET / with one variant of a flag failed 14 times in a row");
+    }
+
+    #[test]
+    fn a_route_can_be_withheld_from_a_message() {
+        let message =
+            format!("change request 7 was undone: {}", broken_route(&failed("GET /a: b", RunKind::Failure)));
+        let expected = "change request 7 was undone; only those who may read its configs see the route";
+        assert_eq!(without_route(&message).as_deref(), Some(expected));
+        assert_eq!(without_route("change request 7 was undone: 1 instance went silent: web-1"), None);
+    }
+
+    #[test]
+    fn a_shell_reads_the_option_as_the_name() {
+        let name = RouteName::parse("GET /it's/$(id)/`id`;*").expect("a name");
+        let script = format!("printf '%s\\n' {}", ignore_option(&name));
+        let output = std::process::Command::new("sh").args(["-c", &script]).output().expect("a shell");
+        assert_eq!(String::from_utf8_lossy(&output.stdout), format!("--ignore-route\n{name}\n"));
+    }
+}

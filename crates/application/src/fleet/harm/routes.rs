@@ -1,0 +1,51 @@
+//! The routes of a service group after a change, and after an alert. The comparisons are those of rollouts.
+
+use super::requests::candidates_of;
+use domain::{FailedRoute, RouteId, RunKind};
+use rollout_rules::{
+    InstanceHistory, InstanceReport, OVERDUE, RouteSuspicion, RouteWitness, SteadyTime, gravest_route,
+};
+use std::sync::Arc;
+
+/// The latest reports of the instances that run the stable configs, with their times.
+#[derive(Default)]
+pub(super) struct GroupRoutes(Vec<(Arc<InstanceReport>, SteadyTime)>);
+
+impl GroupRoutes {
+    pub(super) fn of<'a>(instances: impl Iterator<Item = &'a InstanceHistory>) -> Self {
+        let counted = instances.filter(|instance| {
+            let report = instance.report();
+            report.vitals.routes.is_some()
+                && instance.latest.silent < OVERDUE
+                && candidates_of(report).next().is_none()
+        });
+        let timed = counted.filter_map(|instance| {
+            Some((instance.latest.report.clone(), instance.processes.last()?.last_report))
+        });
+        Self(timed.collect())
+    }
+
+    pub(super) fn suspicious_since(
+        &self,
+        changed_at: SteadyTime,
+        is_judged: impl Fn(&RouteId, RunKind) -> bool,
+    ) -> Option<RouteSuspicion> {
+        let witnesses = self.0.iter().filter_map(|(report, reported_at)| {
+            let routes = report.vitals.routes.as_deref()?;
+            Some(RouteWitness { routes, reported_at: *reported_at, changed_at: Some(changed_at) })
+        });
+        gravest_route(&witnesses.collect::<Vec<_>>(), None, is_judged)
+    }
+
+    /// Whether the route still has its run; `None` if no instance lists it. The nodes go on asking about a route for a
+    /// while, so that a recovery shows as an answer without a run.
+    pub(super) fn has_run(&self, failed: &FailedRoute) -> Option<bool> {
+        let items = self
+            .0
+            .iter()
+            .filter_map(|(report, _)| report.vitals.routes.as_deref())
+            .flat_map(|routes| &routes.items);
+        let answers = items.filter(|item| item.route == failed.route);
+        answers.map(|item| item.run_of(failed.kind).is_some_and(|run| run.results > 1)).max()
+    }
+}
