@@ -15,6 +15,9 @@ class Node(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.content = None
+        #: The content of `k` in the candidate of change 1, if there is one.
+        self.candidate = None
+        self.asked_routes = ""
         self.is_silent = False
         self.report_after_ms = 15_000
         self.report_delay = 0
@@ -50,6 +53,8 @@ class Handler(BaseHTTPRequestHandler):
         count = len(self.server.streams)
         content = self.server.content or count
         state = {"revision": count, "full": True, "put": [{"key": "k", "content": content}], "heartbeat_ms": 600_000}
+        if self.server.candidate:
+            state["candidates"] = [{"id": 1, "put": [{"key": "k", "content": self.server.candidate}]}]
         self.send_response(200)
         self.send_header("Content-Type", "text/event-stream")
         with contextlib.suppress(OSError):
@@ -69,7 +74,8 @@ class Handler(BaseHTTPRequestHandler):
         self.send_error(204)
 
     def end_headers(self):
-        self.send_header("Guardian-Report-Version", "2")
+        self.send_header("Guardian-Report-Version", "3")
+        self.send_header("Guardian-Routes", self.server.asked_routes)
         self.send_header("Guardian-Report-After-Ms", str(self.server.report_after_ms))
         super().end_headers()
 

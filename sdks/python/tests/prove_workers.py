@@ -1,17 +1,21 @@
 """Slow tests of servers that fork workers. The frameworks are real, and a stand-in for a node records their reports."""
 
+import contextlib
 import os
 import shutil
 import socket
 import subprocess
 import tempfile
 import unittest
+import urllib.error
 import urllib.request
 from pathlib import Path
 
 from node import Node
 from simple_websocket import Client
 from support import LAMBDA_EVENT, PATIENCE_SECONDS, eventually
+
+from guardian_config._route_call import route_number
 
 PRELUDE = """
 from dataclasses import dataclass
@@ -32,6 +36,7 @@ def show(environ, start_response):
 
 application = WSGIMiddleware(show, guardian)
 """
+FAILS_WITH_CANDIDATE = WEB.replace('"200 OK"', '"200 OK" if limits.get().max_items else "500 Error"')
 CELERY = f"""{CLIENT}
 from celery import Celery, signals
 
@@ -87,6 +92,8 @@ while calls < 10 or body != "20":
     open("calls", "w").write(str(calls))
     time.sleep(0.02)
 """
+#: At the pace of `eventually`, such a worker lives long enough to become an instance.
+REQUESTS_PER_WORKER = 40
 GUNICORN = "gunicorn --bind fd://{} --log-level warning --timeout 120 app"
 UWSGI = "uwsgi --http-socket fd://{} --module app --processes 2 --enable-threads --die-on-term --logto uwsgi.log"
 
@@ -240,6 +247,28 @@ class Workers(unittest.TestCase):
         self.node.publish({"max_items": 20})
         eventually(lambda: self.reported("rejected"), [None])
         self.assertEqual(self.served(), 20)
+
+    def check_a_run_outlasts_its_workers(self, command):
+        def failures_in_a_row():
+            with contextlib.suppress(urllib.error.HTTPError):
+                self.served()
+            items = [item for routes in self.reported("routes") for item in (routes or {}).get("items", ())]
+            return max((item["run"]["results"] for item in items if "run" in item), default=0)
+
+        self.node.candidate = {"max_items": 0}
+        self.node.asked_routes = str(route_number("*"))
+        self.start(command, FAILS_WITH_CANDIDATE)
+        eventually(lambda: failures_in_a_row() > REQUESTS_PER_WORKER, True)
+
+    def test_a_run_outlasts_the_workers_of_gunicorn(self):
+        self.check_a_run_outlasts_its_workers(f"{GUNICORN} --max-requests {REQUESTS_PER_WORKER}")
+
+    def test_a_run_outlasts_the_workers_of_gunicorn_with_preload(self):
+        self.check_a_run_outlasts_its_workers(f"{GUNICORN} --max-requests {REQUESTS_PER_WORKER} --preload")
+
+    def test_a_run_outlasts_the_workers_of_uwsgi(self):
+        recycling = f"--max-requests {REQUESTS_PER_WORKER} --min-worker-lifetime 1"
+        self.check_a_run_outlasts_its_workers(f"{UWSGI} --master --processes 1 {recycling}")
 
     def test_a_worker_that_cannot_start_says_why(self):
         self.node.publish({"max_items": "many"})

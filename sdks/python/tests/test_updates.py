@@ -1,14 +1,18 @@
 """Updates go on after faults and lifespans, or else the status and the log say why not."""
 
 import asyncio
+import contextlib
+import os
 import tempfile
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from node import Node
 from support import PATIENCE_SECONDS, eventually
 
 from guardian_config import ASGIMiddleware, open_guardian
+from guardian_config._route_call import route_number
 
 
 async def no_lifespan(scope, receive, send):
@@ -28,8 +32,12 @@ class Updates(unittest.TestCase):
         self.patch("guardian_config._live.CLOSE_SECONDS", PATIENCE_SECONDS)
         self.patch("guardian_config._source.SILENCE_SECONDS", PATIENCE_SECONDS)
 
+        self.folder = Path(folder.name)
+        self.open(**options)
+
+    def open(self, **options):
         self.guardian = open_guardian(
-            servers=self.node.url, project="p", token="t", timeout=PATIENCE_SECONDS, cache_dir=folder.name, **options
+            servers=self.node.url, project="p", token="t", timeout=PATIENCE_SECONDS, cache_dir=self.folder, **options
         )
         self.addCleanup(self.guardian.close)
         self.value = self.guardian.bind("k", int)
@@ -49,6 +57,16 @@ class Updates(unittest.TestCase):
     def asgi(self, kind):
         middleware = ASGIMiddleware(no_lifespan, self.guardian)
         asyncio.run(middleware({"type": kind}, mock.AsyncMock(), mock.AsyncMock()))
+
+    def jobs(self, count):
+        for _ in range(count):
+            with self.guardian.job():
+                pass
+
+    def reported_successes(self):
+        """Return what each process in the fleet says of the route `job`."""
+        routes = [report.get("routes", {}) for report in list(self.node.fleet.values())]
+        return [route["items"][0]["past"]["successes"] if "items" in route else route for route in routes]
 
     def test_each_thread_names_its_fault_and_goes_on(self):
         self.start(health=lambda: True)
@@ -151,3 +169,50 @@ class Updates(unittest.TestCase):
             self.guardian.close()
         self.assertEqual([record.levelname for record in logs.records], ["INFO", "WARNING"])
         self.assertEqual(self.error(), "the client is closed")
+
+    def test_the_routes_outlast_the_pause_of_a_lifespan(self):
+        self.start(service=f"s{os.getpid()}")
+        self.node.asked_routes = str(route_number("job"))
+        self.jobs(3)
+        self.asgi("lifespan")
+        [file] = self.folder.glob("*.routes")
+        self.assertEqual(file.stat().st_mode & 0o777, 0o600)
+        self.asgi("lifespan")
+        self.jobs(1)
+        eventually(self.reported_successes, [4])
+        self.assertFalse(file.exists())
+
+    def test_the_next_process_ignores_a_damaged_or_old_file_of_routes(self):
+        def damage(file):
+            file.write_text(file.read_text().replace('"newer":[', '"newer":[1'))
+
+        self.start(service=f"s{os.getpid()}")
+        self.node.asked_routes = str(route_number("job"))
+        self.jobs(1)
+        for change, expected in ((Path.touch, 2), (damage, 1), (lambda file: os.utime(file, (0, 0)), 1)):
+            (self.folder / "other.routes").touch()
+            os.utime(self.folder / "other.routes", (0, 0))
+            self.guardian.close()
+            [file] = self.folder.glob("*.routes")
+            change(file)
+            self.open(service=f"s{os.getpid()}")
+            self.jobs(1)
+            eventually(self.reported_successes, [expected])
+
+    def test_an_instance_that_is_broken_and_cut_off_rejects_its_candidate(self):
+        self.patch("guardian_config._recovery.WINDOW_SECONDS", 0.2)
+        self.patch("guardian_config._work.STUCK_SECONDS", 0)
+        self.patch("guardian_config._live.SAMPLE_SECONDS", 0.01)
+        self.start()
+        self.jobs(5)
+        self.node.candidate = 2
+        self.node.publish(1)
+        eventually(self.value.get, 2)
+
+        self.node.shutdown()
+        self.node.server_close()
+        with contextlib.ExitStack() as stuck:
+            for _ in range(5):
+                stuck.enter_context(self.guardian.job())
+            eventually(self.value.get, 1)
+        self.assertIn("reached no node", self.guardian.status().rejected_changes[1])

@@ -7,6 +7,7 @@ from typing import Any
 from guardian_config import ASGIMiddleware, FakeGuardian, WSGIMiddleware
 
 REQUESTS = 20_000
+PATH = "/orders/17"
 
 
 def wsgi_app(environ: Any, start_response: Any) -> Any:
@@ -26,12 +27,13 @@ async def ignore(message: object = None) -> None:
 def wsgi_seconds(app: Any) -> float:
     began = time.process_time()
     for _ in range(REQUESTS):
-        list(app({"HTTP_USER_AGENT": "Mozilla/5.0"}, lambda *_: None))
+        list(app({"REQUEST_METHOD": "GET", "PATH_INFO": PATH, "HTTP_USER_AGENT": "Mozilla/5.0"}, lambda *_: None))
     return time.process_time() - began
 
 
 async def asgi_seconds(app: Any) -> float:
-    scope = {"type": "http", "headers": [(b"host", b"shop"), (b"accept", b"*/*"), (b"user-agent", b"Mozilla/5.0")]}
+    headers = [(b"host", b"shop"), (b"accept", b"*/*"), (b"user-agent", b"Mozilla/5.0")]
+    scope = {"type": "http", "method": "GET", "path": PATH, "headers": headers}
     began = time.process_time()
     for _ in range(REQUESTS):
         await app(scope, ignore, ignore)

@@ -88,16 +88,16 @@ class Client:
         for _ in range(count):
             self._guardian.observe(name, ok)
 
-    def job(self, outcome: str, count: int = 1) -> None:
+    def job(self, outcome: str, count: int = 1, name: str = "") -> None:
         begun = threading.Semaphore(0)
 
-        @self._guardian.job()
         def run() -> None:
-            begun.release()
-            if outcome == "fail":
-                raise RuntimeError("the job has failed")
-            if outcome == "hang":
-                self._released.wait()
+            with self._guardian.job(name):
+                begun.release()
+                if outcome == "fail":
+                    raise RuntimeError("the job has failed")
+                if outcome == "hang":
+                    self._released.wait()
 
         for _ in range(count):
             if outcome == "hang":
@@ -110,7 +110,7 @@ class Client:
     def serve(self, slow_after_ms: int = 1000) -> int:
         from driver_server import application, serve
 
-        app = partial(application, self._released)
+        app = partial(application, self._released, self._is_on)
         return serve(ASGIMiddleware(app, self._guardian, slow_after=slow_after_ms / 1000))
 
     def at_start(self, key: str) -> object:
@@ -154,6 +154,12 @@ class Client:
 
     def close(self) -> None:
         self._guardian.close()
+
+    def _is_on(self, key: str, user: str | None) -> bool:
+        from openfeature.evaluation_context import EvaluationContext
+
+        self._register_provider()
+        return bool(self._flags.get_boolean_value(key, False, EvaluationContext(user)))
 
     def _register_provider(self) -> None:
         from openfeature import api

@@ -3,13 +3,17 @@
 import asyncio
 import socket
 import threading
+from collections.abc import Callable
 from functools import partial
 from typing import Any
+from urllib.parse import parse_qsl, unquote
 
 from guardian_config import ASGIMiddleware
 
 
-async def application(released: threading.Event, scope: Any, receive: Any, send: Any) -> None:
+async def application(
+    released: threading.Event, is_on: Callable[[str, str | None], bool], scope: Any, receive: Any, send: Any
+) -> None:
     path = scope["path"]
     if path == "/throw":
         raise RuntimeError("thrown")
@@ -19,7 +23,13 @@ async def application(released: threading.Event, scope: Any, receive: Any, send:
             await asyncio.sleep(0.02)
         disconnect.cancel()
 
-    status = int(path.removeprefix("/status/")) if path.startswith("/status/") else 200
+    status = 200 if path in ("/cut", "/hang") else 404
+    if path.startswith("/status/") and path.removeprefix("/status/").isdecimal():
+        status = int(path.removeprefix("/status/"))
+    elif path.startswith("/flag/"):
+        user = dict(parse_qsl(scope["query_string"].decode())).get("user")
+        status = 500 if is_on(path.removeprefix("/flag/"), user) else 200
+
     await send({"type": "http.response.start", "status": status})
     if path == "/cut":
         await send({"type": "http.response.body", "body": b"x", "more_body": True})
@@ -42,6 +52,15 @@ def serve(app: ASGIMiddleware) -> int:
 async def _handle(app: ASGIMiddleware, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     request, *lines = (await reader.readuntil(b"\r\n\r\n")).strip().splitlines()
     headers = [(name.lower(), value.strip()) for name, value in (line.split(b":", 1) for line in lines)]
+    method, target, _ = request.split()
+    path, _, query = target.partition(b"?")
+    scope = {
+        "type": "http",
+        "method": method.decode(),
+        "path": unquote(path),
+        "query_string": query,
+        "headers": headers,
+    }
     has_started = False
 
     async def receive() -> object:
@@ -57,7 +76,7 @@ async def _handle(app: ASGIMiddleware, reader: asyncio.StreamReader, writer: asy
         has_started = True
 
     try:
-        await app({"type": "http", "path": request.split()[1].decode(), "headers": headers}, receive, send)
+        await app(scope, receive, send)
     except RuntimeError:
         if not has_started:
             await send({"status": 500})

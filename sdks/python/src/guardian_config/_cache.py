@@ -41,6 +41,7 @@ class Cache:
         default = Path(variable("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "guardian-sdk")
         name = hashlib.sha256(json.dumps(self._owner).encode()).hexdigest()[:32]
         self._path = Path(folder or variable("GUARDIAN_CACHE_DIR") or default, f"{name}.json").absolute()
+        self.folder = self._path.parent
         self._secrets = secrets
         self._warned_keys: set[str] = set()
         self._has_searched = False
@@ -95,7 +96,7 @@ class Cache:
         kept: Documents = {}
         try:
             kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
-            self._replace(self._pieces(state, {**kept, **bound}, configs))
+            replace_file(self._path, self._pieces(state, {**kept, **bound}, configs), is_durable=True)
             self.error = None
         except Exception as error:
             cause = error.strerror if isinstance(error, OSError) and error.strerror else describe(error)
@@ -191,16 +192,19 @@ class Cache:
             is_flag = "true" if document.is_flag else "false"
             yield f'{name}: {{"secrets": {secrets}, "is_flag": {is_flag}{BEFORE_CONTENT}{document.text}}}\n'
 
-    def _replace(self, pieces: Iterable[str]) -> None:
-        self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(dir=self._path.parent, prefix=".", suffix=".tmp")
-        try:
-            with open(descriptor, "w", encoding="utf-8") as file:
-                file.writelines(pieces)
+
+def replace_file(path: Path, pieces: Iterable[str], *, is_durable: bool) -> None:
+    """Write a file atomically, with the mode 0600."""
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=".", suffix=".tmp")
+    try:
+        with open(descriptor, "w", encoding="utf-8") as file:
+            file.writelines(pieces)
+            if is_durable:
                 file.flush()
                 os.fsync(descriptor)
-            os.replace(temporary, self._path)
-        except BaseException:
-            with contextlib.suppress(OSError):
-                os.unlink(temporary)
-            raise
+        os.replace(temporary, path)
+    except BaseException:
+        with contextlib.suppress(OSError):
+            os.unlink(temporary)
+        raise

@@ -166,13 +166,16 @@ class Guardian:
         with self._binding(key):
             return self._engine.at_start(bound, model)
 
-    def job(self) -> JobTimer:
+    def job(self, name: str = "") -> JobTimer:
         """Count a job, as `with guardian.job():`, or as `@guardian.job()` on a plain or an async function.
 
         Jobs that fail, hang or slow down then stop a rollout. An exception is a failure, and passes. A job that is
         cancelled, or interrupted by the exit of the process, is neither good nor bad.
+
+        Args:
+            name: The kind of job, which is judged on its own. Default: the name of the decorated function.
         """
-        return JobTimer(self._source)
+        return JobTimer(self._source, name)
 
     def snapshot(self) -> Snapshot:
         """Return the current values, to read several bindings with no change between them."""

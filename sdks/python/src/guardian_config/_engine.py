@@ -13,6 +13,7 @@ from ._errors import ConfigError, describe, log
 from ._faults import Faults
 from ._ledger import Ledger
 from ._mask import SecretMask
+from ._routes import ConfigSwap
 from ._state import Candidate, Document, Documents, SourceName, State, differing_keys, overlay, with_newest_flags
 from ._usage import KeyUsage
 
@@ -50,6 +51,8 @@ class Engine:
         self.callbacks = Callbacks(self._settle)
         #: Each gets the changed keys of `flags` after a swap, and must neither block nor fail.
         self.observers: list[Callable[[list[str]], None]] = []
+        #: It is called just before each swap, and must neither block nor fail.
+        self.before_swap: Callable[[ConfigSwap], None] = lambda swap: None
         #: Reports a pending candidate or a failed bind, and waits for the response.
         self.announce: Callable[[], None] = lambda: None
         #: Gives the versions that earlier processes have bound.
@@ -59,6 +62,7 @@ class Engine:
         self.is_closed = False
         self._start_models: list[tuple[str, object, bool]] = []
         self._refusal: Refusal | None = None
+        self._has_swapped = False
         self._write_lock = threading.RLock()
 
     def forked(self) -> None:
@@ -277,6 +281,10 @@ class Engine:
         stable_keys = differing_keys(old.accepted.stable, new.accepted.stable)
         old_flags = self.flags
         flags = with_newest_flags(new.documents, overlay(self.state.stable, new.candidates.values()))
+        keys = differing_keys(old_flags, flags)
+        self.before_swap(self._describe_swap(new, flags, keys if self._has_swapped else []))
+        self._has_swapped = True
+
         # Whoever sees the new values, and calls `reject` or fails a check, must find them in the ledger.
         with self.ledger.lock:
             self.running = new
@@ -286,10 +294,27 @@ class Engine:
         for key in {bound.key for bound in new.values}:
             if key in old.documents and key not in new.documents:
                 self._log_default(key)
-        if keys := differing_keys(old_flags, flags):
+        if keys:
             log.debug("running revision %d, with the candidates %s", new.revision, list(new.candidates))
             for observer in list(self.observers):
                 observer(keys)
+
+    def _describe_swap(self, new: RunningConfigs, flags: Documents, changed_keys: list[str]) -> ConfigSwap:
+        def is_flag(key: str) -> bool:
+            return key in flags and flags[key].is_flag
+
+        def is_stable(candidate: Candidate) -> bool:
+            return all(self.state.stable.get(key) == document for key, document in candidate.changes.items())
+
+        old = self.running
+        ended = old.candidates.keys() - new.candidates.keys()
+        return ConfigSwap(
+            has_changes=bool(changed_keys) or (self._has_swapped and old.documents != new.documents),
+            changed_flags=list(filter(is_flag, changed_keys)),
+            candidates=list(new.candidates),
+            candidate_flags=set(filter(is_flag, _keys(new.candidates))),
+            abandoned=[change for change in ended if not is_stable(old.candidates[change])],
+        )
 
     def _log_default(self, key: str) -> None:
         log.info("%s: using the default, because the config is missing in %s, or may not be read", key, self.origin)

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 from . import _process
 from ._errors import describe
-from ._settings import SDK
+from ._settings import ITEMS_MAX, SDK
 
 BODY_BYTES_MAX = 64 * 1024
 RETRY_AFTER_SECONDS_MAX = 60
@@ -155,6 +155,12 @@ def header_number(response: HTTPResponse, name: str, default: int) -> int:
 
 def report_version(response: HTTPResponse) -> int:
     return header_number(response, "Guardian-Report-Version", 1)
+
+
+def asked_routes(response: HTTPResponse) -> list[int]:
+    words = [word.strip() for word in response.getheader("Guardian-Routes", "").split(",")]
+    numbers = [int(word) for word in words if word.isdecimal() and len(word) <= 10 and int(word) < 2**32]
+    return list(dict.fromkeys(numbers))[:ITEMS_MAX]
 
 
 def _is_reusable(response: HTTPResponse) -> bool:

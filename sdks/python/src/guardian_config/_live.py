@@ -14,7 +14,9 @@ from ._errors import describe, log
 from ._health import HealthMonitor
 from ._http import NodeError
 from ._patience import patient
+from ._recovery import SAMPLE_SECONDS, Recovery
 from ._reporter import CLOSE_SECONDS, Reporter
+from ._route_file import RouteFile
 from ._source import CLOSED, OUTAGE_SECONDS, ClusterSource
 from ._stale import POLL_SECONDS
 from ._state import State
@@ -40,6 +42,7 @@ class LiveSource(ClusterSource):
     _is_paused: bool
     _reporter: Reporter | None
     _close_deadline: float
+    _recovery: Recovery
 
     def start(self, health: Callable[[], object] | None) -> None:
         self._health = health
@@ -95,7 +98,7 @@ class LiveSource(ClusterSource):
             self._note_closure(PAUSED)
             reporter, self._reporter = self._reporter, None
         if reporter:
-            reporter.stop(self._crash_reason(crash))
+            self._leave_fleet(reporter, self._crash_reason(crash))
             reporter.thread.join(CLOSE_SECONDS)
         self._repeat_failed_save()
 
@@ -113,6 +116,7 @@ class LiveSource(ClusterSource):
             # The counts of a report begin with its boot id.
             self.signals.restart()
             self.work.restart()
+            self._recovery.reset()
             self._wake.set()
             self._joins_with_work = not self._is_helper
             self._take_part()
@@ -126,7 +130,8 @@ class LiveSource(ClusterSource):
                 self._joins_with_work = True
                 if reporter := self._reporter:
                     log.info("this process forks workers and does no work itself, so it leaves the fleet")
-                    reporter.stop()
+                    self._leave_fleet(reporter)
+                    self.work.routes.restart()
                     self._set_reporter(None)
             if reporter and _gevent.is_patched():
                 # The master of gunicorn soon blocks the event loop, and would never finish its shutdown report.
@@ -201,6 +206,8 @@ class LiveSource(ClusterSource):
         self._is_paused = False
         self._closure = CLOSED if self.engine.is_closed else None
         self._close_deadline = 0.0
+        self._recovery = Recovery()
+        self._event_at = time.monotonic()
         self._stream.instance = ""
 
     def _stop(self, crash: str | None = None) -> None:
@@ -208,7 +215,7 @@ class LiveSource(ClusterSource):
             self._stop_following()
             self._release()
             if self._reporter:
-                self._reporter.stop(crash)
+                self._leave_fleet(self._reporter, crash)
 
     def _stop_following(self) -> None:
         self.engine.is_closed = True
@@ -233,10 +240,31 @@ class LiveSource(ClusterSource):
 
     def _join_fleet(self) -> None:
         if self._reporter is None and not self._stopped.is_set() and not self._is_paused:
-            engine = self.engine
-            reporter = Reporter(self._settings, self._credential, self._describe, engine.report, engine.faults)
+            faults = self.engine.faults
+            reporter = Reporter(
+                self._settings, self._credential, self._describe, self._preview, self._note_asked, faults
+            )
             self._threads.append(reporter.thread)
+            if saved := self._route_file(reporter).take():
+                counts, age = saved
+                with self.signals.lock:
+                    self.work.routes.load(counts, time.monotonic() - age)
             self._set_reporter(reporter)
+
+    def _leave_fleet(self, reporter: Reporter, crash: str | None = None) -> None:
+        """Save the routes first: the reporter frees the slot, and may be waiting for a node that hangs."""
+        try:
+            if not crash and not reporter.is_stopped and not self.work.routes.is_empty:
+                with self.work.locked_if_possible():
+                    counts = self.work.routes.dump(time.monotonic())
+                self._route_file(reporter).save(counts)
+        except Exception as error:
+            log.warning("cannot save the counts of routes: %s", describe(error))
+        finally:
+            reporter.stop(crash)
+
+    def _route_file(self, reporter: Reporter) -> RouteFile:
+        return RouteFile(self._cache.folder, self._settings, reporter.id)
 
     def _set_reporter(self, reporter: Reporter | None) -> None:
         self._reporter = reporter
@@ -254,6 +282,12 @@ class LiveSource(ClusterSource):
             self.engine.ledger.mark_binds_reported()
             report = self.engine.report()
         return report | self.work.report()
+
+    def _preview(self) -> dict[str, Any]:
+        return self.engine.report() | self.work.preview()
+
+    def _note_asked(self, numbers: list[int]) -> None:
+        self.work.routes.asked = numbers
 
     def _announce(self) -> None:
         if reporter := self._reporter:
@@ -277,6 +311,7 @@ class LiveSource(ClusterSource):
         while not self._stopped.is_set():
             try:
                 for count, state in enumerate(self._stream.states()):
+                    self._event_at = time.monotonic()
                     if count == 0 and (reporter := self._reporter):
                         reporter.follow(self._stream.node, self._stream.report_version)
                     self._offer(state)
@@ -304,7 +339,28 @@ class LiveSource(ClusterSource):
             if (state := self._newest) and not self._is_paused:
                 self._take(state)
                 self.engine.faults.clear("changes")
-            self._wake.wait(CACHE_RETRY_SECONDS if self._cache.error else None)
+            self._await_change()
+
+    def _await_change(self) -> None:
+        while self.engine.running.candidates and not self._is_paused:
+            self._recover_if_cut_off()
+            if self._wake.wait(SAMPLE_SECONDS):
+                return
+        self._recovery.reset()
+        self._wake.wait(CACHE_RETRY_SECONDS if self._cache.error else None)
+
+    def _recover_if_cut_off(self) -> None:
+        """Reject a candidate that seems to have broken both the application and its way to the nodes."""
+        reporter = self._reporter
+        contact_at = max(self._event_at, reporter.contact_at) if reporter else self._event_at
+        reason = self._recovery.judge(self.work.sample(), contact_at)
+        change = next(reversed(list(self.engine.running.candidates)), 0)
+        taken = self.work.routes.candidates.get(change)
+        if reason and taken and taken.had_worked:
+            log.warning("the candidate of change %d is rejected: %s", change, reason)
+            self.engine.ledger.reject(change, reason)
+            self._recovery.reset()  # An older candidate is judged by the work without this one.
+            self.reconsider()
 
     def _take(self, state: State) -> None:
         old = self.engine.running
@@ -319,6 +375,8 @@ class LiveSource(ClusterSource):
             reporter.health.check()
         self._report_news(always=not is_heartbeat)
         if state is self._stream.state:
+            with self.signals.lock:
+                self.work.routes.note_caught_up()
             self._has_caught_up.set()
         self.save()
 

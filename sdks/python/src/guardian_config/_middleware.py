@@ -1,11 +1,14 @@
-"""Counts the requests of WSGI and ASGI applications as work, and in the signals `http` and `http_slow`."""
+"""Counts the requests of WSGI and ASGI applications as work, by route, and in the signals `http` and `http_slow`."""
 
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from typing import Any
 
 from ._client import Guardian
+from ._grpc_status import begin_grpc, end_by_header
+from ._patterns import DJANGO_REQUEST, asgi_pattern, expose_django_requests, wsgi_pattern
+from ._route_call import current_call, iterate_within
 from ._source import Source
-from ._work import Probe, Work
+from ._work import SWITCHING_PROTOCOLS, Probe, Work
 
 Receive = Callable[[], Awaitable[Any]]
 Send = Callable[[Any], Awaitable[None]]
@@ -24,6 +27,7 @@ PROBES = (
     "Datadog Agent/",
     "guardian-health/",
 )
+GRPC_CONTENT_TYPE = "application/grpc"
 
 
 class WSGIMiddleware:
@@ -31,6 +35,7 @@ class WSGIMiddleware:
 
     In `http`, a status from 500 on or an exception is bad. In `http_slow`, more than `slow_after` seconds until the
     start of the response are. Of well-known probes and scrapers, only failures count. WebSockets pass uncounted.
+    Each request also counts under its route, and a gRPC call by its `grpc-status`.
     """
 
     def __init__(self, app: Callable[..., Iterable[bytes]], guardian: Guardian, *, slow_after: float = 1.0) -> None:
@@ -38,27 +43,41 @@ class WSGIMiddleware:
         self._guardian = guardian
         self._slow_after = slow_after
         guardian._source.work.is_used = True
+        expose_django_requests(app)
 
     def __call__(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
         # Libraries end a WebSocket with an exception. Other upgrades, such as to h2c, are usually ignored.
         if "websocket" in environ.get("HTTP_UPGRADE", "").lower():
             return self.app(environ, start_response)
 
-        work = _begin(self._guardian._source, environ.get("HTTP_USER_AGENT", ""), self._slow_after)
-        response = CountedResponse(work, start_response)
+        source, path = self._guardian._source, environ.get("PATH_INFO", "")
+        if environ.get("CONTENT_TYPE", "").startswith(GRPC_CONTENT_TYPE):
+            work = begin_grpc(source, path, self._slow_after)
+            start_response = _judging_grpc(work, start_response)
+        else:
+            method, user_agent = environ.get("REQUEST_METHOD", ""), environ.get("HTTP_USER_AGENT", "")
+            work = _begin(source, method, path, user_agent, self._slow_after)
+
+        response = CountedResponse(work, environ, start_response)
         files = FileTracker(environ)
+        token = current_call.set(work.call) if source.work.routes.watches_flags else None
         try:
             body = response.body = self.app(environ, response.start)
         except BaseException:
+            work.call.pattern = work.call.pattern or wsgi_pattern(environ)
             work.fail()
             raise
         finally:
             files.restore()
+            environ.pop(DJANGO_REQUEST, None)  # It refers to the environ, so only the garbage collector would free it.
+            if token:
+                current_call.reset(token)
 
         # Servers recognise these, to set Content-Length or to use sendfile.
         if type(body) in (list, tuple) or files.has_wrapped(body) or response.is_upgraded:
             response.end()
             return body
+        response.tracks_flags = token is not None
         return response
 
 
@@ -74,6 +93,7 @@ class ASGIMiddleware:
         self._guardian = guardian
         self._slow_after = slow_after
         guardian._source.work.is_used = True
+        expose_django_requests(app)
 
     async def __call__(self, scope: Any, receive: Receive, send: Send) -> None:
         self._guardian._source.begin_serving(is_lifespan=scope["type"] == "lifespan")
@@ -85,7 +105,7 @@ class ASGIMiddleware:
             await self.app(scope, receive, send)
 
     async def _request(self, scope: Any, receive: Receive, send: Send) -> None:
-        work = _begin(self._guardian._source, _user_agent(scope), self._slow_after)
+        work, is_grpc = self._begin(scope)
 
         async def counting_receive() -> Any:
             message = await receive()
@@ -99,17 +119,39 @@ class ASGIMiddleware:
             except OSError:  # The client has left, which is no fault of the application.
                 work.end()
                 raise
+            if is_grpc:
+                _judge_grpc_message(work, message)
             if message["type"] == "http.response.start":
+                work.call.pattern = asgi_pattern(scope)
                 work.respond(message["status"])
 
+        token = current_call.set(work.call) if self._guardian._source.work.routes.watches_flags else None
         try:
             await self.app(scope, counting_receive, counting_send)
             work.respond(500)  # The server sends this if the application has not responded.
         except Exception:
+            work.call.pattern = asgi_pattern(scope)
             work.fail()
             raise
         finally:
             work.end()
+            scope.pop(DJANGO_REQUEST, None)
+            if token and current_call.get() is work.call:  # The garbage collector closes a task in any context.
+                current_call.set(None)
+
+    def _begin(self, scope: Any) -> tuple[Work | Probe, bool]:
+        """Return the work of a request, and whether that is a gRPC call."""
+        source, path = self._guardian._source, scope.get("path", "")
+        if root_path := scope.get("root_path"):
+            path = path.removeprefix(root_path)
+
+        user_agent = b""
+        for name, value in scope.get("headers", ()):
+            if name == b"user-agent":
+                user_agent = value
+            elif name == b"content-type" and value.decode("latin-1").startswith(GRPC_CONTENT_TYPE):
+                return begin_grpc(source, path, self._slow_after), True
+        return _begin(source, scope.get("method", ""), path, user_agent.decode("latin-1"), self._slow_after), False
 
     async def _lifespan(self, scope: Any, receive: Receive, send: Send) -> None:
         has_lifespan = False
@@ -173,22 +215,24 @@ class FileTracker:
 class CountedResponse:
     """A WSGI response. It starts with its first chunk, because a server sends nothing before, and may still fail."""
 
-    __slots__ = ("_start_response", "_status", "_work", "body")
+    __slots__ = ("_environ", "_start_response", "_status", "_work", "body", "tracks_flags")
     body: Iterable[bytes]
+    tracks_flags: bool
 
-    def __init__(self, work: Work | Probe, start_response: Callable[..., Any]) -> None:
+    def __init__(self, work: Work | Probe, environ: dict[str, Any], start_response: Callable[..., Any]) -> None:
         self._work = work
+        self._environ = environ
         self._start_response = start_response
         self._status = 0
 
     @property
     def is_upgraded(self) -> bool:
-        return self._status == 101
+        return self._status == SWITCHING_PROTOCOLS
 
     def __iter__(self) -> Iterator[bytes]:
         has_started = False
         try:
-            for chunk in self.body:
+            for chunk in iterate_within(self._work.call, self.body) if self.tracks_flags else self.body:
                 if not has_started and self._status:
                     has_started = True
                     self._work.respond(self._status)
@@ -201,7 +245,8 @@ class CountedResponse:
     def start(self, status: str, *arguments: Any, **options: Any) -> Any:
         code = status[:3]
         self._status = int(code) if code.isdigit() else 500
-        if self.is_upgraded:  # Whatever follows is no longer HTTP.
+        self._work.call.pattern = wsgi_pattern(self._environ) or self._work.call.pattern
+        if self._status == SWITCHING_PROTOCOLS:  # Whatever follows is no longer HTTP.
             self.end()
         return self._start_response(status, *arguments, **options)
 
@@ -216,12 +261,26 @@ class CountedResponse:
             self.body.close()
 
 
-def _begin(source: Source, user_agent: str, slow_after: float) -> Work | Probe:
-    return Probe(source.signals) if user_agent.startswith(PROBES) else source.begin_work("http", slow_after)
+def _begin(source: Source, method: str, path: str, user_agent: str, slow_after: float) -> Work | Probe:
+    if user_agent.startswith(PROBES):
+        return Probe(source.work, path or "/")
+    return source.begin_work("http", path, method, slow_after)
 
 
-def _user_agent(scope: Any) -> str:
-    for name, value in scope.get("headers", ()):
-        if name == b"user-agent":
-            return str(value, "latin-1")
-    return ""
+def _judging_grpc(work: Work | Probe, start_response: Callable[..., Any]) -> Callable[..., Any]:
+    """WSGI has no trailers, so only a status among the headers shows."""
+
+    def start(status: str, headers: list[tuple[str, str]], *arguments: Any, **options: Any) -> Any:
+        for name, value in headers:
+            if name.lower() == "grpc-status":
+                end_by_header(work, value)
+        return start_response(status, headers, *arguments, **options)
+
+    return start
+
+
+def _judge_grpc_message(work: Work | Probe, message: Any) -> None:
+    """The start of a response and its trailers both have `headers`."""
+    for name, value in message.get("headers", ()):
+        if name.lower() == b"grpc-status":
+            end_by_header(work, value.decode("latin-1"))

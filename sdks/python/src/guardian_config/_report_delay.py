@@ -6,7 +6,7 @@ from typing import Any
 from ._state import State
 
 WITHIN_MS_MAX = 10_000
-PROGRESS_FIELDS = ("applied_revision", "measures", "signals")
+PROGRESS_FIELDS = ("applied_revision", "measures", "routes", "signals")
 
 Report = dict[str, Any]
 
@@ -56,7 +56,8 @@ def _revision(report: Report) -> int:
 
 
 def _is_quiet(report: Report) -> bool:
-    return report["health"]["state"] == "ok" and not (report["rejected"] or report["changes"] or report["pending"])
+    has_news = report["rejected"] or report["changes"] or report["pending"] or "items" in report.get("routes", ())
+    return report["health"]["state"] == "ok" and not has_news
 
 
 def _without_progress(report: Report) -> Report:

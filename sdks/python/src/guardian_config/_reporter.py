@@ -1,6 +1,7 @@
 """A process as an instance of the fleet: its id, its reports and its shutdown, one request at a time."""
 
 import json
+import math
 import os
 import threading
 import time
@@ -11,7 +12,7 @@ from ._credential import Credential
 from ._errors import log
 from ._faults import Faults
 from ._health import HealthMonitor
-from ._http import Channel, NodeError, Request, backoff, header_number, report_version
+from ._http import Channel, NodeError, Request, asked_routes, backoff, header_number, report_version
 from ._patience import patient
 from ._report_delay import Report, ReportDelay
 from ._settings import SDK, Settings
@@ -26,6 +27,7 @@ CLOSE_SECONDS = patient(1.9)
 #: The rest of `CLOSE_SECONDS` belongs to the shutdown report.
 LAST_REPORT_SECONDS = CLOSE_SECONDS / 2
 VERSION_2_FIELDS = ("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash")
+VERSION_3_FIELDS = ("routes",)
 INVALID_STATUSES = (400, 413, 422)
 
 
@@ -36,15 +38,22 @@ class Reporter:
         credential: Credential,
         build: Callable[[bool], Report],
         preview: Callable[[], Report],
+        on_asked: Callable[[list[int]], None],
         faults: Faults,
     ) -> None:
-        """`build` is told whether the report is a routine one. `preview` has no counters and no side effect."""
+        """`build` is told whether the report is a routine one. `preview` has no counters and no side effect.
+
+        `on_asked` gets the numbers of the routes that the next report must list.
+        """
         self.health: HealthMonitor | None = None
         self.delay = ReportDelay()
+        #: When a node last responded, even with a refusal.
+        self.contact_at = -math.inf
         self._settings = settings
         self._credential = credential
         self._build = build
         self._preview = preview
+        self._on_asked = on_asked
         self._faults = faults
         self._slot = Slot(settings.labels.get("service", "python"))
         self._path = f"{settings.path}/instances/{self._slot.id}"
@@ -64,6 +73,14 @@ class Reporter:
         self._next_response = threading.Event()
         self._stopped = threading.Event()
         self.thread = spawn("reports", self._run)
+
+    @property
+    def id(self) -> str:
+        return self._slot.id
+
+    @property
+    def is_stopped(self) -> bool:
+        return self._stopped.is_set()
 
     @property
     def header(self) -> str:
@@ -132,7 +149,7 @@ class Reporter:
         send_at = pause_end = time.monotonic() + pause
         while (left := send_at - time.monotonic()) > 0 and self._wake.wait(left):
             self._wake.clear()
-            if self._stopped.is_set() or not (seconds := self.delay.allowed_for(self._preview())):
+            if self._stopped.is_set() or not (seconds := self.delay.allowed_for(self._known_part(self._preview()))):
                 return True
             send_at = min(send_at, time.monotonic() + seconds)
         return send_at < pause_end
@@ -174,6 +191,8 @@ class Reporter:
             self.delay.accepted = report
             self._refusal = ""
         except NodeError as error:
+            if error.status:
+                self.contact_at = time.monotonic()
             if error.retry != "never":
                 log.debug("a report to %s has failed: %s", self._node, error.detail)
                 self._failures = self._failures + 1 if stream_node == self._stream_node else 0
@@ -189,11 +208,14 @@ class Reporter:
         """Send the newest form that the node accepts, and return the milliseconds until it wants the next report."""
         if self._version >= 2:
             try:
-                return self._put_once(body, deadline)
+                return self._put_once(self._known_part(body), deadline)
             except NodeError as error:
                 if error.status not in INVALID_STATUSES:
                     raise
         return self._put_once(_version_1(body), deadline)
+
+    def _known_part(self, report: Report) -> Report:
+        return report if self._version >= 3 else _without(report, VERSION_3_FIELDS)
 
     def _put_once(self, body: Report, deadline: float) -> int:
         present = {name: value for name, value in body.items() if value != []}
@@ -201,7 +223,9 @@ class Reporter:
         with self._credential.send(self._channel, request, self._api_key) as response:
             if response.status != 204:
                 raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
+            self.contact_at = time.monotonic()
             self._version = report_version(response)
+            self._on_asked(asked_routes(response))
             return header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
 
     def _report_shutdown(self) -> None:
@@ -226,8 +250,12 @@ class Reporter:
         return servers[(servers.index(self._stream_node) + steps) % len(servers)]
 
 
+def _without(body: Report, fields: tuple[str, ...]) -> Report:
+    return {name: value for name, value in body.items() if name not in fields}
+
+
 def _version_1(body: Report) -> Report:
-    older = {name: value for name, value in body.items() if name not in VERSION_2_FIELDS}
+    older = _without(body, VERSION_2_FIELDS + VERSION_3_FIELDS)
     if len(body["signals"]) > SIGNALS_MAX:
         older["signals"] = {name: counts for name, counts in body["signals"].items() if name not in EXTRA_SIGNALS}
     return older

@@ -12,6 +12,8 @@ from ._engine import Engine
 from ._errors import StartError, log
 from ._http import Channel, NodeError
 from ._patience import patient
+from ._route_call import Origin
+from ._routes import ConfigSwap
 from ._settings import Settings, selects
 from ._signals import Signals
 from ._state import State
@@ -36,6 +38,7 @@ class Source:
         self.engine = engine
         self.signals = Signals()
         self.work = WorkCounters(self.signals)
+        engine.before_swap = self._note_swap
         #: The last failure of a bind, which may be why the process ends.
         self.bind_error: Exception | None = None
         self.before_read: Callable[[], None] | None = None
@@ -61,10 +64,11 @@ class Source:
         self._take_part()
         self.signals.observe(name, ok)
 
-    def begin_work(self, signal: str, slow_after: float | None) -> Work:
-        self._warn_if_closed()
+    def begin_work(self, origin: Origin, target: str, method: str, slow_after: float | None) -> Work:
+        if self._closure:
+            self._warn_if_closed()
         self._take_part()
-        return Work(self.work, signal, slow_after)
+        return Work(self.work, origin, target, method, slow_after)
 
     def save(self) -> None:
         """Bring the cache up to date."""
@@ -88,6 +92,10 @@ class Source:
 
     def _take_part(self) -> None:
         """Note that this process does work of its own."""
+
+    def _note_swap(self, swap: ConfigSwap) -> None:
+        with self.signals.lock:
+            self.work.routes.note_swap(swap, time.monotonic())
 
     def _note_closure(self, words: str) -> None:
         previous, self._closure = self._closure, words
@@ -137,6 +145,7 @@ class ClusterSource(Source):
         self.engine.forked()
         self.signals.restart()
         self.work.restart()
+        self.work.routes.candidates = {}  # They were given to the parent, so their end here is no abort.
         self._stream.channel = Channel(self._settings.tls)
 
     def resume(self) -> None:

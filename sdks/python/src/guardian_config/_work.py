@@ -1,9 +1,14 @@
 """Counts the requests and jobs of a process. The server judges the counts."""
 
+import contextlib
 import time
 from bisect import bisect_left
+from collections.abc import Iterator
 from typing import Any
 
+from ._recovery import STUCK_SECONDS, WorkSample
+from ._route_call import Origin, RouteCall
+from ._routes import RouteTable
 from ._signals import Signals
 
 # fmt: off
@@ -14,15 +19,17 @@ DURATION_BOUNDS_MS = (
 # fmt: on
 #: A signal handler that closes the client may have interrupted the holder of the lock.
 LOCK_WAIT_SECONDS = 0.5
+SWITCHING_PROTOCOLS = 101
 
 
 class WorkCounters:
-    """They share the lock of the signals, so that a report has one reading of both."""
+    """They and the routes share the lock of the signals, so that a report has one reading of all."""
 
     def __init__(self, signals: Signals) -> None:
         self.signals = signals
         #: Whether the application has a middleware or a job timer.
         self.is_used = False
+        self.routes = RouteTable()
         self.restart()
 
     def restart(self) -> None:
@@ -36,18 +43,39 @@ class WorkCounters:
         self.open: set[Work] = set()
         self.began = time.monotonic()
         self._cpu_before = time.process_time()
+        self.routes.restart()
 
     def report(self) -> dict[str, Any]:
-        is_locked = self.signals.lock.acquire(timeout=LOCK_WAIT_SECONDS)
-        try:
+        with self.locked_if_possible() as is_locked:
             now = time.monotonic()
             if is_locked:
                 for work in self.open.copy():
                     work.count_if_slow(now)
-            return {"signals": self.signals.counts(), "measures": self._measures(now)}
+            return {"signals": self.signals.counts(), "measures": self._measures(now), **self._routes(now)}
+
+    def preview(self) -> dict[str, Any]:
+        """Return the part of the report that may forbid it to wait."""
+        with self.locked_if_possible():
+            return self._routes(time.monotonic())
+
+    def sample(self) -> WorkSample:
+        with self.locked_if_possible():
+            now = time.monotonic()
+            stuck = sum(now - work.began >= STUCK_SECONDS for work in self.open.copy())
+            return WorkSample(at=now, finished=self.finished, failed=self.failed, stuck=stuck)
+
+    @contextlib.contextmanager
+    def locked_if_possible(self) -> Iterator[bool]:
+        lock = self.signals.lock
+        is_locked = lock.acquire(timeout=LOCK_WAIT_SECONDS)
+        try:
+            yield is_locked
         finally:
             if is_locked:
-                self.signals.lock.release()
+                lock.release()
+
+    def _routes(self, now: float) -> dict[str, Any]:
+        return {"routes": self.routes.report(now)} if self.is_used else {}
 
     def _measures(self, now: float) -> dict[str, Any]:
         measures: dict[str, Any] = {
@@ -70,14 +98,16 @@ class WorkCounters:
 
 
 class Work:
-    """One request or job. It is open until `respond`, and counts in its signal at the first `end` or `fail`."""
+    """One request or job. It is open until `respond`, and counts in its signal and its route when it first ends."""
 
-    __slots__ = ("_counters", "_has_ended", "_signal", "_slow_after", "_status", "began")
+    __slots__ = ("_counters", "_has_ended", "_slow_after", "_status", "began", "call")
 
-    def __init__(self, counters: WorkCounters, signal: str, slow_after: float | None) -> None:
+    def __init__(
+        self, counters: WorkCounters, origin: Origin, target: str, method: str, slow_after: float | None
+    ) -> None:
         self.began = time.monotonic()
+        self.call = RouteCall(counters.routes, origin, target, method)
         self._counters = counters
-        self._signal = signal
         #: It is None for a job, and once the request is in `http_slow`.
         self._slow_after = slow_after
         self._status = 0
@@ -88,6 +118,8 @@ class Work:
 
     def respond(self, status: int) -> None:
         """Only the first call counts."""
+        if self._status:
+            return
         counters = self._counters
         with counters.signals.lock:
             if self not in counters.open:
@@ -114,23 +146,30 @@ class Work:
             return
         self._has_ended = True
         counters = self._counters
-        if self._status:
-            counters.signals.observe(self._signal, self._status < 500)
-            return
         with counters.signals.lock:
-            counters.open.discard(self)
-            self.count_if_slow(time.monotonic())
+            if status := self._status:
+                counters.signals.observe("job" if self.call.origin == "job" else "http", status < 500)
+                if status != SWITCHING_PROTOCOLS:
+                    counters.routes.count(self.call, status, time.monotonic())
+            else:
+                counters.open.discard(self)
+                self.count_if_slow(time.monotonic())
 
     def fail(self) -> None:
         """End with an exception, before or after the start of the response."""
+        self.conclude(500)
+
+    def conclude(self, status: int) -> None:
+        """End with a status, which replaces a better one with which the response has started."""
         counters = self._counters
         if self._has_ended or self.began < counters.began:  # Work from before a fork is the parent's.
             return
         with counters.signals.lock:
-            self.respond(500)
-            if self._status < 500:
-                self._status = 500
+            self.respond(status)
+            # A late refusal counts only for the route: a node demands that it is not in `durations` too.
+            if self._status < 500 <= status:
                 counters.failed += 1
+            self._status = max(self._status, status)
             self.end()
 
     def count_if_slow(self, now: float) -> None:
@@ -140,22 +179,33 @@ class Work:
 
 
 class Probe:
-    """The request of a health check or a scraper. It is no work, and only its failure counts."""
+    """The request of a health check or a scraper. It has a route, but is no work, and only its failure is an event."""
 
-    def __init__(self, signals: Signals) -> None:
-        self._signals = signals
+    def __init__(self, counters: WorkCounters, path: str) -> None:
+        self.call = RouteCall(counters.routes, "probe", path)
+        self._counters = counters
         self._status = 0
         self._has_ended = False
 
     def respond(self, status: int) -> None:
         self._status = self._status or status
         if self._status >= 500:
-            self.fail()
+            self.end()
 
     def end(self) -> None:
+        if self._has_ended:
+            return
         self._has_ended = True
+        counters = self._counters
+        with counters.signals.lock:
+            if self._status >= 500:
+                counters.signals.observe("http", False)
+            if self._status > SWITCHING_PROTOCOLS:
+                counters.routes.count(self.call, self._status, time.monotonic())
 
     def fail(self) -> None:
-        if not self._has_ended:
-            self._signals.observe("http", False)
+        self.conclude(500)
+
+    def conclude(self, status: int) -> None:
+        self._status = max(self._status, status)
         self.end()

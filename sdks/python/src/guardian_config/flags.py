@@ -19,6 +19,7 @@ from . import _process
 from ._calls import spawn
 from ._client import Guardian
 from ._flag_rules import compile_rule, rule_value, variant_name
+from ._route_call import note_variant
 from ._state import Document
 from ._usage import EVALUATED_MAX
 
@@ -114,6 +115,9 @@ class GuardianProvider(AbstractProvider):
         try:
             details = self._evaluate(key, kind, default, context)
             ok = details.error_code is None
+            routes = self._guardian._source.work.routes
+            if routes.watches_flags and details.variant and routes.is_watched(key, time.monotonic()):
+                note_variant(routes, key, details.variant)
             return details
         finally:
             self._guardian._source.signals.observe("flags", ok)
