@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The stable configs that were accepted last, in the form of a state of the stream. A version that
@@ -56,7 +57,9 @@ final class CacheFile implements Cache {
   /** The keys whose version in the last state is saved as bound. */
   private final Set<String> savedAsBound = new HashSet<>();
 
+  private final Set<String> warnedOfSecrets = new HashSet<>();
   private State last = State.EMPTY;
+  private Set<String> lastBound = Set.of();
   private volatile String failure;
   private boolean hasSearched;
 
@@ -97,8 +100,9 @@ final class CacheFile implements Cache {
   }
 
   @Override
-  public void write(State state, Set<String> bound) {
+  public synchronized void write(State state, Set<String> bound) {
     try {
+      warnOfSecrets(state, bound);
       update(state, bound);
     } catch (IOException | RuntimeException | Error e) {
       boolean isNew = failure == null;
@@ -109,12 +113,37 @@ final class CacheFile implements Cache {
     }
   }
 
+  /** Gives a failed write its last attempt. A disk that hangs must not hold up the caller. */
+  void close(Deadline end) throws InterruptedException {
+    if (failure != null) {
+      Thread writing = Daemons.create("cache", this::repeatWrite);
+      writing.start();
+      TimeUnit.NANOSECONDS.timedJoin(writing, end.nanosLeft());
+    }
+  }
+
+  private synchronized void repeatWrite() {
+    write(last, lastBound);
+  }
+
+  private void warnOfSecrets(State state, Set<String> bound) {
+    for (String key : bound) {
+      State.Config config = state.configs().get(key);
+      boolean isWithheld = !keepsSecrets && config != null && !config.secrets().isEmpty();
+      if (isWithheld && warnedOfSecrets.add(key)) {
+        Log.warn("the application cannot start during an outage without " + key + ": " + WITHHELD);
+      }
+    }
+  }
+
   private void update(State state, Set<String> bound) throws IOException {
     boolean isFirst = last == State.EMPTY;
     Set<String> changed = state.keysChangedSince(last);
     boolean isSame = changed.isEmpty() && state.errors().equals(last.errors());
     last = state;
-    if (!isFirst && isSame && savedAsBound.containsAll(bound)) {
+    lastBound = bound;
+    // After a failure, each heartbeat tries again, because the next change may be far away.
+    if (failure == null && !isFirst && isSame && savedAsBound.containsAll(bound)) {
       return;
     }
 

@@ -1,9 +1,12 @@
 package guardian.config;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /** How a client gets its states. The defaults are those of the fake, which has no cluster. */
 interface Link {
+  Duration CLOSE_TIME = Patience.of(Duration.ofMillis(1800));
+
   /** Returns when the first state is taken, with a warning unless it is from a leader. */
   default Optional<String> start() throws InterruptedException {
     return Optional.empty();

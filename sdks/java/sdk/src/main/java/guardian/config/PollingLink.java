@@ -102,5 +102,10 @@ final class PollingLink implements Link {
   public void close() {
     isClosed = true;
     transport.close();
+    try {
+      cache.close(Deadline.after(CLOSE_TIME));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -1,6 +1,5 @@
 package guardian.config;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +11,6 @@ final class WatchingLink implements Link {
   private interface SupervisedTask {
     void run(Supervisor supervisor) throws InterruptedException;
   }
-
-  private static final Duration CLOSE_TIME = Patience.of(Duration.ofMillis(1800));
 
   private final Settings settings;
   private final CacheFile cache;
@@ -106,6 +103,7 @@ final class WatchingLink implements Link {
     changes.ledger.expectReports(false);
     reporter.stop(crash == null ? null : changes.mask.reason(crash));
     try {
+      cache.close(end);
       TimeUnit.NANOSECONDS.timedJoin(reporting, end.nanosLeft());
       if (!changes.bindings.isReentry()) {
         TimeUnit.NANOSECONDS.timedJoin(applying, end.nanosLeft());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
@@ -124,6 +125,17 @@ class ResilienceTest {
     try (var files = Files.list(cache)) {
       JsonNode written = Json.parse(Files.readString(files.findAny().get()));
       assertEquals(22, written.at("/put/0/content").asInt());
+    }
+  }
+
+  @Test
+  void aFailedWriteOfTheCacheIsRepeatedWithoutAChange() throws Exception {
+    Path obstacle = Files.createFile(cache.resolve("obstacle"));
+    try (Guardian guardian = builder().cacheDir(obstacle).open()) {
+      assertTrue(guardian.status().cacheError().isPresent());
+
+      Files.delete(obstacle);
+      await(() -> guardian.status().cacheError().isEmpty());
     }
   }
 
