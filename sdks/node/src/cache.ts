@@ -71,6 +71,7 @@ export class Cache {
 
   /** Writes in the background, if anything differs from the last time, or if that write has failed. */
   save(state: CachedState, boundKeys: readonly string[]): void {
+    this.#warnOfSecrets(state.stable, boundKeys);
     const last = this.#state;
     const hasSameConfigs =
       last && changedKeys(last.stable, state.stable).length === 0 && isDeepStrictEqual(last.errors, state.errors);
@@ -80,8 +81,17 @@ export class Cache {
     void this.#task.request();
   }
 
-  saved(): Promise<void> {
-    return this.#task.done();
+  /** Waits for the writes under way, and repeats one that has failed. A kill may be the last change for long. */
+  async flush(): Promise<void> {
+    await this.#task.done();
+    if (this.lastError) await this.#task.request();
+  }
+
+  #warnOfSecrets(configs: Configs, boundKeys: readonly string[]): void {
+    if (this.settings.cacheSecrets) return;
+    for (const key of boundKeys.filter((each) => configs.get(each)?.secrets.length)) {
+      this.log.warnOnce(`secrets of ${key}`, `${key}: the application cannot start during an outage: ${WITHHELD}`);
+    }
   }
 
   async #write(): Promise<void> {

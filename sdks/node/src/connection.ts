@@ -26,7 +26,7 @@ export abstract class Connection {
   protected readonly transport: Transport;
   /** Ends the current reading of the stream. */
   protected reading = new AbortController();
-  readonly #cache: Cache;
+  protected readonly cache: Cache;
 
   constructor(
     readonly settings: Settings,
@@ -35,13 +35,13 @@ export abstract class Connection {
   ) {
     this.transport = new Transport(settings);
     this.stream = new StateStream(settings, this.transport, instance.log, instance.freshness, instanceId);
-    this.#cache = new Cache(settings, instance.log);
+    this.cache = new Cache(settings, instance.log);
     instance.bindings.origin = `environment ${settings.environment} of project ${settings.project}`;
     instance.listener.accepted = (state, boundKeys) => {
-      if (this.source === 'cluster') this.#cache.save(state, boundKeys);
+      if (this.source === 'cluster') this.cache.save(state, boundKeys);
     };
     instance.listener.lastBound = (key) =>
-      within(CACHE_READ_MS, () => this.#cache.lastBound(key)).catch(() => undefined);
+      within(CACHE_READ_MS, () => this.cache.lastBound(key)).catch(() => undefined);
   }
 
   get selection(): Selection {
@@ -49,7 +49,7 @@ export abstract class Connection {
   }
 
   get cacheError(): string | undefined {
-    return this.#cache.lastError;
+    return this.cache.lastError;
   }
 
   /** Gives the instance its first state, from a node or from the cache. */
@@ -95,7 +95,7 @@ export abstract class Connection {
   async close(): Promise<void> {
     this.instance.close();
     this.reading.abort();
-    await Promise.all([this.leave(), atMost(CLOSE_MS, this.#cache.saved())]);
+    await Promise.all([this.leave(), atMost(CLOSE_MS, this.cache.flush())]);
     this.transport.close();
   }
 
@@ -116,7 +116,7 @@ export abstract class Connection {
 
   /** Takes the newer of the nodes' stale configs and the cache, unless the stream has brought a state. */
   async #fallBack(stale: StaleState | undefined, round: StaleRound): Promise<void> {
-    const [cached] = await Promise.allSettled([within(CACHE_READ_MS, () => this.#cache.load())]);
+    const [cached] = await Promise.allSettled([within(CACHE_READ_MS, () => this.cache.load())]);
     // A node may have answered meanwhile.
     if (this.stream.state !== EMPTY_STATE) return;
 

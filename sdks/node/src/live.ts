@@ -12,6 +12,7 @@ import type { StreamListener } from './stream.js';
 import { atMost, keepAlive, patient } from './time.js';
 
 const ANNOUNCE_MS = patient(1000);
+const CACHE_RETRY_MS = 15_000;
 /** Longer than the shutdown of another client can keep the process alive. */
 const RESUME_MS = 2000;
 const RESUMED =
@@ -21,6 +22,7 @@ const RESUMED =
 export class LiveConnection extends Connection {
   readonly #reporter: Reporter;
   readonly #stopWatching: () => void;
+  readonly #cacheTimer = setInterval(() => void this.cache.flush(), CACHE_RETRY_MS).unref();
   #departure: Promise<void> | undefined;
   #closed: Promise<void> | undefined;
 
@@ -58,6 +60,7 @@ export class LiveConnection extends Connection {
   }
 
   override close(): Promise<void> {
+    clearInterval(this.#cacheTimer);
     return (this.#closed ??= keepAlive(super.close()));
   }
 
@@ -85,6 +88,7 @@ export class LiveConnection extends Connection {
   async #prepareExit(): Promise<void> {
     if (this.#departure) return;
     this.reading.abort();
+    void this.cache.flush();
     await keepAlive(this.leave());
     setTimeout(() => this.#resume(), RESUME_MS).unref();
   }

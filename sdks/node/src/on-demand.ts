@@ -58,6 +58,7 @@ export class OnDemandConnection extends Connection {
     const { stream, maxAgeMs } = this;
     const { log } = this.instance;
     let validMs = maxAgeMs;
+    void this.cache.flush();
     try {
       if (!(await this.#readInTime())) {
         const pauseMs = Math.max(PAUSE_MS, maxAgeMs) * 2 ** this.#timeouts++;

@@ -85,6 +85,33 @@ test('a failed write of the cache shows in the status until one succeeds, and st
   assert.equal(warnings.filter((line) => line.includes('cannot write the cache')).length, 2);
 });
 
+for (const [occasion, repeat] of Object.entries({
+  'after 15 s': ({ t }) => t.mock.timers.tick(15_000),
+  'at the close': ({ guardian }) => guardian.close(),
+})) {
+  test(`a failed write of the cache is repeated ${occasion}, without a further change`, async (t) => {
+    t.mock.timers.enable({ apis: ['setInterval'] });
+    const { guardian, change, isCached } = await follower(t);
+    await until(() => isCached(1));
+    const writeFile = t.mock.method(fs.promises, 'writeFile', () => assert.fail('no space'));
+    await change(2);
+    await until(() => guardian.status().cacheError);
+
+    writeFile.mock.restore();
+    await repeat({ t, guardian });
+    await until(() => isCached(2));
+  });
+}
+
+test('a bound config that the cache leaves out gives one warning', async (t) => {
+  const { guardian, warnings, change } = await follower(t, [SECRET]);
+  assert.deepEqual(warnings, []);
+  await guardian.bind('database', Object);
+  await change(2);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /database: .*cannot start during an outage.*cacheSecrets/);
+});
+
 for (const [task, victim] of Object.entries({
   'guardian-changes': ({ bindings }) => [bindings, 'boundKeysIn'],
   'guardian-reports': ({ signals }) => [signals, 'read'],
