@@ -14,9 +14,14 @@ import (
 	"path/filepath"
 	"reflect"
 	"sync"
+	"time"
 )
 
-const cacheBufferBytes = 64 << 10
+const (
+	cacheBufferBytes   = 64 << 10
+	cacheRetryInterval = 15 * time.Second
+	withheldReason     = "it has secret values, which the cache keeps only with the option CacheSecrets"
+)
 
 var errNoCacheDir = errors.New("there is no cache folder: set GUARDIAN_CACHE_DIR")
 
@@ -33,6 +38,7 @@ type cache struct {
 	writtenErrors map[string]string
 	seen          os.FileInfo // the file that this client has last read or written
 	seenBound     configSet
+	warnedKeys    map[string]bool
 }
 
 type cacheOwner struct {
@@ -63,6 +69,7 @@ func newCache(s *settings) *cache {
 	if dir := cmp.Or(s.cacheDir, os.Getenv("GUARDIAN_CACHE_DIR"), defaultCacheDir()); dir != "" {
 		c.path = filepath.Join(dir, c.owner.fileName())
 	}
+	c.warnedKeys = map[string]bool{}
 	c.predecessor = sync.OnceValue(c.findPredecessor)
 	return c
 }
@@ -139,9 +146,22 @@ func (c *cache) read() (*state, error) {
 	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, source: SourceCache}
 	s.flagsRevision = file.FlagsRevision
 	for _, key := range file.Withheld {
-		s.errors[key] = "it has secret values, which the cache keeps only with the option CacheSecrets"
+		s.errors[key] = withheldReason
 	}
 	return s, nil
+}
+
+func (c *cache) withholds(stable *config) bool {
+	return len(stable.Secrets) > 0 && !c.settings.cacheSecrets
+}
+
+func (c *cache) warnOfWithheld(bound configSet) {
+	for key, stable := range bound {
+		if c.withholds(stable) && !c.warnedKeys[key] {
+			c.warnedKeys[key] = true
+			c.settings.log().Warn("guardian: the application cannot start during an outage", "key", key, "reason", withheldReason)
+		}
+	}
 }
 
 func (c *cache) write(s *state, bound configSet) error {
@@ -163,10 +183,10 @@ func (c *cache) write(s *state, bound configSet) error {
 		}
 	}
 	for key, stable := range s.stable {
-		if len(stable.Secrets) == 0 || c.settings.cacheSecrets {
-			file.Configs[key] = stable
-		} else {
+		if c.withholds(stable) {
 			file.Withheld = append(file.Withheld, key)
+		} else {
+			file.Configs[key] = stable
 		}
 	}
 

@@ -1,10 +1,13 @@
 package guardian
 
 import (
+	"net/http"
 	"os"
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func openLive(t *testing.T, options ...Option) *Client {
@@ -78,4 +81,55 @@ func TestAFailedWriteShowsUntilOneSucceeds(t *testing.T) {
 	change(t, c, &config{Key: "a", Content: "1"})
 	equal(t, c.Status().CacheErr, nil)
 	equal(t, c.cache.lastBound()["a"].Content, "1")
+}
+
+func TestAFailedWriteIsRepeatedWithoutAChange(t *testing.T) {
+	for name, trigger := range map[string]func(*Fake){
+		"after a while": func(*Fake) { time.Sleep(cacheRetryInterval) },
+		"at the close":  func(f *Fake) { f.Close() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFake(t)
+				f.settings.cacheDir = t.TempDir()
+				f.cache = newCache(&f.settings)
+				f.goroutines.Go(f.runCacheRetries)
+				check(t, os.Mkdir(f.cache.path, 0o700))
+				check(t, f.Set("a", 2))
+				equal(t, f.Status().CacheErr != nil, true)
+
+				check(t, os.Remove(f.cache.path))
+				trigger(f)
+				synctest.Wait()
+				file, err := readCacheFile(f.cache.path)
+				check(t, err)
+				equal(t, file.Configs["a"].Content, "2")
+			})
+		})
+	}
+}
+
+func TestARefreshRepeatsAFailedWrite(t *testing.T) {
+	c := openLive(t, MaxAge(time.Hour))
+	check(t, os.Remove(c.cache.path))
+	check(t, os.Mkdir(c.cache.path, 0o700))
+	change(t, c, &config{Key: "a", Content: "2"})
+	equal(t, c.Status().CacheErr != nil, true)
+
+	// A node that refuses the refresh brings no state, which would be written anyway.
+	c.settings.servers = newSettings(serve(t, http.NotFound)).servers
+	check(t, os.Remove(c.cache.path))
+	c.poller.polledAt.Store(0)
+	c.Snapshot()
+	equal(t, c.Status().CacheErr, nil)
+}
+
+func TestABoundSecretThatIsNotCachedWarnsOnce(t *testing.T) {
+	var log recordedLog
+	c := openLive(t, log.option())
+	mustBind(t, c, "a")
+	for _, content := range []document{"2", "3"} {
+		change(t, c, &config{Key: "a", Content: content, Secrets: []string{""}}, &config{Key: "b", Content: content, Secrets: []string{""}})
+	}
+	equal(t, log.count("cannot start during an outage"), 1)
 }

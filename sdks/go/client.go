@@ -98,6 +98,7 @@ func (c *Client) stop() {
 	trace := tracePanic()
 	c.update(func() {
 		c.closingPanic = trace
+		c.repeatFailedWriteLocked()
 		c.cancel()
 	})
 

@@ -66,6 +66,7 @@ func (p *poller) refresh() {
 	})
 	p.interval.Store(int64(interval))
 	p.polledAt.Store(time.Now().UnixNano())
+	c.update(c.repeatFailedWriteLocked)
 	_ = c.awaitAttempt(ctx) // The status has a failure of the worker.
 }
 

@@ -46,6 +46,7 @@ func (c *Client) startOnline(ctx context.Context) error {
 		c.instance = newInstance(&c.settings)
 		c.supervise(streamRoutine, func() { stream.follow(c.ctx) })
 		c.supervise(reporterRoutine, newReporter(c).run)
+		c.goroutines.Go(c.runCacheRetries)
 	}
 
 	var answers []staleAnswer

@@ -139,6 +139,7 @@ func (c *Client) saveCache() {
 		return
 	}
 	accepted.stable = accepted.stable.with(flags)
+	c.cache.warnOfWithheld(bound)
 
 	var failure, previous error
 	err := guard(func() error { return c.cache.write(&accepted, bound) })
@@ -148,6 +149,21 @@ func (c *Client) saveCache() {
 	c.update(func() { previous, c.cacheErr = c.cacheErr, failure })
 	if failure != nil && previous == nil {
 		c.settings.log().Warn("guardian: cannot write the cache", "path", c.cache.path, "error", err)
+	}
+}
+
+// repeatFailedWriteLocked does not wait for a change. The last one may be a kill, which a restart must not undo.
+func (c *Client) repeatFailedWriteLocked() {
+	if c.cacheErr != nil {
+		c.reviewUsageLocked()
+	}
+}
+
+func (c *Client) runCacheRetries() {
+	for c.ctx.Err() == nil && c.await(c.ctx, func() bool { return c.cacheErr != nil }) {
+		if !c.awaitFor(cacheRetryInterval, func() bool { return c.cacheErr == nil }) {
+			c.update(c.repeatFailedWriteLocked)
+		}
 	}
 }
 
