@@ -55,6 +55,33 @@ def a_cache_that_cannot_be_written_shows_and_stops_no_change(t: Testbed) -> None
     app.runs("a", 4)
     eventually("the warnings after a new failure", lambda: driver.logged().count(CACHE_WARNING), 2)
 
+    # A kill is often the last change for a long time, so the write must not wait for another.
+    obstacle.unlink()
+    app.call("close")
+    script.on_stream = Request.drop
+    equal("the value in an outage", t.open(script, timeout_ms=SHORT_MS).bind("a").max("a"), 4)
+
+
+@case()
+def a_used_secret_that_is_not_cached_warns_once(t: Testbed) -> None:
+    def warnings() -> list[str]:
+        return [line.lower() for line in driver.logged().splitlines() if "cannot start during an outage" in line]
+
+    keys = ("db.bound", "db.at-start", "db.unused", "db.cached")
+    driver = t.own_driver()
+    script = t.script({"a": limits(1)} | {key: Secret(limits(1, "the password")) for key in keys})
+    t.open(script, cache_secrets=True, cache_dir=str(t.folder / "with-secrets")).bind("db.cached")
+    app = t.open(script).bind("a", "db.bound")
+    app.at_start("db.at-start")
+    eventually("the number of warnings", lambda: len(warnings()), 2)
+
+    script.publish({"db.bound": Secret(limits(2, "another password"))})
+    app.runs("db.bound", 2)
+    app.call("close")
+    equal("the warnings of each key", [sum(key in line for line in warnings()) for key in keys], [1, 1, 0, 0])
+    for line in warnings():
+        contains("the option in the warning", line, "cache", "secrets")
+
 
 def lines_about_closing(driver: Driver) -> int:
     return sum("closed" in line for line in driver.logged().splitlines())
