@@ -8,15 +8,21 @@ from .source import reasons
 FIRST_FIELDS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
                  "sdk", "pending", "health", "stopping", "signals"}
 KEY_LISTS = {"held_back", "unused", "needs_restart"}
-FIELDS = FIRST_FIELDS | KEY_LISTS | {"measures", "held_back_since", "crash"}
+FIELDS = FIRST_FIELDS | KEY_LISTS | {"measures", "held_back_since", "crash", "routes"}
 LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "held_back": 16, "unused": 100,
                "needs_restart": 16}
 SIGNALS_MAX = 8
 WORK_COUNTERS = ("started", "finished", "failed", "client_errors", "throttled")
 DURATION_BUCKETS = 30
+ROUTE_LISTS_MAX = {"items": 40, "unknown": 16}
+ROUTE_TEXT_BYTES_MAX = {"name": 160, "flag": 255, "variant": 64}
+PAST_FIELDS = {"elapsed_ms", "successes", "redirects", "client_errors", "failures"}
+RUN_FIELDS = {"kind", "results", "began_ms", "last_ms"}
 
 
-def fits_version_1(report: dict[str, Any]) -> bool:
+def fits_version(report: dict[str, Any], version: int) -> bool:
+    if version > 1:
+        return version > 2 or "routes" not in report
     return report.keys() <= FIRST_FIELDS and len(report.get("signals", {})) <= SIGNALS_MAX
 
 
@@ -37,6 +43,8 @@ def report_faults(report: dict[str, Any]) -> Iterator[str]:
             yield f"a reason is not one line of at most 500 bytes: {reason!r:.100}"
     if "measures" in report:
         yield from measure_faults(report["measures"])
+    if "routes" in report:
+        yield from route_faults(report["routes"])
 
 
 def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
@@ -57,6 +65,35 @@ def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
         yield "more work has failed than has finished"
     elif not sum(durations) + work["client_errors"] + work["throttled"] <= work["finished"] <= work["started"]:
         yield f"`work` is not one consistent reading: {measures['work']}"
+
+
+def route_faults(routes: dict[str, Any]) -> Iterator[str]:
+    for name, members in routes.items():
+        if name not in ROUTE_LISTS_MAX or len(members) > ROUTE_LISTS_MAX[name]:
+            yield f"`{name}` of `routes` is unknown or too long"
+    if not all(is_count(number) and number < 2**32 for number in routes.get("unknown", [])):
+        yield f"`unknown` of `routes` is {routes['unknown']}"
+    for item in routes.get("items", []):
+        if not is_route_item(item):
+            yield f"an item of `routes` is malformed: {item}"
+
+
+def is_route_item(item: dict[str, Any]) -> bool:
+    if item.keys() - {"flag", "variant", "run"} != {"name", "past", "last_call_ms"}:
+        return False
+    texts = {name: item[name] for name in item.keys() & ROUTE_TEXT_BYTES_MAX}
+    are_lines = all(re.fullmatch("[^\x00-\x1f\ud800-\udfff]+", text)
+                    and len(text.encode()) <= ROUTE_TEXT_BYTES_MAX[name] for name, text in texts.items())
+    past = item["past"]
+    return (are_lines and ("flag" in item) == ("variant" in item) and past.keys() == PAST_FIELDS
+            and all(map(is_count, [*past.values(), item["last_call_ms"]]))
+            and ("run" not in item or is_run(item["run"])))
+
+
+def is_run(run: dict[str, Any]) -> bool:
+    return (run.keys() == RUN_FIELDS and run["kind"] in ("failure", "client_error", "redirect")
+            and all(is_count(run[name]) for name in RUN_FIELDS - {"kind"})
+            and run["results"] > 0 and run["began_ms"] >= run["last_ms"])
 
 
 def is_count(value: object) -> bool:

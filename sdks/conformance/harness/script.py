@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from .checks import eventually
-from .reports import fits_version_1, report_faults
+from .reports import fits_version, report_faults
 from .source import Source
 from .states import Configs, event_id, heartbeat, state
 from .wire import Listener, Request, requests
@@ -26,8 +26,10 @@ class Script(Source):
     def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
         self.report_after_ms = 60000
-        # With 1, the nodes announce no version, and refuse the fields of version 2.
-        self.report_version = 2
+        # The nodes refuse the fields of later versions. With 1, they announce no version.
+        self.report_version = 3
+        # The numbers in `Guardian-Routes`.
+        self.asked_routes: list[int] = []
         # Further fields of each state.
         self.state_fields: dict[str, object] = {}
         # Sends each config in a part of its own, as a real node does with large ones.
@@ -126,7 +128,9 @@ class Script(Source):
                 self._changed.wait_for(has_work, 10)
 
     def acknowledge(self, request: Request) -> None:
-        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms} | self._version_header())
+        asked = ", ".join(map(str, self.asked_routes))
+        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms, **self._version_header(),
+                              **({"Guardian-Routes": asked} if asked else {})})
 
     def _version_header(self) -> dict[str, int]:
         return {"Guardian-Report-Version": self.report_version} if self.report_version > 1 else {}
@@ -134,7 +138,7 @@ class Script(Source):
     def _take_report(self, request: Request) -> None:
         report = json.loads(request.body)
         self.faults.update(report_faults(report))
-        if self.report_version > 1 or fits_version_1(report):
+        if fits_version(report, self.report_version):
             self.reports.append(request)
             self.on_report(request)
         else:

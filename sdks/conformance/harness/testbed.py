@@ -69,7 +69,7 @@ class Testbed(contextlib.ExitStack):
     def cached(self) -> str:
         """The text of the cache. Empty while it is being replaced."""
         with contextlib.suppress(FileNotFoundError):
-            if len(files := list(self.cache.iterdir())) == 1:
+            if len(files := [file for file in self.cache.iterdir() if file.suffix != ".routes"]) == 1:
                 return files[0].read_text(errors="replace")
         return ""
 

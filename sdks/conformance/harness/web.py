@@ -1,6 +1,7 @@
 """Calls the HTTP server that a driver starts for `serve`."""
 import contextlib
 import http.client
+import socket
 
 from .checks import DEADLINE_S
 from .driver import Client
@@ -25,3 +26,13 @@ class WebServer:
         with (contextlib.closing(self.send(path, user_agent)) as connection,
               contextlib.suppress(http.client.HTTPException, ConnectionError)):
             connection.getresponse().read()
+
+    def get_all(self, path: str, count: int = 1, user_agent: str = "shopper/1") -> None:
+        """Waits until the server closes each connection, so that one result is counted before the next call begins."""
+        head = f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: {user_agent}\r\nConnection: close\r\n\r\n"
+        for _ in range(count):
+            with socket.create_connection(("127.0.0.1", self.port), DEADLINE_S) as connection:
+                connection.sendall(head.encode())
+                with contextlib.suppress(ConnectionError):
+                    while connection.recv(65536):
+                        pass
