@@ -10,6 +10,8 @@ use crate::instance::lock::locked;
 use crate::panics::caught;
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::Value;
+use std::collections::BTreeSet;
+use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use tokio::task::JoinHandle;
@@ -23,6 +25,8 @@ pub(super) struct StableCache {
     /// The settings that decide which configs the file has.
     owner: Value,
     keeps_secrets: bool,
+    /// The keys of which the log has said that the cache lacks them.
+    warned: BTreeSet<String>,
     /// What the next write stores. A slow disk skips versions, and delays no change.
     unwritten: Arc<Mutex<Option<CachedConfigs>>>,
     last_write: Option<JoinHandle<()>>,
@@ -34,7 +38,14 @@ impl StableCache {
         let name = hash.as_ref()[..16].iter().fold(0, |name, byte| (name << 8) | u128::from(*byte));
         let path = folder.map(|folder| folder.join(format!("rust-{name:032x}.json")));
         let file = path.map(|path| Arc::new(Mutex::new(CacheFile::new(path))));
-        Self { file, owner, keeps_secrets, unwritten: Arc::default(), last_write: None }
+        Self {
+            file,
+            owner,
+            keeps_secrets,
+            warned: BTreeSet::new(),
+            unwritten: Arc::default(),
+            last_write: None,
+        }
     }
 
     /// Reads its own file or, if there is none, that of a list of servers with a common address.
@@ -49,9 +60,11 @@ impl StableCache {
 
     /// Replaces the file in the background. A failure goes to the faults of `signals`.
     pub(super) fn write(&mut self, running: &RunningConfigs, signals: &InstanceSignals) {
-        let Some(file) = self.file.clone() else {
+        self.warn_of_secrets(running);
+        if self.file.is_none() {
             return signals.faults().note_cache(Err("without a folder: set GUARDIAN_CACHE_DIR".to_owned()));
-        };
+        }
+
         let mut cached = self.content(running);
         let mut unwritten = locked(&self.unwritten);
         if let Some(waiting) = unwritten.as_mut() {
@@ -63,20 +76,59 @@ impl StableCache {
         drop(unwritten);
 
         let unwritten = self.unwritten.clone();
+        self.spawn_write(signals, move |file| {
+            let cached = locked(&unwritten).take();
+            cached.map_or(Ok(()), |cached| file.store(cached))
+        });
+    }
+
+    /// Repeats a write that has failed, because the next change may be long in coming.
+    pub(super) fn repeat_failed_write(&mut self, signals: &InstanceSignals) {
+        let is_idle = self.last_write.as_ref().is_none_or(JoinHandle::is_finished);
+        if is_idle && signals.faults().cache_error().is_some() {
+            self.spawn_write(signals, CacheFile::store_again);
+        }
+    }
+
+    /// Waits for the last write, and repeats it once if it has failed.
+    pub(super) async fn flush(&mut self, signals: &InstanceSignals) {
+        self.await_write().await;
+        self.repeat_failed_write(signals);
+        self.await_write().await;
+    }
+
+    fn spawn_write(
+        &mut self,
+        signals: &InstanceSignals,
+        write: impl FnOnce(&mut CacheFile) -> io::Result<()> + Send + 'static,
+    ) {
+        let Some(file) = self.file.clone() else { return };
         let signals = signals.clone();
         self.last_write = Some(tokio::task::spawn_blocking(move || {
             let _turn = locked(&WRITING);
-            let Some(cached) = locked(&unwritten).take() else { return };
             let mut file = locked(&file);
-            let result = caught(|| file.store(cached).map_err(|error| error.to_string()));
+            let result = caught(|| write(&mut file).map_err(|error| error.to_string()));
             signals.faults().note_cache(result.map_err(|cause| format!("{}: {cause}", file.path.display())));
         }));
     }
 
-    pub(super) async fn flush(&mut self) {
+    async fn await_write(&mut self) {
         if let Some(write) = self.last_write.take() {
             // The write reports its own failure.
             drop(write.await);
+        }
+    }
+
+    fn warn_of_secrets(&mut self, running: &RunningConfigs) {
+        for key in running.used_keys() {
+            let document = running.accepted.documents.get(key);
+            let has_secrets = document.is_some_and(|document| !document.secrets().is_empty());
+            if has_secrets && !self.keeps_secrets && self.warned.insert(key.to_owned()) {
+                running.values.options.notify(&format!(
+                    "the application cannot start during an outage: {key} has secret values, which the cache keeps \
+                     only with the option `cache_secrets`"
+                ));
+            }
         }
     }
 
@@ -88,6 +140,7 @@ impl StableCache {
 
         let stable = DocumentSet { revision: accepted.revision, documents };
         let mut cached = CachedConfigs::new(self.owner.clone(), stable, running.parsed(), self.keeps_secrets);
+        cached.withhold(running.left_out.keys());
         if has_newer_flags {
             cached.flags_revision = newest.revision;
         }

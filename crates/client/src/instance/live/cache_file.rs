@@ -76,6 +76,11 @@ impl CacheFile {
         self.written = Some(FileStamp::of(&metadata));
         Ok(())
     }
+
+    /// Repeats the last write.
+    pub(super) fn store_again(&mut self) -> io::Result<()> {
+        self.earlier.take().map_or(Ok(()), |cached| self.store(cached))
+    }
 }
 
 impl FileStamp {
@@ -155,6 +160,13 @@ impl CachedConfigs {
             "the config has secret values, which the cache keeps only with the option `cache_secrets`";
         let missing = self.configs.iter().filter(|(_, cached)| cached.is_none());
         missing.map(|(key, _)| (key.clone(), cause.to_owned())).collect()
+    }
+
+    /// Records configs that exist, unless it has them. No default may take their place after a start.
+    pub(super) fn withhold<'k>(&mut self, keys: impl Iterator<Item = &'k String>) {
+        for key in keys {
+            self.configs.entry(key.clone()).or_default();
+        }
     }
 
     /// Takes over the bound versions of the configs that still exist and may be stored, unless it has its own.

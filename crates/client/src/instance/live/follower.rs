@@ -31,6 +31,7 @@ const START_TIMEOUT: Duration = Duration::from_secs(5);
 const GOODBYE_TIMEOUT: Duration = Duration::from_millis(1900);
 /// The pause before an offer is tried again after a panic.
 const PANIC_PAUSE: Duration = Duration::from_secs(1);
+const CACHE_RETRY_PAUSE: Duration = Duration::from_secs(15);
 const WRONG_PATH: &str =
     "there is no API at this URL: check the path in GUARDIAN_SERVER or the option `servers`";
 
@@ -143,13 +144,18 @@ impl OfferFollower {
             }
         };
         // In this order, an instance that has reported is never dropped without a goodbye.
-        tokio::select! { biased; () = follow => {}, _ = guard.demand.changed() => {} }
+        tokio::select! {
+            biased;
+            () = follow => {}
+            () = repeat_failed_writes(core) => {}
+            _ = guard.demand.changed() => {}
+        }
         core.signals.faults().note_closed("the client is closed, because all its handles were dropped");
 
         if let Some(instance) = connected.filter(|_| !guard.has_failed()) {
             guard.instance = None;
             let mut cache = locked(&core.cache).take();
-            let flush = OptionFuture::from(cache.as_mut().map(StableCache::flush));
+            let flush = OptionFuture::from(cache.as_mut().map(|cache| cache.flush(&core.signals)));
             let leave = async { tokio::join!(instance.goodbye(), flush) };
             // Without the goodbye, the instance counts as lost later.
             let _ = timeout(patient(GOODBYE_TIMEOUT), leave).await;
@@ -283,6 +289,16 @@ impl FleetLink {
         }
         self.answered = Some(offer);
         self.is_changing = false;
+    }
+}
+
+/// Never returns.
+async fn repeat_failed_writes(core: &LiveCore) {
+    loop {
+        sleep(CACHE_RETRY_PAUSE).await;
+        if let Some(cache) = locked(&core.cache).as_mut() {
+            cache.repeat_failed_write(&core.signals);
+        }
     }
 }
 

@@ -240,7 +240,7 @@ impl LiveCore {
     async fn begin_read(&self) -> MutexGuard<'_, RunningConfigs> {
         let mut running = self.running.lock().await;
         if let Some(unreadable) = locked(&self.fleet).unreadable() {
-            running.values.withheld = unreadable;
+            running.values.withheld = running.left_out.clone().into_iter().chain(unreadable).collect();
         }
         running
     }

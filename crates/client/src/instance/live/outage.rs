@@ -33,6 +33,7 @@ impl OutageStart {
                 let mut running = RunningConfigs::new(options, selection, DocumentSet::of(&configs));
                 running.fallbacks = self.cached.map(|cached| cached.fallbacks()).unwrap_or_default();
                 running.note_state(&configs);
+                running.left_out = running.values.withheld.clone();
                 return Ok((running, ConfigSource::Stale));
             }
             Ok(stale) => format!("{delay} ({} has only revision {})", stale.node, stale.revision),
@@ -43,6 +44,7 @@ impl OutageStart {
         options.notify(&format!("{cause}, so the application starts from the cache"));
         let mut running = RunningConfigs::new(options, selection, cached.documents());
         running.values.withheld = cached.withheld();
+        running.left_out = cached.withheld();
         running.fallbacks = cached.fallbacks();
         Ok((running, ConfigSource::Cache))
     }

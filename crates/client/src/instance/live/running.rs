@@ -18,6 +18,8 @@ pub(super) struct RunningConfigs {
     pub(super) values: BoundValues,
     /// The stable configs that were accepted last.
     pub(super) accepted: DocumentSet,
+    /// Why configs that exist beside `accepted` have no document in it.
+    pub(super) left_out: ReasonsByKey,
     /// Why `newest` was refused; empty if it was not.
     pub(super) refused: ReasonsByKey,
     /// The cached documents that may stand in for stable ones that fail their first read.
@@ -32,6 +34,7 @@ impl RunningConfigs {
         Self {
             values: BoundValues::new(options, selection, first.clone()),
             accepted: first.clone(),
+            left_out: ReasonsByKey::new(),
             refused: ReasonsByKey::new(),
             fallbacks: BTreeMap::new(),
             starts: StartValues::default(),
@@ -69,6 +72,7 @@ impl RunningConfigs {
         self.newest = stable;
         if self.newest.documents == self.accepted.documents {
             self.accepted.revision = self.newest.revision;
+            self.left_out.clone_from(&self.values.withheld);
             self.refused.clear();
         } else if !is_known || self.refused.is_empty() {
             self.refused = self.values.switch(self.covered(&self.newest), SwitchKind::Trial).await;
@@ -216,7 +220,7 @@ impl RunningConfigs {
         self.take_stable(self.newest.clone(), &others).await;
     }
 
-    fn used_keys(&self) -> BTreeSet<&str> {
+    pub(super) fn used_keys(&self) -> BTreeSet<&str> {
         self.values.bound_keys().chain(self.starts.keys()).collect()
     }
 
@@ -237,7 +241,9 @@ impl RunningConfigs {
     /// The application has not seen the stable documents that a candidate covers, so those are not accepted.
     fn accept_newest(&mut self) {
         let mut earlier = std::mem::replace(&mut self.accepted, self.newest.clone()).documents;
+        let mut left_out = std::mem::replace(&mut self.left_out, self.values.withheld.clone());
         for key in self.candidates.values().flat_map(BTreeMap::keys) {
+            self.left_out.extend(left_out.remove_entry(key));
             self.accepted.documents.remove(key);
             self.accepted.documents.extend(earlier.remove_entry(key));
         }
