@@ -288,9 +288,9 @@ def a_variant_of_a_changed_flag_has_its_own_run(t: Testbed) -> None:
     for _ in range(3):
         server.get_all("/flag/cart?user=ann")
         server.get_all("/flag/cart?user=bob")
-    # The variant has no past, so it takes that of its route.
+    # The variant has no past, so it takes that of its route, also under `*`.
     hears_routes(script, off.item(successes=3), on.item("3 failure", successes=10),
-                 Route("*", "cart", "on").item("3 failure", successes=12))
+                 Route("*", "cart", "on").item("3 failure", successes=10))
 
 
 @case()

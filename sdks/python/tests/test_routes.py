@@ -51,14 +51,20 @@ class RouteCase(unittest.TestCase):
 
 
 class Runs(RouteCase):
-    def test_a_run_begins_with_its_second_result_and_keeps_the_past_from_before_its_first(self):
+    def test_a_run_begins_once_it_is_suspicious_and_keeps_the_past_from_before_its_first(self):
         self.calls(200, 304, 302, 429, 500, 200, 200, 204, 200, 200)
         self.assertEqual(self.table.report(self.now), {})
-        self.calls(500, 503, 500)
+        self.calls(500, 503, 500, 500)
         past = {"elapsed_ms": 10_000, "successes": 7, "redirects": 1, "client_errors": 1, "failures": 1}
-        run = {"kind": "failure", "results": 3, "began_ms": 3000, "last_ms": 2000}
+        run = {"kind": "failure", "results": 4, "began_ms": 3000, "last_ms": 2000}
         items = [{"name": name, "last_call_ms": 2000, "past": past, "run": run} for name in ("*", "GET /a")]
         self.assertEqual(self.table.report(self.now + 2), {"items": items})
+
+    def test_usual_refusals_before_a_change_do_not_date_its_run(self):
+        self.calls(*[200, 200, 403] * 10, 200)
+        self.calls(*[403] * 10)
+        # A third are refused, so the fourth in a row is the first with a chance below 2 %.
+        self.assertEqual(self.ask("GET /a")[0]["run"]["began_ms"], 6000)
 
     def test_what_ends_a_run(self):
         for statuses, expected in (
@@ -185,8 +191,18 @@ class Variants(RouteCase):
             self.calls(status, variants={"f": "on"})
             self.calls(200, variants={"f": "off"})
             self.assertNotIn("client_error", self.runs("GET /a", "f", "on"))
-        self.assertEqual(self.listed(), ["GET /a f on", "* f on"])
+        self.assertCountEqual(self.listed(), ["GET /a f on", "* f on"])
         self.assertEqual(self.past("GET /a", "f", "on"), [11, 0, 2, 0])
+
+    def test_a_route_that_has_always_failed_does_not_blame_a_variant(self):
+        self.calls(*[200] * 100)
+        self.calls(*[500] * 10, target="/export", pattern="/export")
+        self.swap(candidates=[7], candidate_flags={"f"})
+        for _ in range(10):
+            self.calls(200)
+            self.calls(500, target="/export", pattern="/export", variants={"f": "off"})
+        self.assertEqual(self.runs("*", "f", "off"), {"failure": 10})
+        self.assertEqual(self.listed(), [])
 
     def test_a_flag_is_watched_as_a_candidate_and_for_15_minutes(self):
         self.swap(changed_flags=["f", "g"], candidates=[1], candidate_flags=["g"])

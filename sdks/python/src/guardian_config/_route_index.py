@@ -53,6 +53,7 @@ class RouteIndex:
         index.routes.update((entry["name"], Tally.load(entry, saved_at)) for entry in saved["routes"])
         index._unearned.update((entry["name"], Tally.load(entry, saved_at)) for entry in saved["unearned"])
         index._paths.update(saved["paths"])
+        index._has_seen_pattern = bool(index._paths)
         return index
 
     def _find_request(self, call: RouteCall, kind: int, now: float) -> Tally | None:

@@ -77,16 +77,16 @@ class RouteTable:
             kind = REDIRECT if status < 400 else CLIENT_ERROR if status < 500 else FAILURE
 
         route = self._index.find(call, kind, now)
-        if route:
-            if call.variants:
-                self._count_variants(route, call.variants, kind, now)
-            route.add(kind, now, self._changed_at)
-
         if call.origin in ("http", "grpc") and (route or status != 404):
             total = self._all = self._all or Tally(ALL_REQUESTS, now)
             if call.variants:
-                self._count_variants(total, call.variants, kind, now)
+                self._count_variants(ALL_REQUESTS, route or total, call.variants, kind, now)
             total.add(kind, now, self._changed_at)
+
+        if route:
+            if call.variants:
+                self._count_variants(route.name, route, call.variants, kind, now)
+            route.add(kind, now, self._changed_at)
 
     def note_swap(self, swap: ConfigSwap, now: float) -> None:
         for change in swap.abandoned:
@@ -173,11 +173,11 @@ class RouteTable:
         runs.sort(key=lambda entry: (entry[1].began < self._changed_at, entry[1].log_chance))
         return [*runs[:UNLIKELY_ITEMS_MAX]]
 
-    def _count_variants(self, route: Tally, variants: Mapping[str, str], kind: int, now: float) -> None:
+    def _count_variants(self, name: str, route: Tally, variants: Mapping[str, str], kind: int, now: float) -> None:
         for flag, variant in variants.items():
-            key = (route.name, flag, variant)
+            key = (name, flag, variant)
             if key not in self._variants and len(self._variants) < VARIANTS_MAX:
-                self._variants[key] = Tally(route.name, now)
+                self._variants[key] = Tally(name, now)
             if tally := self._variants.get(key):
                 tally.add(kind, now, self._changed_at, route)
 

@@ -16,6 +16,7 @@ MEMORY_SECONDS = 2 * PERIOD_SECONDS
 #: Fewer results prove nothing.
 RESULTS_MIN = 5
 UNLIKELY_CHANCE = 0.1
+SUSPICIOUS_CHANCE = 0.02
 #: A run that ends so soon after a change was probably ended by it.
 REPAIR_SECONDS = 60
 
@@ -40,9 +41,16 @@ class Run:
         return self.results * math.log((self.past.counts[self.kind] + 1) / (sum(self.past.counts) + 2))
 
     @property
+    def had_other_kind(self) -> bool:
+        return sum(self.past.counts) > self.past.counts[self.kind]
+
+    @property
     def is_unlikely(self) -> bool:
-        has_other_kind = sum(self.past.counts) > self.past.counts[self.kind]
-        return self.results >= 2 and has_other_kind and self.log_chance < math.log(UNLIKELY_CHANCE)
+        return self.results >= 2 and self.had_other_kind and self.log_chance < math.log(UNLIKELY_CHANCE)
+
+    @property
+    def may_be_chance(self) -> bool:
+        return self.results == 1 or (self.had_other_kind and self.log_chance >= math.log(SUSPICIOUS_CHANCE))
 
 
 class Tally:
@@ -59,7 +67,7 @@ class Tally:
         self._older = [0] * len(COUNT_NAMES)
 
     def add(self, kind: int, now: float, changed_at: float, route: "Tally | None" = None) -> None:
-        """Count a result. A variant passes its `route`, which has not counted this result yet."""
+        """Count a result. A variant passes the `route` of the call, which has not counted this result yet."""
         if now >= self._period_end:
             self._begin_period(now)
         if self.runs:
@@ -141,10 +149,10 @@ class Tally:
     def _extend_run(self, kind: int, now: float, route: "Tally | None") -> None:
         for run in self.runs:
             if run.kind == kind:
+                if run.may_be_chance:  # So its results may have been usual ones from before a change.
+                    run.began = now
                 run.results += 1
                 run.last = now
-                if run.results == 2:  # The first may have been a usual error from before a change.
-                    run.began = now
                 return
 
         past = self.past(now)
