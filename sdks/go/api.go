@@ -223,9 +223,10 @@ func headerDuration(response *http.Response, name string, unit time.Duration) ti
 	return time.Duration(count) * unit
 }
 
-func announcesVersion2(response *http.Response) bool {
+// announcedVersion returns the newest version of the report that the node takes.
+func announcedVersion(response *http.Response) int {
 	version, _ := strconv.Atoi(response.Header.Get("Guardian-Report-Version"))
-	return version >= 2
+	return max(version, 1)
 }
 
 // retryPause returns the pause after err, which followed so many other failures.

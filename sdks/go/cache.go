@@ -190,7 +190,7 @@ func (c *cache) write(s *state, bound configSet) error {
 		}
 	}
 
-	info, err := c.replace(&file)
+	info, err := replaceFile(c.path, file.writeTo)
 	if err != nil {
 		return err
 	}
@@ -199,25 +199,26 @@ func (c *cache) write(s *state, bound configSet) error {
 	return nil
 }
 
-func (c *cache) replace(file *cacheFile) (os.FileInfo, error) {
-	if c.path == "" {
+// replaceFile is atomic, and gives the file the mode 0600.
+func replaceFile(path string, write func(*bufio.Writer) error) (os.FileInfo, error) {
+	if path == "" {
 		return nil, errNoCacheDir
 	}
-	if err := os.MkdirAll(filepath.Dir(c.path), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(c.path), ".*.tmp")
+	temporary, err := os.CreateTemp(filepath.Dir(path), ".*.tmp")
 	if err != nil {
 		return nil, err
 	}
 	defer os.Remove(temporary.Name())
 
-	writeErr := file.writeTo(bufio.NewWriterSize(temporary, cacheBufferBytes))
+	writeErr := write(bufio.NewWriterSize(temporary, cacheBufferBytes))
 	info, statErr := temporary.Stat() // After the rename, the path may already be another process's file.
 	if err := cmp.Or(writeErr, statErr, temporary.Sync(), temporary.Close()); err != nil {
 		return nil, err
 	}
-	return info, os.Rename(temporary.Name(), c.path)
+	return info, os.Rename(temporary.Name(), path)
 }
 
 // writeTo copies the documents as they are, because encoding/json would parse each. Flush returns any earlier error.

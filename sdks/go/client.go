@@ -35,6 +35,7 @@ type Client struct {
 	mask     mask
 	signals  signals
 	meter    *meter
+	routes   *routeCounter
 	usage    usage
 
 	ctx           context.Context // ends at Close
@@ -54,6 +55,7 @@ type Client struct {
 	faults        map[routine]error // the panic of each routine that has not worked since
 	nodeErrors    map[string]error  // the last failure of each server
 	staleAt       time.Time         // from when an outage makes flags stale; zero while a node with a leader is heard
+	contactAt     time.Time         // of the last event on the stream, or response to a report
 	work          worklist
 	ledger        ledger
 	health        health
@@ -106,6 +108,10 @@ func (c *Client) stop() {
 	defer cancel()
 	go func() {
 		c.goroutines.Wait()
+		// After the deadline, the slot may already belong to the next process.
+		if c.instance != nil && trace == nil && ctx.Err() == nil {
+			c.attempt(reporterRoutine, c.saveRoutes)
+		}
 		cancel()
 	}()
 	<-ctx.Done()
@@ -126,6 +132,7 @@ func (c *Client) warnIfClosed() {
 
 func newClient(options []Option) *Client {
 	c := &Client{settings: newSettings(options), meter: newMeter(), updated: make(chan struct{})}
+	c.routes = newRouteCounter(c.meter)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.snapshot.Store(&Snapshot{client: c, flags: &Snapshot{client: c}})
 	c.faults = map[routine]error{}

@@ -122,7 +122,7 @@ func (c *Client) blameLocked(reason string) {
 		c.rejectLocked(culprit, reason)
 		h.graceUntil = time.Now().Add(recoveryGrace)
 		// With another candidate the instance is only starting, or the failure would count against that rollout too.
-		h.failing = c.ledger.newest(func(*candidate) bool { return true }) == nil
+		h.failing = c.ledger.newestRunning() == nil
 	} else if unproven && h.objection == "" {
 		h.objection = reason
 	}

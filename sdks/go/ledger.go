@@ -70,7 +70,7 @@ func (c *Client) Reject(reason string) {
 	reason = oneLine(c.mask.apply(reason))
 	c.settings.log().Warn("guardian: the application rejects the last change", "reason", reason)
 	c.update(func() {
-		if entry := c.ledger.newest(func(*candidate) bool { return true }); entry != nil {
+		if entry := c.ledger.newestRunning(); entry != nil {
 			c.rejectLocked(entry, reason)
 		} else {
 			c.ledger.objection = reason
@@ -140,6 +140,7 @@ type candidate struct {
 	takenAt    time.Time // zero until the application has accepted it
 	provenAt   time.Time // the start of the last health check that passed with it
 	wasHealthy bool      // when it was tried, or since
+	isPromoted bool      // it has ended by becoming stable
 }
 
 // candidate finds or adds an entry.
@@ -164,6 +165,10 @@ func (l *ledger) newest(matches func(*candidate) bool) *candidate {
 	return nil
 }
 
+func (l *ledger) newestRunning() *candidate {
+	return l.newest(func(*candidate) bool { return true })
+}
+
 // overlay returns the changes of all running candidates.
 func (l *ledger) overlay() configSet {
 	changes := configSet{}
@@ -177,6 +182,7 @@ func (l *ledger) overlay() configSet {
 func (l *ledger) retireCandidates() (retired bool) {
 	for _, entry := range l.candidates {
 		if entry.changes != nil && (entry.reason != "" || l.state.candidates[entry.id] == nil) {
+			entry.isPromoted = entry.reason == "" && l.state.stable.with(entry.changes).equal(l.state.stable)
 			entry.changes, retired = nil, true
 		}
 	}

@@ -17,7 +17,21 @@ var durationBoundsMS = [...]int64{
 
 // Job runs one job of a worker, and returns its error. A rollout stops if its candidate makes jobs fail, hang or take
 // much longer. An error or a panic is a failure, and a bad event of the signal "job". Job does not recover a panic.
+//
+// All such jobs are one route. [Client.NamedJob] tells them apart.
 func (c *Client) Job(run func() error) error {
+	return c.runJob(&routeCall{origin: originJob}, run)
+}
+
+// NamedJob is like [Client.Job], but jobs of one name are a route of their own, so a rollout also stops if only they
+// fail. The name appears in reports, and must contain no data. Evaluate flags with the context that run gets, which is
+// derived from ctx, so that each variant is judged too.
+func (c *Client) NamedJob(ctx context.Context, name string, run func(context.Context) error) error {
+	ctx, variants := c.routes.collectVariants(ctx)
+	return c.runJob(&routeCall{origin: originJob, target: name, variants: variants}, func() error { return run(ctx) })
+}
+
+func (c *Client) runJob(call *routeCall, run func() error) error {
 	c.warnIfClosed()
 	var job task
 	c.meter.begin(&job)
@@ -25,6 +39,7 @@ func (c *Client) Job(run func() error) error {
 	defer func() {
 		c.meter.end(&job, status)
 		c.Observe(jobSignal, status == http.StatusOK)
+		c.routes.count(call, status, &job)
 	}()
 
 	err := run()
@@ -57,7 +72,9 @@ type task struct {
 
 	// The meter's lock guards these until the task ends.
 	older, newer *task
+	ended        time.Duration // like began; zero until then, and for a probe
 	countedSlow  bool
+	isExcused    bool
 }
 
 // callerLeft is false after a deadline, such as that of [http.TimeoutHandler], because the caller still waits then.
@@ -110,6 +127,7 @@ func (m *meter) end(t *task, status int) time.Duration {
 		return duration
 	}
 	m.unlink(t)
+	t.ended = t.began + duration
 	if status == statusAbandoned {
 		return duration
 	}
@@ -149,7 +167,14 @@ func (m *meter) unlink(t *task) {
 	t.older, t.newer = nil, nil
 }
 
-// failAfterStart counts a response that a panic has cut off.
+// excuse lets a request stay open without counting as a hang, because its response has started without a status.
+func (m *meter) excuse(t *task) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t.isExcused = true
+}
+
+// failAfterStart counts a response that a panic or a gRPC status has cut off.
 func (m *meter) failAfterStart() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -170,6 +195,9 @@ func (m *meter) read(slowAfter time.Duration) (reading *measures, newlySlow int)
 	reading.UptimeMS = uptime.Milliseconds()
 	counts := m.counts
 	for t := m.newest; t != nil; t = t.older {
+		if t.isExcused {
+			continue
+		}
 		age := uptime - t.began
 		if t.caller != nil && age > slowAfter && !t.countedSlow {
 			t.countedSlow = true
@@ -183,4 +211,17 @@ func (m *meter) read(slowAfter time.Duration) (reading *measures, newlySlow int)
 		reading.Work = &counts
 	}
 	return reading, newlySlow
+}
+
+func (m *meter) sample() workSample {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	sample := workSample{at: time.Now(), finished: m.counts.Finished, failed: m.counts.Failed}
+	uptime := sample.at.Sub(m.startedAt)
+	for t := m.newest; t != nil; t = t.older {
+		if !t.isExcused && uptime-t.began >= stuckAfter {
+			sample.stuck++
+		}
+	}
+	return sample
 }

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"path"
+	"strings"
 )
 
 // probeAgents has the beginnings of the User-Agent of probes and scrapers. Their requests would prove an idle canary.
@@ -31,19 +33,48 @@ var probesByInitial = func() (table [256][]string) {
 // It also counts two signals. In "http", a status from 500 on or a panic is bad. In "http_slow", a request is bad if its
 // response has not started after [SlowAfter]. A request whose caller leaves before the response is not finished, and
 // not in "http". Of well-known probes and scrapers, only failures count. An upgraded request is never a failure.
+//
+// Results are also counted for each route. That is the [http.Request.Pattern] which a router has set on the request that
+// Middleware passes on, or else the first two segments of the path. A gRPC call counts by its method and its status.
 func (c *Client) Middleware(next http.Handler) http.Handler {
 	c.meter.expectRequests()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c.warnIfClosed()
-		observer := &responseObserver{ResponseWriter: w, client: c, task: task{caller: r.Context()}, isProbe: isProbe(r)}
-		if !observer.isProbe {
-			c.meter.begin(&observer.task)
+		observer := &responseObserver{ResponseWriter: w, isGRPC: isGRPC(r)}
+		call := routeCall{method: r.Method, target: r.URL.Path}
+		if observer.isGRPC {
+			call = grpcRoute(r.URL.Path)
+		} else if isProbe(r) {
+			call.origin = originProbe
 		}
+		observer.servedRequest = servedRequest{client: c, task: task{caller: r.Context()}, isProbe: call.origin == originProbe}
+
+		passed := r
+		if ctx, variants := c.routes.collectVariants(r.Context()); variants != nil {
+			passed, call.variants = r.WithContext(ctx), variants
+		}
+
+		observer.begin()
 		returned := false
-		defer func() { observer.finish(returned) }()
-		next.ServeHTTP(observer.withOptionalMethods(), r)
+		defer func() {
+			if passed != r {
+				// Outer middleware reads the pattern, and the server deletes the temporary files of the form.
+				r.Pattern, r.MultipartForm = passed.Pattern, passed.MultipartForm
+			}
+			observer.finish(&call, r, returned)
+		}()
+		next.ServeHTTP(observer.withOptionalMethods(), passed)
 		returned = true
 	})
+}
+
+// patternOf hides the caller's path, which the ServeMux of older Go releases gives as the pattern of a redirect.
+func patternOf(r *http.Request, status int) string {
+	if kindOf(status) == kindRedirect && strings.HasSuffix(r.Pattern, "/") {
+		if r.Pattern == path.Clean(r.URL.Path)+"/" || r.Pattern == path.Clean(r.URL.EscapedPath())+"/" {
+			return ""
+		}
+	}
+	return r.Pattern
 }
 
 func isProbe(r *http.Request) bool {
@@ -57,10 +88,8 @@ func isProbe(r *http.Request) bool {
 
 type responseObserver struct {
 	http.ResponseWriter
-	client     *Client
-	task       task
-	status     int // zero until the response starts
-	isProbe    bool
+	servedRequest
+	isGRPC     bool
 	isUpgraded bool
 }
 
@@ -99,40 +128,44 @@ func (o *responseObserver) start(status int) {
 	if o.status != 0 {
 		return
 	}
-	o.status = status
 	o.isUpgraded = status == http.StatusSwitchingProtocols
-	if o.isProbe {
-		return
-	}
-
-	if o.task.callerLeft() {
-		o.status = statusAbandoned
-	}
-	isSlow := o.client.meter.end(&o.task, o.status) > o.client.settings.slowAfter
-	if !o.task.countedSlow && (isSlow || o.status != statusAbandoned) {
-		o.client.Observe(slowSignal, !isSlow)
+	if code, found := o.grpcCode(); found {
+		o.respond(httpStatusOf(code), code == grpcCancelled || o.task.callerLeft())
+	} else {
+		o.respond(status, o.task.callerLeft())
 	}
 }
 
+func (o *responseObserver) grpcCode() (code uint32, found bool) {
+	if !o.isGRPC {
+		return 0, false
+	}
+	return grpcCodeIn(o.Header())
+}
+
 // finish counts the end of the handler, which has returned or panicked.
-func (o *responseObserver) finish(returned bool) {
+func (o *responseObserver) finish(call *routeCall, r *http.Request, returned bool) {
 	if returned {
 		o.start(http.StatusOK)
 	} else {
 		o.start(http.StatusInternalServerError)
 	}
 
-	failed := o.status >= http.StatusInternalServerError
-	// A reverse proxy panics when its caller leaves a stream, which is no failure.
-	cutOff := !returned && !failed && !o.isUpgraded && !o.task.callerLeft()
-	if cutOff && !o.isProbe {
-		o.client.meter.failAfterStart()
+	status := o.status
+	code, hasCode := o.grpcCode()
+	switch {
+	case o.isUpgraded:
+		status = http.StatusSwitchingProtocols
+	case (hasCode && code != grpcOK || !returned) && o.task.callerLeft():
+		// A reverse proxy panics when its caller leaves a stream, and a gRPC handler returns any error. Neither has failed.
+	case !returned:
+		status = http.StatusInternalServerError
+	case hasCode:
+		// A proxy may answer for any path, so only OK shows that a method exists.
+		status, call.isEarned = httpStatusOf(code), code == grpcOK
 	}
-	if failed || cutOff {
-		o.client.Observe(httpSignal, false)
-	} else if !o.isProbe && o.status != statusAbandoned {
-		o.client.Observe(httpSignal, true)
-	}
+	call.pattern = patternOf(r, status)
+	o.end(call, status)
 }
 
 func (o *responseObserver) Unwrap() http.ResponseWriter { return o.ResponseWriter }
@@ -185,7 +218,12 @@ func (o *responseObserver) Flush() { _ = o.FlushError() }
 
 func (o *responseObserver) FlushError() error {
 	err := http.NewResponseController(o.ResponseWriter).Flush()
-	if !errors.Is(err, http.ErrNotSupported) {
+	switch {
+	case errors.Is(err, http.ErrNotSupported):
+	case o.isGRPC && o.status == 0:
+		// grpc-go flushes just before it sets the status of a failed call. Other servers begin an idle stream in this way.
+		o.client.meter.excuse(&o.task)
+	default:
 		o.start(http.StatusOK)
 	}
 	return err

@@ -27,6 +27,7 @@ type report struct {
 	Health    verdict                 `json:"health"`
 	Signals   map[string]signalCounts `json:"signals,omitempty"`
 	reportVersion2
+	Routes *routesReport `json:"routes,omitempty"` // from version 3 on
 }
 
 // reportVersion2 has the fields that a node refuses unless it announces that version.
@@ -139,7 +140,7 @@ func (r *report) events() (sum uint64) {
 
 func (r *report) inVersion1() *report {
 	older := *r
-	older.reportVersion2 = reportVersion2{}
+	older.reportVersion2, older.Routes = reportVersion2{}, nil
 	older.Signals = maps.Clone(r.Signals)
 	for _, name := range []string{flagsSignal, jobSignal} {
 		if len(older.Signals) > maxSignals {

@@ -30,7 +30,7 @@ type reportQueue struct {
 	wanted, answered uint64 // wanted grows with each news
 	node             int    // that of the stream
 	abandon          context.CancelFunc
-	acceptsVersion2  bool // by the latest stream or response
+	version          int // that of the latest stream or response
 	failedBinds      map[string]failedBind
 	delay            reportDelay
 }
@@ -126,20 +126,23 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 	var body *report
-	var inVersion2 bool
+	var version int
 	r.update(func() {
 		body, r.sent = r.reportLocked(), r.reports.wanted
 		r.node, r.reports.abandon = r.reports.node+r.failures, cancel
-		inVersion2 = r.reports.acceptsVersion2
+		version = r.reports.version
 		r.reports.delay.beginReport()
 	})
 	r.readCounters(body)
+	if version >= 3 {
+		body.Routes = r.routes.report(body.Measures.Work != nil)
+	}
 	r.retireKey(ctx)
 
-	interval, err := r.put(ctx, body, inVersion2)
-	if inVersion2 && isInvalid(err) { // The report has reached an older node than the stream.
-		r.update(func() { r.reports.acceptsVersion2 = false })
-		interval, err = r.put(ctx, body, false)
+	interval, err := r.put(ctx, body, version)
+	if version >= 2 && isInvalid(err) { // The report has reached an older node than the stream.
+		r.update(func() { r.reports.version = 1 })
+		interval, err = r.put(ctx, body, 1)
 	}
 	if err == nil {
 		r.events = body.events()
@@ -148,16 +151,21 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 	return interval, err
 }
 
-func (r *reporter) put(ctx context.Context, body *report, inVersion2 bool) (time.Duration, error) {
-	if !inVersion2 {
+func (r *reporter) put(ctx context.Context, body *report, version int) (time.Duration, error) {
+	if version < 2 {
 		body = body.inVersion1()
 	}
 	response, err := r.api.sendAuthorized(ctx, r.node, request{method: http.MethodPut, url: r.url(), body: body})
+	if err == nil || refusalOf(err).Code != "" {
+		r.noteContact()
+	}
 	if err != nil {
 		return 0, err
 	}
 	discardBody(response)
-	r.update(func() { r.reports.acceptsVersion2 = announcesVersion2(response) })
+	r.update(func() { r.reports.version = announcedVersion(response) })
+	asked := parseAskedRoutes(response.Header.Get("Guardian-Routes"))
+	r.routes.use(func(table *routeTable, _ time.Duration) { table.asked = asked })
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
 }
 
@@ -172,7 +180,11 @@ func (r *reporter) awaitNews(interval time.Duration) {
 	for time.Now().Before(sendAt) && r.awaitFor(time.Until(sendAt), hasNews) {
 		r.update(func() {
 			seen = r.reports.wanted
-			if at := time.Now().Add(r.reports.delay.allowedFor(r.reportLocked())); at.Before(sendAt) {
+			delay := r.reports.delay.allowedFor(r.reportLocked())
+			if delay > 0 && r.reports.version >= 3 && r.routes.hasItems() {
+				delay = 0
+			}
+			if at := time.Now().Add(delay); at.Before(sendAt) {
 				sendAt, isRoutine = at, false
 			}
 		})

@@ -44,8 +44,10 @@ func (c *Client) startOnline(ctx context.Context) error {
 		c.poller = newPoller(stream)
 	} else {
 		c.instance = newInstance(&c.settings)
+		c.loadRoutes()
 		c.supervise(streamRoutine, func() { stream.follow(c.ctx) })
 		c.supervise(reporterRoutine, newReporter(c).run)
+		c.supervise(recoveryRoutine, c.runRecovery)
 		c.goroutines.Go(c.runCacheRetries)
 	}
 

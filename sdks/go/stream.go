@@ -86,7 +86,7 @@ func (s *stream) connect(ctx context.Context) error {
 
 	s.openedAt = time.Now()
 	s.update(func() {
-		s.reports.acceptsVersion2 = announcesVersion2(response)
+		s.reports.version = announcedVersion(response)
 		s.reports.moveTo(s.node)
 		s.streamIsOpen = true
 	})
@@ -138,6 +138,7 @@ func (s *stream) read(events *eventReader) error {
 		if err != nil {
 			return err
 		}
+		s.noteContact()
 		if e.name != "state" && e.name != "heartbeat" {
 			continue
 		}

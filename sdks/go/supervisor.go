@@ -18,6 +18,7 @@ const (
 	workerRoutine   routine = "worker"
 	reporterRoutine routine = "reporter"
 	healthRoutine   routine = "health"
+	recoveryRoutine routine = "recovery"
 )
 
 // supervise starts run, and repeats it until it returns normally or the client is closed. A routine removes its own
@@ -51,7 +52,8 @@ func (c *Client) attempt(name routine, run func()) bool {
 }
 
 func (c *Client) faultLocked() error {
-	return cmp.Or(c.faults[workerRoutine], c.faults[streamRoutine], c.faults[reporterRoutine], c.faults[healthRoutine])
+	return cmp.Or(c.faults[workerRoutine], c.faults[streamRoutine], c.faults[reporterRoutine],
+		c.faults[healthRoutine], c.faults[recoveryRoutine])
 }
 
 // guard waits for f, and turns a panic or [runtime.Goexit] into an error.

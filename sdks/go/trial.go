@@ -135,6 +135,7 @@ func (c *Client) offer(ctx context.Context, t *trial, cb *callback) {
 func (c *Client) commit(t *trial) (done bool) {
 	differs := !t.configs.equal(c.snapshot.Load().configs)
 	flags := c.flagsAfter(t)
+	swap := describeSwap(c.snapshot.Load().flags, flags)
 	c.update(func() {
 		if t.candidate != nil && t.candidate.reason != "" {
 			t.failures = append(t.failures, &ConfigError{reason: t.candidate.reason})
@@ -152,6 +153,7 @@ func (c *Client) commit(t *trial) (done bool) {
 			next.generation++
 			c.health.wanted = true
 		}
+		c.noteSwapLocked(swap)
 		c.swapLocked(&next)
 	})
 	return done

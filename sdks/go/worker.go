@@ -121,6 +121,9 @@ func (c *Client) take(s *state) {
 	for _, id := range slices.Sorted(maps.Keys(s.candidates)) {
 		c.takeCandidate(s, id)
 	}
+	if !s.isProvisional() && c.ctx.Err() == nil {
+		c.routes.use(func(table *routeTable, _ time.Duration) { table.noteCaughtUp() })
+	}
 }
 
 func (c *Client) saveCache() {

@@ -6,6 +6,8 @@
 // are those of the server's OFREP endpoint. A config that is no flag is a static flag whose value is its document.
 //
 // Flags stay current while the application refuses another config. A failed evaluation is a bad event of the signal "flags".
+//
+// Evaluate with the context of the request or the job. A rollout then also stops if only the users of one variant fail.
 package flags
 
 import (
@@ -80,32 +82,32 @@ func (p *Provider) Shutdown() {
 }
 
 // BooleanEvaluation evaluates a flag of booleans.
-func (p *Provider) BooleanEvaluation(_ context.Context, key string, fallback bool, user of.FlattenedContext) of.BoolResolutionDetail {
-	return evaluate(p, key, fallback, user, as[bool])
+func (p *Provider) BooleanEvaluation(ctx context.Context, key string, fallback bool, user of.FlattenedContext) of.BoolResolutionDetail {
+	return evaluate(ctx, p, key, fallback, user, as[bool])
 }
 
 // StringEvaluation evaluates a flag of strings.
-func (p *Provider) StringEvaluation(_ context.Context, key, fallback string, user of.FlattenedContext) of.StringResolutionDetail {
-	return evaluate(p, key, fallback, user, as[string])
+func (p *Provider) StringEvaluation(ctx context.Context, key, fallback string, user of.FlattenedContext) of.StringResolutionDetail {
+	return evaluate(ctx, p, key, fallback, user, as[string])
 }
 
 // IntEvaluation evaluates a flag of whole numbers, without rounding.
-func (p *Provider) IntEvaluation(_ context.Context, key string, fallback int64, user of.FlattenedContext) of.IntResolutionDetail {
-	return evaluate(p, key, fallback, user, asInt)
+func (p *Provider) IntEvaluation(ctx context.Context, key string, fallback int64, user of.FlattenedContext) of.IntResolutionDetail {
+	return evaluate(ctx, p, key, fallback, user, asInt)
 }
 
 // FloatEvaluation evaluates a flag of numbers. An integer that a float64 would round is a type mismatch.
-func (p *Provider) FloatEvaluation(_ context.Context, key string, fallback float64, user of.FlattenedContext) of.FloatResolutionDetail {
-	return evaluate(p, key, fallback, user, asFloat)
+func (p *Provider) FloatEvaluation(ctx context.Context, key string, fallback float64, user of.FlattenedContext) of.FloatResolutionDetail {
+	return evaluate(ctx, p, key, fallback, user, asFloat)
 }
 
 // ObjectEvaluation returns a new map[string]any or []any. A number in it is a float64, or a json.Number if it is an
 // integer that a float64 would round.
-func (p *Provider) ObjectEvaluation(_ context.Context, key string, fallback any, user of.FlattenedContext) of.InterfaceResolutionDetail {
-	return evaluate(p, key, fallback, user, asObject)
+func (p *Provider) ObjectEvaluation(ctx context.Context, key string, fallback any, user of.FlattenedContext) of.InterfaceResolutionDetail {
+	return evaluate(ctx, p, key, fallback, user, asObject)
 }
 
-func evaluate[T any](p *Provider, key string, fallback T, user of.FlattenedContext, convert func(any) (T, bool)) of.GenericResolutionDetail[T] {
+func evaluate[T any](ctx context.Context, p *Provider, key string, fallback T, user of.FlattenedContext, convert func(any) (T, bool)) of.GenericResolutionDetail[T] {
 	result := of.GenericResolutionDetail[T]{Value: fallback}
 	fail := func(cause of.ResolutionError) of.GenericResolutionDetail[T] {
 		p.source.Observe(false)
@@ -133,6 +135,7 @@ func evaluate[T any](p *Provider, key string, fallback T, user of.FlattenedConte
 			return fail(of.NewTypeMismatchResolutionError("the value of " + key + " has another type"))
 		}
 		result.Value, result.Variant = value, *variant
+		p.source.NoteVariant(ctx, key, *variant)
 	}
 	result.Reason = reason
 	p.source.Observe(true)

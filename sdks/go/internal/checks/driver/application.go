@@ -31,11 +31,11 @@ func (l limits) Validate() error {
 func (l limits) describe() any { return map[string]string{"max": fmt.Sprint(l.Max), "note": l.Note} }
 
 type application struct {
-	executing   sync.Mutex // held during a command
-	client      *guardian.Client
-	fake        *guardian.Fake
-	hasProvider bool
-	slowAfter   time.Duration
+	executing    sync.Mutex // held during a command
+	client       *guardian.Client
+	fake         *guardian.Fake
+	registration sync.Once // of the flag provider
+	slowAfter    time.Duration
 
 	mu       sync.Mutex // for what callbacks and the health check use
 	values   map[string]*guardian.Value[limits]

@@ -16,11 +16,9 @@ type evaluation struct {
 }
 
 func (a *application) registerProvider(domain string) error {
-	if a.hasProvider {
-		return nil
-	}
-	a.hasProvider = true
-	return openfeature.SetNamedProviderAndWait(domain, flags.NewProvider(a.client))
+	var err error
+	a.registration.Do(func() { err = openfeature.SetNamedProviderAndWait(domain, flags.NewProvider(a.client)) })
+	return err
 }
 
 func (a *application) flagsStatus(c *command) (openfeature.State, error) {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -10,20 +11,29 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/open-feature/go-sdk/openfeature"
 )
 
 func (a *application) runJobs(c *command) {
 	released := a.nextRelease()
+	run := a.client.Job
+	if c.Name != "" {
+		run = func(job func() error) error {
+			return a.client.NamedJob(context.Background(), c.Name, func(context.Context) error { return job() })
+		}
+	}
+
 	var begun sync.WaitGroup
 	for range c.Count {
 		switch c.Outcome {
 		case "ok":
-			a.client.Job(func() error { return nil })
+			run(func() error { return nil })
 		case "fail":
-			a.client.Job(func() error { return errors.New("failed") })
+			run(func() error { return errors.New("failed") })
 		case "hang":
 			begun.Add(1)
-			go a.client.Job(func() error {
+			go run(func() error {
 				begun.Done()
 				<-released
 				return nil
@@ -50,12 +60,23 @@ func (a *application) serve(c *command) (port int, err error) {
 		panic("thrown")
 	})
 	mux.HandleFunc("/hang", func(http.ResponseWriter, *http.Request) { <-a.nextRelease() })
+	mux.HandleFunc("/flag/{key}", func(w http.ResponseWriter, r *http.Request) {
+		if err := a.registerProvider(c.Client); err != nil {
+			panic(err)
+		}
+		user := openfeature.NewEvaluationContext(r.URL.Query().Get("user"), nil)
+		if openfeature.NewClient(c.Client).Boolean(r.Context(), r.PathValue("key"), false, user) {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
+	})
+	// The copy hides the patterns from the middleware, so that the routes come from segments.
+	withoutRouter := func(w http.ResponseWriter, r *http.Request) { mux.ServeHTTP(w, r.WithContext(r.Context())) }
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return 0, err
 	}
-	go http.Serve(listener, a.client.Middleware(mux))
+	go http.Serve(listener, a.client.Middleware(http.HandlerFunc(withoutRouter)))
 	return listener.Addr().(*net.TCPAddr).Port, nil
 }
 
