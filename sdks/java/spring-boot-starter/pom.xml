@@ -28,6 +28,16 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>
       <optional>true</optional>
@@ -84,6 +94,10 @@
           <environmentVariables>
             <GUARDIAN_TEST_PATIENCE>100</GUARDIAN_TEST_PATIENCE>
           </environmentVariables>
+          <!-- Spring Boot would take the optional dependencies for a web application. -->
+          <systemPropertyVariables>
+            <spring.main.web-application-type>none</spring.main.web-application-type>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -129,7 +129,7 @@ public final class Driver {
       }
       case "job" -> {
         for (int left = command.path("count").asInt(1); left > 0; left--) {
-          job(command.path("outcome").asText());
+          job(command.path("name").textValue(), command.path("outcome").asText());
         }
       }
       case "close" -> guardian.close();
@@ -178,10 +178,10 @@ public final class Driver {
 
   private int serve(Duration slow) throws Exception {
     var filter = slow == null ? new GuardianFilter(guardian) : new GuardianFilter(guardian, slow);
-    return DriverServlet.serve(filter, release::get);
+    return DriverServlet.serve(filter, release::get, this::flags);
   }
 
-  private void job(String outcome) throws InterruptedException {
+  private void job(String name, String outcome) throws InterruptedException {
     CountDownLatch released = release.get();
     var begun = new CountDownLatch(1);
     Callable<Void> job =
@@ -196,7 +196,7 @@ public final class Driver {
           return null;
         };
 
-    var task = new FutureTask<>(() -> guardian.job(job));
+    var task = new FutureTask<>(() -> name == null ? guardian.job(job) : guardian.job(name, job));
     if (outcome.equals("hang")) {
       var thread = new Thread(task);
       thread.setDaemon(true);

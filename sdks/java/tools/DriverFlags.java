@@ -30,6 +30,10 @@ final class DriverFlags {
     return client.getProviderState().name();
   }
 
+  boolean isOn(String key, String user) {
+    return client.getBooleanValue(key, false, new ImmutableContext(user));
+  }
+
   List<Result> evaluate(JsonNode questions) {
     var results = new ArrayList<Result>();
     for (JsonNode question : questions) {

@@ -18,13 +18,16 @@ final class DriverServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   private final transient Supplier<CountDownLatch> release;
+  private final transient Supplier<DriverFlags> flags;
 
-  private DriverServlet(Supplier<CountDownLatch> release) {
+  private DriverServlet(Supplier<CountDownLatch> release, Supplier<DriverFlags> flags) {
     this.release = release;
+    this.flags = flags;
   }
 
   /** Starts a Tomcat that keeps no process alive, and returns its port. */
-  static synchronized int serve(GuardianFilter filter, Supplier<CountDownLatch> release)
+  static synchronized int serve(
+      GuardianFilter filter, Supplier<CountDownLatch> release, Supplier<DriverFlags> flags)
       throws IOException, LifecycleException {
     Path folder = Files.createTempDirectory("driver");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> ExpandWar.delete(folder.toFile())));
@@ -39,7 +42,7 @@ final class DriverServlet extends HttpServlet {
         .addContext("", null)
         .addServletContainerInitializer(
             (classes, context) -> {
-              context.addServlet("driver", new DriverServlet(release)).addMapping("/");
+              context.addServlet("driver", new DriverServlet(release, flags)).addMapping("/");
               context.addFilter("guardian", filter).addMappingForUrlPatterns(null, false, "/*");
             },
             null);
@@ -65,7 +68,16 @@ final class DriverServlet extends HttpServlet {
           Thread.currentThread().interrupt();
         }
       }
-      default -> response.setStatus(Integer.parseInt(path.substring("/status/".length())));
+      default -> response.setStatus(status(path, request.getParameter("user")));
     }
+  }
+
+  private int status(String path, String user) {
+    if (path.startsWith("/flag/")) {
+      return flags.get().isOn(path.substring("/flag/".length()), user) ? 500 : 200;
+    }
+    return path.matches("/status/\\d{3}")
+        ? Integer.parseInt(path.substring("/status/".length()))
+        : 404;
   }
 }

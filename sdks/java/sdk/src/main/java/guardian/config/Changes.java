@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +28,8 @@ final class Changes {
   final Wakeup due = new Wakeup();
   final ClosedNotice closed = new ClosedNotice();
   final FlagSource flags = new FlagSource(due);
+  final Routes routes = new Routes();
+  final Isolation isolation = new Isolation(System.nanoTime());
   final Ledger ledger;
 
   private final Cache cache;
@@ -78,6 +81,19 @@ final class Changes {
       deferredRejection.set(mask.reason(cause));
     } else {
       ledger.rejectNewest(mask.reason(cause));
+      due.wake();
+    }
+  }
+
+  /** Rejects the newest candidate if it seems both to break the work and to cut off the nodes. */
+  void recoverAlone(Work work, long now) {
+    if (!isolation.isBrokenAndCutOff(work.totals(now), now)) {
+      return;
+    }
+    Optional<Long> suspect = routes.suspect();
+    if (suspect.isPresent() && ledger.rejectIfRunning(suspect.get(), Isolation.CAUSE)) {
+      // The failures so far say nothing about an older candidate.
+      isolation.restart(now);
       due.wake();
     }
   }
@@ -229,11 +245,7 @@ final class Changes {
 
   private void take(State next) {
     Set<Long> rejected = ledger.rejectedCandidates().keySet();
-    boolean hasEnded =
-        running
-            .keySet()
-            .removeIf(
-                id -> rejected.contains(id) || !running.get(id).equals(next.candidates().get(id)));
+    boolean hasEnded = endCandidates(next, rejected);
     boolean hasChanged = !next.keysChangedSince(state).isEmpty();
     if (hasChanged || !next.candidates().equals(state.candidates())) {
       mask.learn(next, bindings.keys());
@@ -243,7 +255,11 @@ final class Changes {
     }
     if (hasChanged || hasEnded) {
       ledger.beginChange();
+      if (state != State.EMPTY) {
+        noteChange(next.withConfigs(next.overlay(running.values())));
+      }
     }
+
     // A heartbeat keeps the map of configs. Its revision waits for the next report.
     boolean isNew = next.configs() != state.configs();
     state = next;
@@ -254,7 +270,32 @@ final class Changes {
         takeCandidate(id);
       }
     }
+    routes.keepOnly(running.keySet(), state.isFromCluster(), System.nanoTime());
     publish(isNew);
+  }
+
+  /** Returns whether a running candidate has ended. */
+  private boolean endCandidates(State next, Set<Long> rejected) {
+    int before = running.size();
+    for (long id : List.copyOf(running.keySet())) {
+      if (rejected.contains(id) || !running.get(id).equals(next.candidates().get(id))) {
+        if (running.remove(id).isStableIn(next) && !rejected.contains(id)) {
+          routes.promote(id);
+        } else {
+          // After the return to the stable configs, the first success would end the runs.
+          routes.dropRuns(id);
+        }
+      }
+    }
+    return running.size() < before;
+  }
+
+  /** Precedes the callbacks, because calls feel their effect before the snapshot is swapped. */
+  private void noteChange(State planned) {
+    Set<String> keys = planned.keysChangedSince(flags.current());
+    if (!keys.isEmpty()) {
+      routes.noteChange(planned.flagsAmong(keys), System.nanoTime());
+    }
   }
 
   /** Tells the cache and the ledger what the application has. */
@@ -354,7 +395,13 @@ final class Changes {
         return;
       }
       ledger.beginChange();
-      tryWith(Stream.concat(running.values().stream(), Stream.of(candidate)).toList());
+      var all = Stream.concat(running.values().stream(), Stream.of(candidate)).toList();
+      State planned = state.withConfigs(state.overlay(all));
+      if (routes.take(id, planned.flagsAmong(candidate.keys()), System.nanoTime())) {
+        noteChange(planned);
+      }
+
+      tryWith(all);
       running.put(id, candidate);
       shareFlags();
       KeyLists lists = keyLists();

@@ -2,80 +2,75 @@ package guardian.config;
 
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One request, which is counted once as work and once in each signal. */
-final class Exchange extends Work.Unit implements AsyncListener {
+/** One request in a servlet container. */
+final class Exchange extends CountedRequest implements AsyncListener {
   /** What Tomcat, Jetty and Spring throw when the caller has left. */
   private static final Set<String> DISCONNECTS =
       Set.of("ClientAbortException", "EofException", "AsyncRequestNotUsableException");
 
   private static final int CAUSES_MAX = 16;
+  private static final String GRPC_STATUS = "grpc-status";
 
-  private final Signals signals;
   private final HttpServletResponse response;
-  private final long slowNanos;
   private final Runnable schedulePoll;
-  private boolean isWork;
-  private boolean isTimed;
-  private boolean hasEnded;
 
-  /** How the response started, or null before that. */
-  private Work.Outcome outcome;
-
-  Exchange(Signals signals, HttpServletResponse response, long slowNanos, Runnable schedulePoll) {
-    this.signals = signals;
+  Exchange(
+      Guardian guardian,
+      HttpServletRequest request,
+      HttpServletResponse response,
+      long slowNanos,
+      Runnable schedulePoll) {
+    super(
+        guardian,
+        slowNanos,
+        origin(request.getHeader("User-Agent"), request.getContentType()),
+        request.getMethod(),
+        request.getRequestURI());
     this.response = response;
-    this.slowNanos = slowNanos;
     this.schedulePoll = schedulePoll;
-  }
-
-  /** Without this call, the request is a probe, of which only a failure counts. */
-  void startWork() {
-    isWork = true;
-    signals.work.start(this);
-    schedulePoll.run();
   }
 
   @Override
   synchronized void poll() {
     // The container recycles a response that has ended.
-    if (hasEnded || outcome != null) {
+    if (!isWaiting()) {
       return;
     }
     if (response.isCommitted()) {
-      finishWork(Work.Outcome.of(response.getStatus()), true);
-      return;
+      noticeResponse(response.getStatus());
+    } else {
+      super.poll();
+      schedulePoll.run();
     }
-    if (ageNanos() > slowNanos) {
-      time(false);
-    }
-    schedulePoll.run();
   }
 
   synchronized void complete() {
-    if (!hasEnded) {
-      end(Work.Outcome.of(response.getStatus()));
+    if (!hasEnded()) {
+      complete(response.getStatus(), grpcStatus());
     }
   }
 
   synchronized void fail(Throwable failure) {
-    if (hasEnded) {
+    if (hasEnded()) {
       return;
     }
     if (response.getStatus() == HttpServletResponse.SC_SWITCHING_PROTOCOLS) {
       complete();
     } else if (!isDisconnect(failure)) {
-      end(Work.Outcome.FAILED);
+      fail();
     } else if (response.isCommitted()) {
       complete();
     } else {
-      hasEnded = true;
-      signals.work.abandon(this);
+      leave();
     }
   }
 
@@ -104,37 +99,14 @@ final class Exchange extends Work.Unit implements AsyncListener {
     event.getAsyncContext().addListener(this);
   }
 
-  private void end(Work.Outcome last) {
-    hasEnded = true;
-    boolean hasFailed = last == Work.Outcome.FAILED;
-    if (!isWork) {
-      if (hasFailed) {
-        signals.observe("http", false);
-      }
-      return;
-    }
-
-    synchronized (signals.work) {
-      if (outcome == null) {
-        finishWork(last, ageNanos() <= slowNanos);
-      } else if (hasFailed && outcome != Work.Outcome.FAILED) {
-        signals.work.cutOff();
-      }
-      signals.observe("http", !hasFailed);
-    }
-  }
-
-  private void finishWork(Work.Outcome first, boolean isInTime) {
-    outcome = first;
-    time(isInTime);
-    signals.work.finish(this, first);
-  }
-
-  private void time(boolean isInTime) {
-    if (!isTimed) {
-      isTimed = true;
-      signals.observe("http_slow", isInTime);
-    }
+  /** Only for gRPC are the trailers computed, because their supplier may expect a single call. */
+  private String grpcStatus() {
+    Supplier<Map<String, String>> supplier =
+        origin == Origin.HTTP ? null : response.getTrailerFields();
+    Map<String, String> trailers = supplier == null ? null : supplier.get();
+    return trailers != null && trailers.containsKey(GRPC_STATUS)
+        ? trailers.get(GRPC_STATUS)
+        : response.getHeader(GRPC_STATUS);
   }
 
   private static boolean isDisconnect(Throwable failure) {

@@ -90,17 +90,28 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
 
   /** Runs a job, and counts it as work and in the signal {@code job}. An exception is a failure. */
   public void job(Runnable job) {
-    changes.closed.noteUse();
-    try (var timer = new JobTimer(signals)) {
+    job("", job);
+  }
+
+  /** Runs a job as {@link #job(Runnable)} does, and returns its result. */
+  public <T> T job(Callable<T> job) throws Exception {
+    return job("", job);
+  }
+
+  /**
+   * Runs a job as {@link #job(Runnable)} does. Rollouts also judge the jobs of each name alone, so
+   * name the kind of work, and never a single order or user.
+   */
+  public void job(String name, Runnable job) {
+    try (var timer = new JobTimer(this, name)) {
       job.run();
       timer.succeed();
     }
   }
 
-  /** Runs a job as {@link #job(Runnable)} does, and returns its result. */
-  public <T> T job(Callable<T> job) throws Exception {
-    changes.closed.noteUse();
-    try (var timer = new JobTimer(signals)) {
+  /** Runs a job as {@link #job(String, Runnable)} does, and returns its result. */
+  public <T> T job(String name, Callable<T> job) throws Exception {
+    try (var timer = new JobTimer(this, name)) {
       T result = job.call();
       timer.succeed();
       return result;
@@ -155,6 +166,11 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   void evaluated(String key, String variant, boolean ok) {
     changes.flags.noteEvaluation(key);
     signals.observe("flags", ok);
+    long watchEnd = changes.routes.watchEnd(key);
+    boolean isWatched = watchEnd != Routes.NEVER && System.nanoTime() < watchEnd;
+    if (isWatched && variant != null && !variant.isEmpty()) {
+      Call.noteVariant(changes.routes, key, variant);
+    }
   }
 
   <T> Live<T> live(Binding binding) {

@@ -11,7 +11,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,45 +22,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * exception or a status from 500 on is bad. In {@code http_slow}, a response that starts late is
  * bad. Of well-known probes and scrapers, only failures count.
  *
+ * <p>It also counts the results of each route. That is the pattern of Spring MVC, or else the first
+ * two segments of the path.
+ *
  * <p>Register it with support for asynchronous requests. It wraps neither request nor response, so
  * streams and upgrades work as without it.
  */
 public final class GuardianFilter implements Filter {
-  private static final List<String> PROBES =
-      List.of(
-          "kube-probe/",
-          "Prometheus/",
-          "ELB-HealthChecker/",
-          "GoogleHC/",
-          "Consul Health Check",
-          "Envoy/HC",
-          "Amazon-Route53-Health-Check-Service",
-          "Blackbox Exporter/",
-          "Blackbox-Exporter/",
-          "vm_promscrape",
-          "Datadog Agent/",
-          "guardian-health/");
+  private static final String SPRING_PATTERN =
+      "org.springframework.web.servlet.HandlerMapping.bestMatchingPattern";
 
   /** A container does not announce the start of a stream, so open requests are polled. */
   private static final long POLL_MS = 25;
 
-  private final Signals signals;
-  private final ClosedNotice closed;
+  private final Guardian guardian;
   private final long slowNanos;
   private final AtomicBoolean isPollScheduled = new AtomicBoolean();
   private volatile ScheduledThreadPoolExecutor timer = newTimer();
 
   /** Creates a filter for which a response is slow if it starts after more than a second. */
   public GuardianFilter(Guardian guardian) {
-    this(guardian, Duration.ofSeconds(1));
+    this(guardian, CountedRequest.SLOW);
   }
 
   /** Creates a filter for which a response is slow if it has not started after this time. */
   public GuardianFilter(Guardian guardian, Duration slow) {
-    signals = Objects.requireNonNull(guardian, "guardian").signals;
-    closed = guardian.changes.closed;
+    this.guardian = Objects.requireNonNull(guardian, "guardian");
     slowNanos = Objects.requireNonNull(slow, "slow").toNanos();
-    signals.work.enable();
+    CountedRequest.enable(guardian);
   }
 
   /** A container that is stopped and started again may use the same filter. */
@@ -76,33 +64,54 @@ public final class GuardianFilter implements Filter {
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    if (request.getDispatcherType() != DispatcherType.REQUEST
-        || !(response instanceof HttpServletResponse http)) {
-      chain.doFilter(request, response);
+    if (request.getDispatcherType() == DispatcherType.REQUEST
+        && request instanceof HttpServletRequest httpRequest
+        && response instanceof HttpServletResponse httpResponse) {
+      count(httpRequest, httpResponse, chain);
       return;
     }
-    var exchange = new Exchange(signals, http, slowNanos, this::schedulePoll);
-    if (!isProbe(request)) {
-      closed.noteUse();
-      exchange.startWork();
-    }
 
-    try {
-      chain.doFilter(request, response);
-    } catch (Exception | Error e) {
-      exchange.fail(e);
-      throw e;
+    // The target of a forward replaces the pattern of the route that the caller has asked for.
+    Call.Scope scope = Call.scope();
+    if (request.getDispatcherType() == DispatcherType.FORWARD
+        && scope != null
+        && scope.call() instanceof Exchange exchange) {
+      exchange.match(request.getAttribute(SPRING_PATTERN));
     }
-    if (request.isAsyncStarted()) {
-      request.getAsyncContext().addListener(exchange);
-    } else {
-      exchange.complete();
-    }
+    chain.doFilter(request, response);
   }
 
   @Override
   public void destroy() {
     timer.shutdownNow();
+  }
+
+  private void count(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    var exchange = new Exchange(guardian, request, response, slowNanos, this::schedulePoll);
+    exchange.start();
+    if (exchange.isWork()) {
+      schedulePoll();
+    }
+
+    Call.Scope outer = exchange.enter();
+    try {
+      chain.doFilter(request, response);
+    } catch (Exception | Error e) {
+      exchange.match(request.getAttribute(SPRING_PATTERN));
+      exchange.fail(e);
+      throw e;
+    } finally {
+      Call.exit(outer);
+    }
+
+    // By the end of an asynchronous request, an error page may have replaced the pattern.
+    exchange.match(request.getAttribute(SPRING_PATTERN));
+    if (request.isAsyncStarted()) {
+      request.getAsyncContext().addListener(exchange);
+    } else {
+      exchange.complete();
+    }
   }
 
   private static ScheduledThreadPoolExecutor newTimer() {
@@ -118,19 +127,6 @@ public final class GuardianFilter implements Filter {
 
   private void poll() {
     isPollScheduled.set(false);
-    signals.work.poll();
-  }
-
-  private static boolean isProbe(ServletRequest request) {
-    String agent = request instanceof HttpServletRequest http ? http.getHeader("User-Agent") : null;
-    if (agent == null) {
-      return false;
-    }
-    for (String probe : PROBES) {
-      if (agent.startsWith(probe)) {
-        return true;
-      }
-    }
-    return false;
+    guardian.signals.work.poll();
   }
 }

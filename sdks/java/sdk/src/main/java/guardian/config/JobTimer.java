@@ -1,14 +1,25 @@
 package guardian.config;
 
-/** Counts one job, which has failed unless it says otherwise before the timer is closed. */
+import java.util.Objects;
+
+/**
+ * Counts one job, which has failed unless it says otherwise before the timer is closed. The thread
+ * that creates the timer must close it.
+ */
 final class JobTimer implements AutoCloseable {
   private final Signals signals;
-  private final Work.Unit unit = new Work.Unit();
+  private final Call call;
+  private final Call.Scope outer;
   private boolean hasSucceeded;
 
-  JobTimer(Signals signals) {
-    this.signals = signals;
-    signals.work.start(unit);
+  JobTimer(Guardian guardian, String name) {
+    guardian.changes.closed.noteUse();
+    signals = guardian.signals;
+    call =
+        new Call(
+            guardian.changes.routes, Call.Origin.JOB, "", Objects.requireNonNullElse(name, ""));
+    signals.work.start(call);
+    outer = call.enter();
   }
 
   void succeed() {
@@ -17,8 +28,12 @@ final class JobTimer implements AutoCloseable {
 
   @Override
   public void close() {
+    Call.exit(outer);
+    int status = hasSucceeded ? 200 : 500;
+    long now = System.nanoTime();
+    call.routes.count(call, status, now);
     synchronized (signals.work) {
-      signals.work.finish(unit, hasSucceeded ? Work.Outcome.GOOD : Work.Outcome.FAILED);
+      signals.work.finish(call, Work.Outcome.of(status), now - call.startedAt);
       signals.observe("job", hasSucceeded);
     }
   }

@@ -169,6 +169,10 @@ final class Ledger {
     }
   }
 
+  synchronized boolean rejectIfRunning(long id, String cause) {
+    return blame(verdict -> verdict == verdicts.get(id), cause);
+  }
+
   synchronized Check beginCheck() {
     return new Check(System.nanoTime(), epoch);
   }

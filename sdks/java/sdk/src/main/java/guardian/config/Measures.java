@@ -8,11 +8,13 @@ import java.util.concurrent.TimeUnit;
 /** Reads the counters and the clocks of an instance for its reports. */
 final class Measures {
   private final Signals signals;
+  private final Routes routes;
   private final long bootedAt = System.nanoTime();
   private final Optional<Duration> cpuAtBoot = cpuTime();
 
-  Measures(Signals signals) {
+  Measures(Signals signals, Routes routes) {
     this.signals = signals;
+    this.routes = routes;
   }
 
   /** Returns a number that grows whenever a counter of work or of a signal does. */
@@ -28,13 +30,21 @@ final class Measures {
         .ifPresent(used -> measures.put("cpu_ms", used.toMillis()));
 
     signals.work.poll();
+    long events;
     synchronized (signals.work) {
-      long events = events();
+      events = events();
       signals.work.describe(measures);
       measures.put("uptime_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bootedAt));
       report.set("signals", signals.counts());
-      return events;
     }
+    if (measures.has("work")) {
+      report.set("routes", routes.describe(System.nanoTime()));
+    }
+    return events;
+  }
+
+  boolean listsRoutes() {
+    return routes.describe(System.nanoTime()).has("items");
   }
 
   private static Optional<Duration> cpuTime() {

@@ -40,6 +40,11 @@ final class Problem extends IOException {
     return status == 400 || status == 422;
   }
 
+  /** A proxy may answer with JSON too. */
+  boolean isFromNode() {
+    return !retry.isEmpty();
+  }
+
   boolean isFinal() {
     return retry.equals("never");
   }

@@ -26,6 +26,8 @@ final class Reporter {
   private final Settings settings;
   private final Transport transport;
   private final Identity identity;
+  private final Changes changes;
+  private final Work work;
   private final Ledger ledger;
   private final SecretMask mask;
   private final Measures measures;
@@ -47,9 +49,11 @@ final class Reporter {
     this.settings = settings;
     this.transport = transport;
     this.identity = identity;
+    this.changes = changes;
+    this.work = signals.work;
     this.ledger = changes.ledger;
     this.mask = changes.mask;
-    this.measures = new Measures(signals);
+    this.measures = new Measures(signals, changes.routes);
   }
 
   void run(StateStream stream, HealthMonitor monitor, Supervisor supervisor)
@@ -68,6 +72,8 @@ final class Reporter {
         reported = ledger.rejectedCandidates();
         ledger.delay.beginReport();
         pause = report(stream.node());
+        // Reports that fail are repeated within seconds, so this needs no timer of its own.
+        changes.recoverAlone(work, System.nanoTime());
       }
       supervisor.succeeded();
     }
@@ -104,7 +110,7 @@ final class Reporter {
     Deadline due = pauseEnd;
     while (!due.hasPassed() && ledger.news.await(Duration.ofNanos(due.nanosLeft()))) {
       Duration wait = ledger.delay.allowedFor(ledger.preview());
-      if (wait.isZero() || stopped.getCount() == 0) {
+      if (wait.isZero() || stopped.getCount() == 0 || measures.listsRoutes()) {
         return true;
       }
       due = due.within(wait);
@@ -162,6 +168,10 @@ final class Reporter {
 
   private Duration failed(Exception failure) throws InterruptedException {
     String message = mask.reason("cannot report to " + node + ": " + Log.describe(failure));
+    if (failure instanceof Problem problem && problem.isFromNode()) {
+      changes.isolation.restart(System.nanoTime());
+    }
+
     if (failure instanceof Problem problem && problem.isBusy()) {
       stopped.await(problem.retryAfter.toMillis(), TimeUnit.MILLISECONDS);
     } else if (failure instanceof Problem problem && problem.isFinal()) {
@@ -180,6 +190,9 @@ final class Reporter {
 
   /** A report may reach an older node than the one that announced the version. */
   private Duration putCompatibly(ObjectNode body) throws IOException, InterruptedException {
+    if (transport.reportVersion() < 3) {
+      body.remove("routes");
+    }
     if (transport.reportVersion() >= 2) {
       try {
         return put(body);
@@ -189,6 +202,7 @@ final class Reporter {
         }
       }
     }
+    body.remove("routes");
     Signals.fitVersion1((ObjectNode) body.get("signals"));
     return putVersion1(body.remove(VERSION_2_FIELDS));
   }
@@ -211,7 +225,9 @@ final class Reporter {
     Deadline deadline = lastReportEnd != null ? lastReportEnd : Deadline.after(REQUEST_TIME);
     try (Response response = transport.sendAs(apiKey, node, request, deadline)) {
       response.json(deadline); // The connection is reused only after the end of the body.
+      changes.isolation.restart(System.nanoTime());
       transport.learnReportVersion(response);
+      changes.routes.ask(response.header("Guardian-Routes"));
       long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
       return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));
     }

@@ -56,6 +56,10 @@ record State(
     List<String> keys() {
       return Stream.concat(put.keySet().stream(), delete.stream()).toList();
     }
+
+    boolean isStableIn(State state) {
+      return keys().stream().allMatch(key -> Objects.equals(put.get(key), state.configs.get(key)));
+    }
   }
 
   /** Only such a state is reported and cached. */
@@ -122,6 +126,13 @@ record State(
       candidate.delete().forEach(result::remove);
     }
     return result;
+  }
+
+  /** Returns those of these keys that are flags here. */
+  Set<String> flagsAmong(Collection<String> keys) {
+    var flags = new HashSet<>(keys);
+    flags.removeIf(key -> !configs.containsKey(key) || !configs.get(key).isFlag());
+    return flags;
   }
 
   Set<String> keysChangedSince(State earlier) {

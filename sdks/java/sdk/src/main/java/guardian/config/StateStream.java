@@ -280,6 +280,7 @@ final class StateStream {
     byte[] chunk;
     while ((chunk = response.read(end.within(silenceMax(heartbeatMs)))) != null) {
       for (EventParser.Event event : parser.feed(chunk)) {
+        changes.isolation.restart(System.nanoTime());
         if (event.name().equals("state") || event.name().equals("heartbeat")) {
           JsonNode data = Json.parseEnvelope(event.data());
           heartbeatMs = data.path("heartbeat_ms").asLong(heartbeatMs);

@@ -17,6 +17,7 @@ final class WatchingLink implements Link {
   private final Changes changes;
   private final Transport transport;
   private final Identity identity;
+  private final RouteFile routeFile;
   private final StateStream stream;
   private final Reporter reporter;
   private final List<Supervisor> supervisors = new ArrayList<>();
@@ -34,6 +35,7 @@ final class WatchingLink implements Link {
     this.changes = changes;
     transport = new Transport(settings);
     identity = new Identity(settings);
+    routeFile = new RouteFile(settings, identity.id);
     stream = new StateStream(settings, transport, changes, identity.header());
     var monitor = new HealthMonitor(settings, changes);
     reporter = new Reporter(settings, transport, identity, changes, signals);
@@ -48,6 +50,7 @@ final class WatchingLink implements Link {
   public Optional<String> start() throws InterruptedException {
     reading.start();
     Optional<String> warning = stream.start(cache, this::awaitFirstState);
+    routeFile.load(changes.routes, System.nanoTime());
     changes.ledger.expectReports(true);
     reporting.start();
     changes.settle();
@@ -113,6 +116,9 @@ final class WatchingLink implements Link {
     }
     reporting.interrupt();
     transport.close();
+    if (crash == null) {
+      routeFile.save(changes.routes, System.nanoTime());
+    }
     identity.release();
     uncaught.uninstall();
     try {

@@ -28,7 +28,7 @@ final class Work {
 
   /** A request or a job. */
   static class Unit {
-    private final long startedAt = System.nanoTime();
+    final long startedAt = System.nanoTime();
 
     final long ageNanos() {
       return System.nanoTime() - startedAt;
@@ -38,6 +38,10 @@ final class Work {
     void poll() {}
   }
 
+  /** The work that has finished and failed since the start, and that which is stuck now. */
+  record Totals(long finished, long failed, long stuck) {}
+
+  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long[] BOUNDS_MS = {
     5, 10, 15, 20, 30, 50, 70, 100, 150, 200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000, 7000,
     10_000, 15_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 3_600_000
@@ -64,11 +68,11 @@ final class Work {
     open.add(unit);
   }
 
-  synchronized void finish(Unit unit, Outcome outcome) {
+  synchronized void finish(Unit unit, Outcome outcome, long ageNanos) {
     open.remove(unit);
     finished++;
     switch (outcome) {
-      case GOOD -> durations[bucket(unit.ageNanos())]++;
+      case GOOD -> durations[bucket(ageNanos)]++;
       case CLIENT_ERROR -> clientErrors++;
       case THROTTLED -> throttled++;
       case FAILED -> failed++;
@@ -93,6 +97,11 @@ final class Work {
   /** Returns a number that grows whenever a counter does. */
   synchronized long events() {
     return started + finished + failed;
+  }
+
+  synchronized Totals totals(long now) {
+    long stuck = open.stream().filter(unit -> now - unit.startedAt >= STUCK_NANOS).count();
+    return new Totals(finished, failed, stuck);
   }
 
   synchronized void describe(ObjectNode measures) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.openfeature.sdk.ImmutableContext;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -73,6 +74,58 @@ class GuardianFilterTest {
     assertEquals(7, work("finished"));
     assertEquals(4, work("failed"));
     assertEquals(1, work("client_errors"));
+  }
+
+  @Test
+  void segmentsAreRoutesAndHaveTheVariantsOfTheirThread() throws Exception {
+    fake.set("cart", RouteLines.FLAG);
+    var provider = new GuardianProvider(fake);
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          if (request.getParameter("flag") != null) {
+            provider.getBooleanEvaluation("cart", false, new ImmutableContext());
+            throw new IOException("expected by the test");
+          }
+        });
+    for (int order = 1; order <= 5; order++) {
+      get("/orders/" + order + "/items").getResponseCode();
+      awaitBad("http", order);
+    }
+    get("/orders/6?flag").getResponseCode();
+    awaitBad("http", 6);
+
+    assertEquals(
+        List.of(
+            "* 5 0 0 1",
+            "GET /orders/{} 5 0 0 1",
+            "GET /orders/{} cart=on 0 0 0 1",
+            "* cart=on 0 0 0 1"),
+        RouteLines.counts(fake));
+  }
+
+  @Test
+  void theStatusOfGrpcCountsInHeadersAndTrailers() throws Exception {
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          var http = (HttpServletResponse) response;
+          http.setHeader("grpc-status", request.getParameter("header"));
+          String trailer = request.getParameter("trailer");
+          if (trailer != null) {
+            http.setTrailerFields(() -> Map.of("grpc-status", trailer));
+          }
+        });
+    int total = 0;
+    for (String query : List.of("header=13", "trailer=0", "trailer=13", "header=5", "trailer=8")) {
+      HttpURLConnection call = get("/shop.Cart/Add?" + query);
+      call.setRequestProperty("Content-Type", "application/grpc+proto");
+      assertEquals(200, call.getResponseCode());
+      awaitBad("http", ++total);
+    }
+
+    assertEquals(List.of("* 1 0 2 2", "gRPC shop.Cart/Add 1 0 2 1"), RouteLines.counts(fake));
+    assertEquals(2, work("failed"));
   }
 
   @Test
@@ -165,6 +218,7 @@ class GuardianFilterTest {
     get("/?throw=1").getResponseCode();
     assertEquals(0, awaitBad("http", 2));
     assertEquals(0, work("failed"));
+    assertEquals(List.of(), RouteLines.counts(fake));
   }
 
   private int work(String counter) {

@@ -4,6 +4,7 @@ import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
 import guardian.config.GuardianFilter;
 import guardian.config.Status;
+import jakarta.servlet.DispatcherType;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.springframework.core.Ordered;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Adds {@link LiveProperties}, and for a client also the servlet filter and a health indicator. */
+/** Adds {@link LiveProperties}, and for a client also a filter and a health indicator. */
 @AutoConfiguration
 public final class GuardianAutoConfiguration {
   GuardianAutoConfiguration() {}
@@ -99,7 +100,18 @@ public final class GuardianAutoConfiguration {
     FilterRegistrationBean<GuardianFilter> guardianFilter(Guardian guardian) {
       var registration = new FilterRegistrationBean<>(new GuardianFilter(guardian));
       registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
+      registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.FORWARD);
       return registration;
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+  static class ReactiveConfiguration {
+    @Bean
+    @ConditionalOnBean(Guardian.class)
+    ReactiveFilter guardianReactiveFilter(Guardian guardian) {
+      return new ReactiveFilter(guardian);
     }
   }
 
