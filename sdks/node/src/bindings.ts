@@ -46,7 +46,11 @@ export class Bindings {
   readonly observers = new Set<(keys: string[]) => void>();
   readonly #subscriptions = new Set<Subscription>();
 
-  constructor(private readonly log: Log) {}
+  /** `onSwap` gets the configs from before each swap that has changed any. */
+  constructor(
+    private readonly log: Log,
+    private readonly onSwap: (before: Configs, keys: string[]) => void,
+  ) {}
 
   async read(schema: Schema<unknown>, json: string | undefined, ifMissing?: DefaultOption): Promise<unknown> {
     if (json === undefined && ifMissing) return ifMissing.default;
@@ -133,7 +137,8 @@ export class Bindings {
   }
 
   #swap({ configs, values }: Trial, revision: number): void {
-    const keys = changedKeys(this.configs, configs);
+    const before = this.configs;
+    const keys = changedKeys(before, configs);
     this.configs = configs;
     this.revision = revision;
     this.isChanging = false;
@@ -144,6 +149,7 @@ export class Bindings {
     for (const cell of values.keys()) this.#logDefault(cell);
     if (keys.length === 0) return;
     this.generation++;
+    this.onSwap(before, keys);
     for (const observer of this.observers) observer(keys);
   }
 

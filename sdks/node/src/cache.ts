@@ -197,13 +197,15 @@ export class Cache {
     return { bound, texts: [head, ...arrayOf(boundEntries), '\n,"put":', ...arrayOf(put), '}'] };
   }
 
-  /** Throws if the user has no home folder. */
   #path(): string {
-    const folder =
-      this.settings.cacheDir ?? join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'guardian-sdk');
     const hash = createHash('sha256').update(JSON.stringify(this.#owner)).digest('hex');
-    return join(folder, `node-${hash.slice(0, 32)}.json`);
+    return join(cacheFolderOf(this.settings), `node-${hash.slice(0, 32)}.json`);
   }
+}
+
+/** Throws if the user has no home folder. */
+export function cacheFolderOf({ cacheDir }: Settings): string {
+  return cacheDir ?? join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'guardian-sdk');
 }
 
 /** The paths of the cache files in a folder. */

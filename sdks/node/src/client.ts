@@ -1,14 +1,18 @@
 /** The public face of an instance and its connection. The fake and an offline client have no connection. */
 
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Bindings, Callback, Cell } from './bindings.js';
+import { timeJob } from './call.js';
 import { Connection, USED_AFTER_CLOSE } from './connection.js';
+import { type GrpcInterceptor, intercept } from './grpc.js';
 import type {
   Binding,
   BindOptions,
   DefaultOption,
   Guardian,
   GuardianClient,
+  JobOptions,
   Snapshot,
   Source,
   Status,
@@ -28,6 +32,8 @@ import { keepAlive } from './time.js';
  */
 const INSTANCE = Symbol.for('guardian-config-sdk.instance');
 const CLOSED = 'the client is closed';
+const SLOW_MS = 1000;
+const REQUEST_CHANNEL = 'http.server.request.start';
 
 /** Where a client gets its configs, and which ones. */
 interface Origin {
@@ -42,6 +48,7 @@ export class Client implements GuardianClient {
   readonly #connection: Connection | undefined;
   readonly #bound: Binding<unknown>[] = [];
   readonly #onClose: (() => void) | undefined;
+  #stopCountingAll: (() => void) | undefined;
   #isClosed = false;
 
   constructor(instance: Instance, origin: Origin, onClose?: () => void) {
@@ -107,13 +114,13 @@ export class Client implements GuardianClient {
     this.#instance.signals.observe(name, ok);
   }
 
-  async job<T>(run: () => T | PromiseLike<T>): Promise<T> {
+  async job<T>(run: () => T | PromiseLike<T>, options?: JobOptions): Promise<T> {
     const renewal = this.#prepareWork();
     if (renewal) await renewal;
-    return this.#instance.work.job(run);
+    return timeJob(this.#instance, options?.name ?? run.name.replace(/^bound /, ''), run);
   }
 
-  middleware({ slowMs = 1000 }: MiddlewareOptions = {}): Middleware {
+  middleware({ slowMs = SLOW_MS }: MiddlewareOptions = {}): Middleware {
     this.#instance.work.isUsed = true;
     return (request, response, next) => {
       const handle = () =>
@@ -131,6 +138,26 @@ export class Client implements GuardianClient {
     return (request, response) => middleware(request, response, () => handler(request, response));
   }
 
+  grpcInterceptor({ slowMs = SLOW_MS }: MiddlewareOptions = {}): GrpcInterceptor {
+    this.#instance.work.isUsed = true;
+    return (method, call) => {
+      intercept(this.#instance, method, call, slowMs, this.#prepareWork());
+      return call as never;
+    };
+  }
+
+  countAllRequests({ slowMs = SLOW_MS }: MiddlewareOptions = {}): void {
+    this.#instance.work.isUsed = true;
+    const count = (message: unknown) => {
+      const { request, response } = message as { request: IncomingMessage; response: ServerResponse };
+      new RequestTimer(this.#instance, request, response, slowMs).precedeHandler();
+    };
+    // A development server may run the line again.
+    this.#stopCountingAll?.();
+    subscribe(REQUEST_CHANNEL, count);
+    this.#stopCountingAll = () => unsubscribe(REQUEST_CHANNEL, count);
+  }
+
   async refresh(): Promise<void> {
     await this.#connection?.refresh();
   }
@@ -139,6 +166,7 @@ export class Client implements GuardianClient {
     if (!this.#isClosed) {
       this.#isClosed = true;
       this.#onClose?.();
+      this.#stopCountingAll?.();
       this.#instance.log.info(CLOSED);
     }
     await this.#connection?.close();

@@ -3,10 +3,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
 import type { Guardian } from './guardian.js';
-import type { MiddlewareOptions } from './middleware.js';
+import { type MiddlewareOptions, PATTERN } from './middleware.js';
 
 export type FastifyHook = (
-  request: { raw: IncomingMessage | Http2ServerRequest },
+  request: { raw: IncomingMessage | Http2ServerRequest; routeOptions?: { url?: string | undefined } },
   reply: { raw: ServerResponse | Http2ServerResponse },
   done: () => void,
 ) => void;
@@ -16,6 +16,8 @@ export function fastifyHook(guardian: Guardian, options?: MiddlewareOptions): Fa
   const middleware = guardian.middleware(options);
   // It returns nothing, because Fastify would run the handler twice after both `done` and a promise.
   return (request, reply, done) => {
-    middleware(request.raw as IncomingMessage, reply.raw as ServerResponse, () => done());
+    const raw = request.raw as IncomingMessage & { [PATTERN]?: string };
+    raw[PATTERN] = request.routeOptions?.url;
+    middleware(raw, reply.raw as ServerResponse, () => done());
   };
 }

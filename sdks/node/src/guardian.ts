@@ -1,6 +1,7 @@
 /** The interface of a client. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { GrpcInterceptor } from './grpc.js';
 import type { Middleware, MiddlewareOptions } from './middleware.js';
 import type { Frozen, Schema } from './schema.js';
 
@@ -29,7 +30,7 @@ export interface Guardian {
   /** Counts an event of one of up to 8 signals. A rollout aborts if its candidate raises the share of bad events. */
   observe(name: string, ok: boolean): void;
 
-  /** Middleware for Express and Connect. It calls `refresh`, and counts work and the signals `http` and `http_slow`. */
+  /** Middleware for Express and Connect. It calls `refresh`, and counts work, routes, `http` and `http_slow`. */
   middleware(options?: MiddlewareOptions): Middleware;
 
   /** Puts the middleware around a handler of `node:http`. An exception counts as bad, and is thrown on. */
@@ -65,7 +66,21 @@ export interface GuardianClient extends Guardian {
   atStart<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Frozen<T>>;
 
   /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
-  job<T>(run: () => T | PromiseLike<T>): Promise<T>;
+  job<T>(run: () => T | PromiseLike<T>, options?: JobOptions): Promise<T>;
+
+  /** A server interceptor for `@grpc/grpc-js` that does what `middleware` does. Put it before other interceptors. */
+  grpcInterceptor(options?: MiddlewareOptions): GrpcInterceptor;
+
+  /**
+   * Counts the requests of every HTTP/1 server in this process until `close`. Use it instead of `middleware` where a
+   * framework has no place for that, as under `next start`. It does not call `refresh`.
+   */
+  countAllRequests(options?: MiddlewareOptions): void;
+}
+
+export interface JobOptions {
+  /** The job counts under the route `job NAME`. Default: the name of the function, if it has one. */
+  name?: string | undefined;
 }
 
 export type BindOptions<T> = DefaultOption<Frozen<NotInferred<T>>>;

@@ -2,7 +2,8 @@
 
 export { fakeGuardian, type FakeGuardian } from './fake.js';
 export { fastifyHook, type FastifyHook } from './fastify.js';
-export type { Binding, BindOptions, Guardian, GuardianClient, Snapshot, Status } from './guardian.js';
+export type { GrpcInterceptor } from './grpc.js';
+export type { Binding, BindOptions, Guardian, GuardianClient, JobOptions, Snapshot, Status } from './guardian.js';
 export { GuardianError, type Logger } from './log.js';
 export type { Middleware, MiddlewareOptions } from './middleware.js';
 export { openGuardian } from './open.js';

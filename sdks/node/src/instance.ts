@@ -4,6 +4,8 @@ import { Bindings, type Cell, type Reasons } from './bindings.js';
 import { Freshness } from './freshness.js';
 import type { DefaultOption } from './guardian.js';
 import { debug, GuardianError, type Log, messageOf, oneLine } from './log.js';
+import { VariantScope } from './routes/scope.js';
+import { RouteTable } from './routes/table.js';
 import type { Schema } from './schema.js';
 import { Signals } from './signals.js';
 import {
@@ -15,6 +17,8 @@ import {
   type Config,
   type Configs,
   EMPTY_STATE,
+  flagsAmong,
+  includes,
   overlay,
   type State,
 } from './state.js';
@@ -43,6 +47,8 @@ export class Instance {
   readonly bindings: Bindings;
   readonly signals: Signals;
   readonly work: WorkMeter;
+  readonly routes = new RouteTable();
+  readonly scope = new VariantScope(this.routes.history, () => this.bindings.observers.size > 0);
   readonly usage = new KeyUsage();
   readonly freshness = new Freshness();
   readonly startedAt = performance.now();
@@ -70,7 +76,7 @@ export class Instance {
   readonly #task: SerialTask;
 
   constructor(readonly log: Log) {
-    this.bindings = new Bindings(log);
+    this.bindings = new Bindings(log, (before, keys) => this.#noteSwap(before, keys));
     this.signals = new Signals(log);
     this.work = new WorkMeter(this.signals);
     this.#task = new SerialTask('guardian-changes', log, () => this.#takeNewest());
@@ -167,6 +173,7 @@ export class Instance {
   rejectCandidate(id: number, reason: string): void {
     if (!this.rejectedCandidates.has(id)) {
       this.rejectedCandidates.set(id, reason);
+      this.routes.abortCandidate(id, performance.now());
       this.log.warn(`rejected the candidate of change ${id}: ${reason}`);
       this.listener.changed?.();
     }
@@ -290,6 +297,7 @@ export class Instance {
       await this.#takeStable(state);
       this.isTryingStable = false;
       this.appliedRevision ??= state.revision;
+      this.#forgetInheritedCandidates(state);
       for (const [id, candidate] of state.candidates) await this.#takeCandidate(state, id, candidate);
     }
     this.appliedRevision = state.revision;
@@ -327,7 +335,31 @@ export class Instance {
     if (this.#refused && ended.length > 0) {
       await this.bindings.restore(overlay(this.#accepted, layers), this.#acceptedRevision);
     }
-    for (const id of ended) this.running.delete(id);
+    for (const id of ended) this.#endCandidate(id, stable);
+  }
+
+  #endCandidate(id: number, stable: Configs): void {
+    const changes = this.running.get(id)?.changes;
+    this.running.delete(id);
+    if (changes && includes(stable, changes)) this.routes.history.removeCandidate(id);
+    else this.routes.abortCandidate(id, performance.now());
+  }
+
+  /** A candidate of the previous process may have ended before this one began. Its end was a change. */
+  #forgetInheritedCandidates({ candidates }: State): void {
+    for (const id of this.routes.history.candidates.keys()) {
+      if (candidates.has(id)) continue;
+      this.routes.history.removeCandidate(id);
+      this.routes.noteChange([], performance.now());
+    }
+  }
+
+  /** The first stable configs are no change, and neither is a candidate that the previous process ran. */
+  #noteSwap(before: Configs, keys: string[]): void {
+    const id = this.#candidateOnTrial;
+    const isInherited = id !== undefined && !this.running.has(id) && this.routes.history.candidates.has(id);
+    if (this.appliedRevision === undefined || isInherited) return;
+    this.routes.noteChange(flagsAmong(keys, before, this.bindings.configs), performance.now());
   }
 
   async #takeCandidate(state: State, id: number, { changes }: Candidate): Promise<void> {
@@ -341,7 +373,9 @@ export class Instance {
       const [reason] = (await this.bindings.attempt(overlay(state.stable, layers), state.revision)).values();
       this.#candidateOnTrial = undefined;
       if (reason === undefined) {
-        this.running.set(id, { changes, takenAt: performance.now() });
+        const takenAt = performance.now();
+        this.running.set(id, { changes, takenAt });
+        this.routes.takeCandidate(id, flagsAmong(changes.keys(), state.stable, changes), takenAt);
         this.#accept(state, layers);
       } else {
         this.rejectCandidate(id, reason);
@@ -389,8 +423,10 @@ export class Instance {
   }
 
   #announceFlags(before: Configs, after: Configs): void {
-    const keys = changedKeys(before, after).filter((key) => (after.get(key) ?? before.get(key))?.isFlag);
-    if (keys.length > 0) for (const observer of this.bindings.observers) observer(keys);
+    const keys = flagsAmong(changedKeys(before, after), before, after);
+    if (keys.length === 0) return;
+    this.routes.noteChange(keys, performance.now());
+    for (const observer of this.bindings.observers) observer(keys);
   }
 
   #wants(id: number): boolean {

@@ -3,16 +3,19 @@
 import { Connection } from './connection.js';
 import { HealthMonitor } from './health.js';
 import type { Instance } from './instance.js';
+import { IsolationGuard } from './isolation.js';
 import { crashOf, hasWorkers, watchProcess } from './lifecycle.js';
 import { reportOf } from './report.js';
 import { Reporter } from './reporter.js';
+import { RouteFile } from './routes/file.js';
 import type { GuardianOptions, Settings } from './settings.js';
 import type { Slot } from './slot.js';
 import type { StreamListener } from './stream.js';
-import { atMost, keepAlive, patient } from './time.js';
+import { atMost, keepAlive, patient, within } from './time.js';
 
 const ANNOUNCE_MS = patient(1000);
 const CACHE_RETRY_MS = 15_000;
+const ROUTE_FILE_READ_MS = patient(1000);
 /** Longer than the shutdown of another client can keep the process alive. */
 const RESUME_MS = 2000;
 const RESUMED =
@@ -21,6 +24,8 @@ const RESUMED =
 
 export class LiveConnection extends Connection {
   readonly #reporter: Reporter;
+  readonly #isolation: IsolationGuard;
+  readonly #routeFile: RouteFile;
   readonly #stopWatching: () => void;
   readonly #cacheTimer = setInterval(() => void this.cache.flush(), CACHE_RETRY_MS).unref();
   #departure: Promise<void> | undefined;
@@ -33,6 +38,8 @@ export class LiveConnection extends Connection {
     health: GuardianOptions['health'],
   ) {
     super(settings, instance, slot.instanceId);
+    this.#isolation = new IsolationGuard(instance);
+    this.#routeFile = new RouteFile(settings, slot.instanceId, instance.log);
     this.#reporter = new Reporter(settings, this.transport, instance.log, {
       instanceId: slot.instanceId,
       report: () => reportOf(instance, this.health),
@@ -40,19 +47,36 @@ export class LiveConnection extends Connection {
         instance.usage.forgetReportedFailures();
         return this.health?.check();
       },
+      answered: (askedRoutes) => {
+        instance.routes.asked = askedRoutes;
+        this.#isolation.noteContact();
+      },
     });
     this.health = health && new HealthMonitor(instance, health, () => void this.#reporter.report());
     instance.listener.announce = () => atMost(ANNOUNCE_MS, this.#reporter.report());
     instance.listener.changed = () => {
+      this.#isolation.noteCandidates();
       this.health?.checkChange();
       this.#reporter.reportChange();
     };
     this.#stopWatching = watchProcess({
       drained: () => void this.#prepareExit(),
-      exiting: (crash) => this.#reporter.closeBlocking(crash && instance.log.reason(crash)),
+      exiting: (crash) => {
+        if (!crash) this.#saveRoutes();
+        this.#reporter.closeBlocking(crash && instance.log.reason(crash));
+      },
       forked: () => this.#becomeReader(),
     });
     if (hasWorkers()) this.#becomeReader();
+  }
+
+  override async start(signal?: AbortSignal): Promise<void> {
+    // A client that has freed its slot would take the file of the next owner.
+    if (!this.#departure) {
+      const saved = await within(ROUTE_FILE_READ_MS, () => this.#routeFile.take()).catch(() => undefined);
+      if (saved) this.instance.routes.restore(saved);
+    }
+    await super.start(signal);
   }
 
   refresh(): undefined {
@@ -69,6 +93,7 @@ export class LiveConnection extends Connection {
       connected: (node, reportVersion) => this.#reporter.moveTo(node, reportVersion),
       assembled: (state, reportWithinMs) => this.#reporter.delay.noteState(state, reportWithinMs),
       state: (state) => {
+        this.#isolation.noteContact();
         void this.deliver(state);
         start.state(state);
       },
@@ -112,11 +137,18 @@ export class LiveConnection extends Connection {
   async #leaveFleet(): Promise<void> {
     const crash = crashOf(process.exitCode);
     this.health?.close();
+    this.#isolation.close();
     const { log } = this.instance;
     await this.#reporter
       .close(crash && log.reason(crash))
       .catch((error: unknown) => log.noteFault('guardian-shutdown', error));
     this.#stopWatching();
+    if (!crash) this.#saveRoutes();
     this.slot.release();
+  }
+
+  #saveRoutes(): void {
+    const { routes } = this.instance;
+    if (!routes.isEmpty) this.#routeFile.save(routes.save());
   }
 }

@@ -34,6 +34,7 @@ export class ReportDelay {
   allowedFor(next: Report): number {
     const last = this.accepted;
     if (!last || next.health.state !== 'ok' || next.rejected || next.changes || next.pending) return 0;
+    if (next.routes?.items) return 0;
     if (last.applied_revision < this.#urgentRevision || next.applied_revision <= last.applied_revision) return 0;
     return withoutProgress(next) === withoutProgress(last) ? this.#share * this.#withinMs : 0;
   }
@@ -45,5 +46,6 @@ export class ReportDelay {
 }
 
 function withoutProgress(report: Report): string {
-  return JSON.stringify({ ...report, applied_revision: undefined, measures: undefined, signals: undefined });
+  const progress = { applied_revision: undefined, measures: undefined, signals: undefined, routes: undefined };
+  return JSON.stringify({ ...report, ...progress });
 }

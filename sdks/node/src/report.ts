@@ -44,6 +44,7 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
     held_back_since: heldBack.length > ITEMS_MAX ? instance.acceptedRevision : undefined,
     unused: listOf(instance.unusedKeys().sort(), UNUSED_KEYS_MAX),
     needs_restart: listOf(instance.keysNeedingRestart().sort()),
+    routes: work || !instance.routes.isEmpty ? instance.routes.list(performance.now()) : undefined,
   };
 }
 

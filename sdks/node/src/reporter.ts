@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
 import { asVersion1, eventCount, type Report } from './report.js';
 import { ReportDelay } from './report-delay.js';
+import { askedIn } from './routes/listing.js';
 import { SDK, type Settings } from './settings.js';
 import { SerialTask } from './task.js';
 import { atMost, backoffMs, patient, within } from './time.js';
@@ -21,6 +22,8 @@ export interface ReportSource {
   report(): Report;
   /** Called before each report that is due by time, and not because of a change. */
   prepareRoutineReport(): Promise<void> | undefined;
+  /** A node has accepted or refused a report. The next one should list the routes with these numbers. */
+  answered(askedRoutes: number[]): void;
 }
 
 export class Reporter {
@@ -169,10 +172,13 @@ export class Reporter {
       if (response.statusCode !== 204) throw new Refusal(response, {});
 
       this.#version = reportVersionOf(response);
+      this.source.answered(askedIn(response.headers['guardian-routes']));
       this.#reportedEvents = eventCount(report);
       this.delay.accepted = report;
       return Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
     } catch (error) {
+      // A proxy's refusal has no `retry`.
+      if (error instanceof Refusal && error.retry !== undefined) this.source.answered([]);
       // Behind a load balancer, a report may reach an older node than the stream did.
       if (version >= 2 && error instanceof Refusal && meansInvalid(error.status)) {
         return this.#put(node, report, signal, 1);
@@ -191,7 +197,8 @@ export class Reporter {
   #body(report: Report, version: number): object {
     const { labels, keys, prefixes, consumers } = this.settings;
     const selection = Object.entries({ keys, prefixes, consumers }).filter(([, items]) => items.length > 0);
-    const fields = version >= 2 ? { ...report, crash: this.#crash } : asVersion1(report);
+    const routes = version >= 3 ? report.routes : undefined;
+    const fields = version >= 2 ? { ...report, routes, crash: this.#crash } : asVersion1(report);
     return { boot_id: this.#bootId, sdk: SDK, labels, ...Object.fromEntries(selection), ...fields };
   }
 

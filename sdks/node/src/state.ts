@@ -51,6 +51,15 @@ export function changedKeys(before: Changes, after: Changes): string[] {
   return changed.concat([...before.keys()].filter((key) => !after.has(key)));
 }
 
+export function includes(configs: Configs, changes: Changes): boolean {
+  return [...changes].every(([key, config]) => isSame(configs.get(key), config));
+}
+
+/** The keys that are flags before or after a change. */
+export function flagsAmong(keys: Iterable<string>, before: Configs, after: Changes): string[] {
+  return [...keys].filter((key) => (after.get(key) ?? before.get(key))?.isFlag);
+}
+
 /** Whether an earlier version may stand in for this one. No deleted key, killed flag or old password may return. */
 export function allowsFallback(config: Config | undefined): boolean {
   return config !== undefined && !config.isFlag && config.secrets.length === 0;

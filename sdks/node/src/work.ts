@@ -1,5 +1,6 @@
 /** Counts the requests and jobs of the application. The server judges the counts. */
 
+import { performance } from 'node:perf_hooks';
 import type { Signals } from './signals.js';
 
 /** The inclusive upper bounds of the histogram's buckets, which the protocol fixes. */
@@ -15,6 +16,8 @@ export interface OpenWork {
   readonly beganAt: number;
   /** The threshold of a request that the signal `http_slow` has not counted yet. */
   slowMs: number | undefined;
+  /** Its place among the open work. */
+  index: number;
 }
 
 export interface WorkCounters {
@@ -30,43 +33,29 @@ export interface WorkCounters {
 export class WorkMeter {
   /** Whether the application has a middleware or has run a job. Only then does a count of zero mean no work. */
   isUsed = false;
-  readonly #counts = { started: 0, finished: 0, failed: 0, client_errors: 0, throttled: 0 };
+  readonly counts = { started: 0, finished: 0, failed: 0, client_errors: 0, throttled: 0 };
   readonly #durations = BOUNDS_MS.map(() => 0);
-  /** The oldest first. */
-  readonly #open = new Set<OpenWork>();
+  /** In no order. A set would have to hash each request. */
+  readonly #open: OpenWork[] = [];
 
   constructor(private readonly signals: Signals) {}
 
-  async job<T>(run: () => T | PromiseLike<T>): Promise<T> {
-    this.isUsed = true;
-    const work = this.begin();
-    let outcome: Outcome = 'failed';
-    try {
-      const result = await run();
-      outcome = 'good';
-      return result;
-    } finally {
-      this.finish(work, outcome);
-      this.signals.observe('job', outcome === 'good');
-    }
-  }
-
   begin(slowMs?: number): OpenWork {
-    const work = { beganAt: performance.now(), slowMs };
-    this.#counts.started++;
-    this.#open.add(work);
+    const work = { beganAt: performance.now(), slowMs, index: this.#open.length };
+    this.counts.started++;
+    this.#open.push(work);
     return work;
   }
 
   finish(work: OpenWork, outcome: Outcome): void {
     const ms = performance.now() - work.beganAt;
-    this.#open.delete(work);
+    this.#remove(work);
     if (work.slowMs !== undefined) this.signals.observe('http_slow', ms <= work.slowMs);
 
-    this.#counts.finished++;
-    if (outcome === 'failed') this.#counts.failed++;
-    if (outcome === 'clientError') this.#counts.client_errors++;
-    if (outcome === 'throttled') this.#counts.throttled++;
+    this.counts.finished++;
+    if (outcome === 'failed') this.counts.failed++;
+    if (outcome === 'clientError') this.counts.client_errors++;
+    if (outcome === 'throttled') this.counts.throttled++;
     if (outcome === 'good') {
       const bucket = BOUNDS_MS.findIndex((bound) => ms <= bound);
       this.#durations[bucket] = (this.#durations[bucket] ?? 0) + 1;
@@ -75,13 +64,18 @@ export class WorkMeter {
 
   /** Counts the failure of a response that was counted as finished when it started. */
   cutOff(): void {
-    this.#counts.failed++;
+    this.counts.failed++;
   }
 
   /** Ends a request whose caller left before the response started, or that has switched protocols. */
   abandon(work: OpenWork): void {
-    this.#open.delete(work);
+    this.#remove(work);
     this.#countIfSlow(work, performance.now());
+  }
+
+  /** How much of the open work had begun by this time. */
+  openSince(time: number): number {
+    return this.#open.filter(({ beganAt }) => beganAt <= time).length;
   }
 
   /** Also counts the open requests that have become slow, so call it before reading the signals. */
@@ -90,12 +84,19 @@ export class WorkMeter {
     const now = performance.now();
     for (const work of this.#open) this.#countIfSlow(work, now);
 
-    const [oldest] = this.#open;
+    const oldestAt = this.#open.reduce((time, { beganAt }) => Math.min(time, beganAt), now);
     return {
-      ...this.#counts,
-      oldest_open_ms: oldest ? Math.ceil(now - oldest.beganAt) : 0,
+      ...this.counts,
+      oldest_open_ms: Math.ceil(now - oldestAt),
       durations: [...this.#durations],
     };
+  }
+
+  #remove(work: OpenWork): void {
+    const last = this.#open.pop();
+    if (!last || last === work) return;
+    last.index = work.index;
+    this.#open[work.index] = last;
   }
 
   #countIfSlow(work: OpenWork, now: number): void {

@@ -1,6 +1,7 @@
 // An application that prove.mjs compiles and runs against the installed package, as ESM and as CommonJS.
 
 import { createServer } from 'node:http';
+import { Server } from '@grpc/grpc-js';
 import { OpenFeature } from '@openfeature/server-sdk';
 import express from 'express';
 import Fastify from 'fastify';
@@ -45,6 +46,7 @@ async function main() {
   Fastify().addHook('onRequest', fastifyHook(guardian));
   Fastify({ http2: true }).addHook('onRequest', fastifyHook(guardian));
   createServer(guardian.wrap((request, response) => response.end(request.url)));
+  new Server({ interceptors: [guardian.grpcInterceptor()] });
   await OpenFeature.setProviderAndWait(new GuardianProvider(guardian));
   const flag = await OpenFeature.getClient().getBooleanValue('flag', false);
   console.log([...typed.map((binding) => binding.get().max), contract(Limits).type, flag].join());

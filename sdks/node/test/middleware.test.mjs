@@ -107,6 +107,14 @@ test('a request whose caller left during an earlier middleware is neither open n
   assert.deepEqual(events.http, []);
 });
 
+test('open work may end in any order', async () => {
+  const { work } = await observed();
+  const [first, second, third] = [work.begin(), work.begin(), work.begin()];
+  work.finish(first, 'good');
+  work.abandon(third);
+  assert.deepEqual([work.openSince(second.beganAt), work.openSince(Infinity)], [1, 1]);
+});
+
 test('a handler can switch protocols', async (t) => {
   const { guardian, events, work } = await observed();
   const headers = { Connection: 'Upgrade', Upgrade: 'echo' };

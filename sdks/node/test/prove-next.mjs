@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { folder, until } from './support.mjs';
@@ -13,7 +13,15 @@ assert.ok(GUARDIAN_BIN && NEXT_PACKAGES, 'run this with `scripts/sdks prove node
 const source = dirname(import.meta.dirname);
 const NEXT = 'node_modules/next/dist/bin/next';
 const LAYOUT = 'export default ({ children }) => <html><body>{children}</body></html>;';
-const options = { cwd: folder, env: { ...process.env, NEXT_TELEMETRY_DISABLED: '1' }, timeout: 600_000 };
+const SHARDS = `import { configs } from '../../../guardian.js';
+export async function GET() {
+  const { flags } = await configs();
+  if (await flags.getBooleanValue('web.new-shards', false)) throw new Error('there are no shards');
+  return new Response('ok');
+}`;
+const CACHE = join(folder, 'cache');
+const env = { ...process.env, GUARDIAN_CACHE_DIR: CACHE, NEXT_TELEMETRY_DISABLED: '1' };
+const options = { cwd: folder, env, timeout: 600_000 };
 
 const run = (program, ...words) => execFileSync(program, words, { ...options, encoding: 'utf8', stdio: 'pipe' });
 const guardian = (...words) => run(GUARDIAN_BIN, ...words);
@@ -27,7 +35,7 @@ function writeApplication() {
   }
 
   const recipe = [...readFileSync(join(source, 'README.md'), 'utf8').matchAll(/```js\n\/\/ (\S+\.js)\n(.*?)```/gs)];
-  const files = { 'package.json': '{}', 'app/layout.js': LAYOUT };
+  const files = { 'package.json': '{}', 'app/layout.js': LAYOUT, 'app/api/shards/route.js': SHARDS };
   for (const [, path, code] of recipe) files[path] = code;
   for (const [path, code] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -35,13 +43,14 @@ function writeApplication() {
   }
 }
 
-test('with Next.js, a page and a route get changes from one instance, which reports its shutdown', async (t) => {
+test('with Next.js, one instance gets changes, counts requests, and reports its shutdown', async (t) => {
   writeApplication();
   // The config does not exist yet, so a build that reads it fails.
   run(process.execPath, NEXT, 'build');
   guardian('set', 'web.banner', '{"text": "first banner"}');
   guardian('flag', 'set', 'web.new-search');
   guardian('flag', 'on', 'web.new-search');
+  guardian('flag', 'set', 'web.new-shards');
 
   const server = spawn(process.execPath, [NEXT, 'start', '--hostname', '127.0.0.1', '--port', '0'], options);
   t.after(() => server.kill());
@@ -60,9 +69,21 @@ test('with Next.js, a page and a route get changes from one instance, which repo
   guardian('flag', 'kill', 'web.new-search');
   await until(async () => (await page()).includes('second banner') && !(await isNew()));
   assert.equal(instances().length, 1);
+
+  const shards = async () => (await fetch(`${url}/api/shards`)).status;
+  for (let count = 0; count < 5; count++) assert.equal(await shards(), 200);
+  guardian('flag', 'on', 'web.new-shards');
+  await until(async () => (await shards()) === 500);
   assert.doesNotMatch(printed, /guardian: /);
 
   server.kill();
   await once(server, 'exit');
   await until(() => instances().length === 0);
+
+  // A clean end leaves the counts to the next process.
+  const file = readdirSync(CACHE).find((name) => name.endsWith('.routes'));
+  const { routes, variants } = JSON.parse(readFileSync(join(CACHE, file), 'utf8').split('\n')[1]);
+  const failures = [...routes, ...variants].filter(([, counts]) => counts.failures).map(([key]) => key);
+  const failed = ['*', 'GET /api/shards'].flatMap((route) => [route, `${route}\nweb.new-shards\non`]);
+  assert.deepEqual(failures.sort(), failed);
 });

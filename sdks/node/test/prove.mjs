@@ -36,6 +36,7 @@ for (const [name, commands] of Object.entries(installs)) {
     );
 
     const others = [
+      '@grpc/grpc-js',
       '@openfeature/server-sdk',
       '@openfeature/flagd-core',
       '@types/node',

@@ -1,8 +1,10 @@
 // The driver for the conformance suite (sdks/conformance/README.md).
 
 import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { createInterface } from 'node:readline';
 import { setImmediate } from 'node:timers';
+import { URLSearchParams } from 'node:url';
 import { fakeGuardian, openGuardian } from 'guardian-config-sdk';
 import { z } from 'zod';
 // Only for the driver's own lines, whose documents may have large integers.
@@ -75,24 +77,21 @@ class Application {
     return show(await this.#guardian.atStart(key, Limits, bindOptions(document)));
   }
 
-  async job({ outcome, count = 1 }) {
+  async job({ outcome, count = 1, name }) {
     const jobs = { ok: () => undefined, fail: () => Promise.reject(new Error('failed')), hang: () => this.#hang() };
-    const runs = Array.from({ length: count }, () => this.#guardian.job(jobs[outcome]));
+    const runs = Array.from({ length: count }, () => this.#guardian.job(() => jobs[outcome](), { name }));
     if (outcome !== 'hang') await Promise.allSettled(runs);
   }
 
-  async serve({ slow_after_ms }) {
-    const { default: express } = await import('express');
-    const app = express().use(this.#guardian.middleware({ slowMs: slow_after_ms }));
-    app.get('/status/:status', (request, response) => response.sendStatus(Number(request.params.status)));
-    app.get('/throw', () => Promise.reject(new Error('thrown')));
-    app.get('/hang', (_, response) => this.#hang().then(() => response.end()));
-    app.get('/cut', async (_, response) => {
-      await new Promise((resolve) => response.write('x', resolve));
-      throw new Error('thrown');
-    });
-
-    const server = app.listen(0, '127.0.0.1').unref();
+  async serve({ slow_after_ms }, client) {
+    const respond = (request, response) => this.#respond(request, response, client);
+    const handle = this.#guardian.wrap(respond, { slowMs: slow_after_ms });
+    const server = createServer((request, response) =>
+      handle(request, response).catch(() =>
+        response.headersSent ? response.destroy() : response.writeHead(500).end(),
+      ),
+    );
+    server.listen(0, '127.0.0.1').unref();
     server.on('connection', (socket) => socket.unref());
     await once(server, 'listening');
     return server.address().port;
@@ -161,6 +160,25 @@ class Application {
 
   close() {
     return this.#guardian?.close();
+  }
+
+  async #respond(request, response, client) {
+    const [path, query] = request.url.split('?');
+    const [, status] = /^\/status\/(\d+)$/.exec(path) ?? [];
+    const [, flag] = /^\/flag\/([^/]+)$/.exec(path) ?? [];
+    if (path === '/cut') await new Promise((resolve) => response.write('x', resolve));
+    if (path === '/cut' || path === '/throw') throw new Error('thrown');
+
+    if (flag) {
+      const context = { targetingKey: new URLSearchParams(query).get('user') ?? undefined };
+      const [{ value }] = await this.flags({ evaluations: [{ key: flag, type: 'boolean', context }] }, client);
+      response.statusCode = value ? 500 : 200;
+    } else if (path === '/hang') {
+      await this.#hang();
+    } else {
+      response.statusCode = Number(status ?? 404);
+    }
+    response.end();
   }
 
   async #openFlags(domain) {

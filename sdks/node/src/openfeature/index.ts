@@ -76,6 +76,8 @@ export class GuardianProvider implements Provider {
     await this.#guardian.refresh();
     const details = this.#evaluate(type, key, fallback, context);
     this.#instance.signals.observe('flags', details.errorCode === undefined);
+    // The client may be of an earlier copy of this package.
+    if (details.variant) (this.#instance as Partial<Instance>).scope?.noteEvaluation(key, details.variant);
     return details;
   }
 

@@ -1,0 +1,45 @@
+/** Ties the evaluations of flags to the request or job that makes them. */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { ChangeHistory } from './history.js';
+import { variantName } from './names.js';
+import type { Variants } from './table.js';
+
+const FLAGS_MAX = 4;
+
+export class VariantScope {
+  readonly #storage = new AsyncLocalStorage<Variants>();
+  #isEnabled = false;
+
+  constructor(
+    private readonly history: ChangeHistory,
+    private readonly hasProvider: () => boolean,
+  ) {}
+
+  /** The record for a call that begins now, or nothing while no flag is watched. */
+  open(now: number): Variants | undefined {
+    if (this.history.watchesAny(now) && this.hasProvider()) {
+      this.#isEnabled = true;
+      return new Map();
+    }
+    // Before Node 24, a storage that was once used slows every promise of the process until it is disabled.
+    if (this.#isEnabled) this.#storage.disable();
+    this.#isEnabled = false;
+    return undefined;
+  }
+
+  run<T>(variants: Variants | undefined, action: () => T): T {
+    return variants ? this.#storage.run(variants, action) : action();
+  }
+
+  /** As `run`, for a handler that the caller of this function will call. */
+  enter(variants: Variants | undefined): void {
+    if (variants) this.#storage.enterWith(variants);
+  }
+
+  noteEvaluation(flag: string, variant: string): void {
+    const variants = this.#storage.getStore();
+    if (!variants || variants.size >= FLAGS_MAX || variants.has(flag)) return;
+    if (this.history.watches(flag, performance.now())) variants.set(flag, variantName(variant));
+  }
+}
