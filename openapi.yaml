@@ -1903,11 +1903,23 @@ paths:
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
         carry over only after an automatic abort, within the window of the first request. Needs format version 4.
         `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
-        changed gets the new copies of that segment, and its author's retry withdraws it.
+        changed gets the new copies of that segment, and its author's retry withdraws it. A retry that ignores more than the
+        first request needs new approvals.
       operationId: retry_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/ChangePath'
+      - name: ignore
+        in: query
+        schema:
+          type: array
+          items: {type: string, examples: [4xx], pattern: '^(errors|hang|4xx|cpu|duration|traffic)$'}
+      - name: ignore_route
+        in: query
+        schema:
+          type: array
+          items: {type: string, examples: [GET /old], maxLength: 160, minLength: 1, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
+          maxItems: 50
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -2849,6 +2861,7 @@ paths:
             Guardian-Report-After-Ms: {$ref: '#/components/headers/Guardian-Report-After-Ms'}
             Guardian-Report-Version: {$ref: '#/components/headers/Guardian-Report-Version'}
             Guardian-Restart: {$ref: '#/components/headers/Guardian-Restart'}
+            Guardian-Routes: {$ref: '#/components/headers/Guardian-Routes'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `quota_exceeded`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
@@ -5513,6 +5526,9 @@ components:
       properties:
         counts: {$ref: '#/components/schemas/CohortCounts', description: 'Its instances, by standing.'}
         environment: {type: string, description: The environment that they read.}
+        failed_route:
+          type: string
+          description: The route for which the change was stopped, as `ignore_routes` takes it.
         keys: {type: array, items: {type: string}, description: The first 5 changed keys that they read.}
         measures:
           type: array
@@ -5521,6 +5537,9 @@ components:
         name:
           type: string
           description: The `service` label, or else the credential; `others` for single instances and small groups.
+        routes_untested:
+          type: boolean
+          description: Whether its cohort counts work, but has only older clients, which report no routes.
         share: {type: integer, format: int32, description: How many of them the present stage takes., minimum: 0}
         signals: {type: array, items: {$ref: '#/components/schemas/Signal'}, description: Its error rates.}
         untested: {type: boolean, description: 'Whether all of them are sick, and none has taken the change.'}
@@ -6700,7 +6719,9 @@ components:
           type: string
           format: date-time
           description: When it last reported, by the clock of this node.
-        measure_fault: {type: string, description: Why a measure or a signal of its last report was dropped.}
+        measure_fault:
+          type: string
+          description: Why a measure, a signal or the routes of its last report were dropped.
         measures: {$ref: '#/components/schemas/Measures', description: What the process has done since its start.}
         needs_restart:
           type: array
@@ -6827,7 +6848,7 @@ components:
 
         Send `health`, `pending`, `reloads_by_restart`, `restart_for`, `sdk`, `signals`, `stopping` and a change's
         `proven_ms` only to a server that has responded with `Guardian-Report-After-Ms`. `crash`, `held_back`,
-        `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`.
+        `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`, and `routes` needs 3.
       required: [boot_id, applied_revision]
       properties:
         applied_revision:
@@ -6923,6 +6944,12 @@ components:
           description: Asks whether the application may restart now for the configs of this revision. `Guardian-Restart` answers.
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
+        routes:
+          oneOf:
+          - $ref: '#/components/schemas/Routes'
+            description: Its routes that may be broken. Without this member, its routes are untested.
+          - type: 'null'
           x-omitempty: true
         sdk:
           type: [string, 'null']
@@ -9719,6 +9746,14 @@ components:
             The measures that decide nothing: `errors`, `hang`, `4xx`, `duration`, `traffic` or `cpu`. Without this member, a
             minimum plan keeps those that it has.
           x-omitempty: true
+        ignore_routes:
+          type: [array, 'null']
+          items: {type: string, maxLength: 160, minLength: 1, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
+          description: |-
+            The routes that may fail or refuse their callers, such as `GET /old`. Without this member, a minimum plan keeps
+            those that it has.
+          maxItems: 50
+          x-omitempty: true
         max_unavailable_percent:
           type: [integer, 'null']
           format: int32
@@ -9764,6 +9799,101 @@ components:
       properties: {skip_unreported: {type: boolean, description: Go on although some members do not report their keys.}}
       additionalProperties: false
       example: {skip_unreported: false}
+    Route:
+      type: object
+      description: What an instance has counted for one route.
+      required: [name, past, last_call_ms]
+      properties:
+        flag:
+          type: [string, 'null']
+          description: 'With `variant`: the item counts only the calls that have evaluated this flag.'
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+          x-omitempty: true
+        last_call_ms:
+          type: integer
+          format: int64
+          description: The time since its last result, in milliseconds.
+          minimum: 0
+        name:
+          type: string
+          description: Such as `POST /checkout`, in at most 160 bytes. `*` stands for all requests.
+          maxLength: 160
+          minLength: 1
+          pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+        past:
+          $ref: '#/components/schemas/RoutePast'
+          description: The results before the run, or until now if there is none.
+        run:
+          oneOf:
+          - {$ref: '#/components/schemas/RouteRun', description: The latest results in a row that are of one kind.}
+          - type: 'null'
+          x-omitempty: true
+        variant:
+          type: [string, 'null']
+          description: The variant that these calls have got, in at most 64 bytes.
+          maxLength: 64
+          minLength: 1
+          pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+          x-omitempty: true
+      additionalProperties: false
+    RoutePast:
+      type: object
+      description: The results of a route in at most 30 minutes.
+      required: [elapsed_ms, successes, redirects, client_errors, failures]
+      properties:
+        client_errors: {type: integer, format: int64, description: Responses from 400 to 499., minimum: 0}
+        elapsed_ms:
+          type: integer
+          format: int64
+          description: The time that the counts cover, in milliseconds.
+          minimum: 0
+        failures:
+          type: integer
+          format: int64
+          description: Responses from 500 on, exceptions, and jobs that have failed.
+          minimum: 0
+        redirects: {type: integer, format: int64, description: Other responses below 400., minimum: 0}
+        successes:
+          type: integer
+          format: int64
+          description: Responses below 300 or with 304, and jobs that have succeeded.
+          minimum: 0
+      additionalProperties: false
+    RouteRun:
+      type: object
+      description: The latest results of a route in a row that are of one kind.
+      required: [kind, results, began_ms, last_ms]
+      properties:
+        began_ms:
+          type: integer
+          format: int64
+          description: The time since the second of them, or since the only one, in milliseconds. The first may have been chance.
+          minimum: 0
+        kind: {$ref: '#/components/schemas/RunKind', description: The result that it repeats.}
+        last_ms:
+          type: integer
+          format: int64
+          description: The time since the last of them, in milliseconds.
+          minimum: 0
+        results: {type: integer, format: int64, description: Their number., minimum: 1}
+      additionalProperties: false
+    Routes:
+      type: object
+      description: The routes that may be broken, and those about which the node has asked. It is empty in a healthy service.
+      properties:
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/Route'}
+          description: One item for each run, and one for a route that was asked for and has none.
+          maxItems: 40
+        unknown:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: The numbers in `Guardian-Routes` for which it has counted no call.
+          maxItems: 16
+      additionalProperties: false
+    RunKind: {type: string, description: The result that a run repeats., enum: [failure, client_error, redirect]}
     RunningVersion:
       type: object
       description: What an instance runs of one config.
@@ -10289,7 +10419,9 @@ components:
         stable_rate: {type: number, format: double, description: The recent rate of the instances outside the cohort.}
         state:
           type: string
-          description: '`passing`, `failing`, `shared` if the stable instances fail too, or `pending` without events.'
+          description: |-
+            `passing`, `failing`, `shared` if the stable instances fail too, `warning` if it is above its limit but that
+            may be chance, or `pending` without events.
     SignalCounts:
       type: object
       description: Numbers of events of one kind. They never fall while the process runs.
@@ -11710,9 +11842,12 @@ components:
       description: When to report again, in milliseconds.
     Guardian-Report-Version:
       schema: {type: [integer, 'null'], format: int32, minimum: 0}
-      description: 'The newest form of a report that the node accepts: 2.'
+      description: 'The newest form of a report that the node accepts: 3.'
     Guardian-Restart: {schema: {type: string}, description: 'For `restart_for`: `now`, or `wait` while others restart.'}
     Guardian-Revision: {schema: {type: integer}, description: The revision of the state in the response}
+    Guardian-Routes:
+      schema: {type: [string, 'null']}
+      description: The numbers of the routes that the next report should list.
     Guardian-Stale-For-Ms:
       schema: {type: integer}
       description: 'For a stale read: milliseconds since this node last heard from a leader'

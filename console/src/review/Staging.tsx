@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { expectation, skipsBakes } from '../rollout/expectation';
-import { cohortText, duration, type Plan } from '../rollout/plan';
+import { cohortText, duration, ignoredText, type Plan } from '../rollout/plan';
 import { Notice } from '../ui/states';
 
 /** `plan` is that of the policy, unless the user has chosen another. */
@@ -11,7 +11,8 @@ export function Staging({ impact, plan }: { impact?: Schemas['Impact']; plan?: P
   const shown = plan ?? demands[0]?.min_plan;
   if (!impact || !shown) return null;
 
-  const { stages, guard_seconds, ignore } = shown;
+  const { stages, guard_seconds } = shown;
+  const ignored = ignoredText(shown);
   const isGuarded = !!guard_seconds && !skipsBakes(shown, impact);
   return (
     <Notice>
@@ -20,7 +21,7 @@ export function Staging({ impact, plan }: { impact?: Schemas['Impact']; plan?: P
         out in stages: {stages.map(cohortText).join(' → ')}. {expectation(shown, impact)}
       </p>
       {isGuarded && <p>A failure during the stages, or in the {duration(guard_seconds)} after them, undoes it.</p>}
-      {!!ignore?.length && <p>The plan ignores {ignore.join(', ')}.</p>}
+      {ignored && <p>The plan ignores {ignored}.</p>}
     </Notice>
   );
 }

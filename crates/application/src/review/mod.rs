@@ -15,6 +15,7 @@ pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
+pub use retry::IntendedEffects;
 pub use visible_alert::{
     RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect,
 };

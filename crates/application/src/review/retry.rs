@@ -11,10 +11,38 @@ use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, ChangeSummary, Preparation, WriteOutcome, summary};
 use domain::{
-    ChangeRequest, ChangeRequestId, ChangeTarget, Command, ConfigId, ConfigWrite, Ending, Operation,
-    Precondition, Rejection, RequestTerms, ReviewRefusal, State, Timestamp, Version,
+    ChangeRequest, ChangeRequestId, ChangeTarget, Command, ConfigId, ConfigWrite, Ending, Measure, Operation,
+    Precondition, Rejection, RequestTerms, ReviewRefusal, RolloutPlan, RouteName, State, Timestamp, Version,
 };
 use std::collections::BTreeSet;
+
+/// What a retry ignores beside what its plan does.
+#[derive(Clone, Debug, Default)]
+pub struct IntendedEffects {
+    pub measures: BTreeSet<Measure>,
+    pub routes: BTreeSet<RouteName>,
+}
+
+impl IntendedEffects {
+    fn added_to(self, plan: Option<RolloutPlan>) -> Result<Option<RolloutPlan>, Error> {
+        if self.measures.is_empty() && self.routes.is_empty() {
+            return Ok(plan);
+        }
+        let Some(mut plan) = plan else {
+            let message = "the request has no plan that could ignore a measure or a route";
+            return Err(Error::Invalid { field: "plan", message: message.into() });
+        };
+
+        // An empty set is not stored.
+        for measure in self.measures {
+            plan.ignore.get_or_insert_default().insert(measure);
+        }
+        for route in self.routes {
+            plan.ignore_routes.get_or_insert_default().insert(route);
+        }
+        Ok(Some(plan))
+    }
+}
 
 impl ChangeRequests {
     /// Makes a new request of the caller, with the content, the plan and the waivers of one that was not applied, or was
@@ -25,6 +53,7 @@ impl ChangeRequests {
         &self,
         ctx: &RequestContext,
         id: &ChangeRequestId,
+        intended: IntendedEffects,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let old = self.get(ctx, id, Freshness::LINEARIZABLE).await?.item.request;
         let now = self.replica.now();
@@ -33,6 +62,7 @@ impl ChangeRequests {
             window: old.window.ahead_of(now),
             replaces: is_replaced.then_some(id.number),
             retries: Some(id.number),
+            plan: intended.added_to(old.terms().plan)?,
             ..old.terms()
         };
         let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };

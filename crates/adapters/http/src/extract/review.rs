@@ -5,16 +5,19 @@ use super::path::{ProjectNameParam, names, params, text};
 use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
 use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::{Code, Problem};
-use application::{ChangeFilter, ChangeRoute, ChangeStates};
+use application::{ChangeFilter, ChangeRoute, ChangeStates, IntendedEffects};
 use axum::extract::FromRequestParts;
+use domain::limits::{IGNORED_ROUTES_MAX, ROUTE_NAME_BYTES_MAX};
 use domain::{
-    AlertId, AlertState, ChangeRequestId, ChangeWindow, ConsumerName, Ending, EnvironmentName, ProjectName,
-    Reason, RequestTerms, RolloutPlan, Timestamp, WebhookId,
+    AlertId, AlertState, ChangeRequestId, ChangeWindow, ConsumerName, Ending, EnvironmentName, Measure,
+    ProjectName, Reason, RequestTerms, RolloutPlan, RouteName, Timestamp, WebhookId,
 };
 use http::request::Parts;
+use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
 use utoipa::IntoParams;
+use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 /// Defines the paths of things that have a number in a project.
 macro_rules! numbered_paths {
@@ -168,6 +171,54 @@ pub(crate) struct AbortQuery {
     #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) now: bool,
+}
+
+/// What a retry ignores beside what its plan does.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct RetryQuery {
+    /// A measure to add to `ignore` of the plan; may be repeated.
+    #[param(required = false, schema_with = measures_schema)]
+    #[serde(deserialize_with = "measures")]
+    ignore: BTreeSet<Measure>,
+    /// A route to add to `ignore_routes` of the plan; may be repeated.
+    #[param(required = false, schema_with = routes_schema)]
+    #[serde(deserialize_with = "routes")]
+    ignore_route: BTreeSet<RouteName>,
+}
+
+impl RetryQuery {
+    pub(crate) fn intended(self) -> IntendedEffects {
+        IntendedEffects { measures: self.ignore, routes: self.ignore_route }
+    }
+}
+
+fn measures_schema() -> Array {
+    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("measure"));
+    ArrayBuilder::new().items(name.examples(["4xx"]).build()).build()
+}
+
+fn routes_schema() -> Array {
+    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("line"));
+    let name = name.min_length(Some(1)).max_length(Some(ROUTE_NAME_BYTES_MAX)).examples(["GET /old"]);
+    ArrayBuilder::new().items(name.build()).max_items(Some(IGNORED_ROUTES_MAX)).build()
+}
+
+fn measures<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Measure>, D::Error> {
+    let unknown = || D::Error::custom(format!("must be one of {}", guardian_api::MEASURES.join(", ")));
+    Vec::<String>::deserialize(deserializer)?
+        .iter()
+        .map(|name| Measure::named(name).ok_or_else(unknown))
+        .collect()
+}
+
+fn routes<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<RouteName>, D::Error> {
+    let refused = |error| D::Error::custom(format!("is refused: {error}"));
+    Vec::<String>::deserialize(deserializer)?
+        .iter()
+        .map(|name| RouteName::parse(name).map_err(refused))
+        .collect()
 }
 
 /// The filter of a list of alerts.

@@ -3,7 +3,7 @@
 use super::changes::{OF_CHANGE, reply};
 use super::outcome::proposed;
 use crate::convert::change_request::change_location;
-use crate::extract::{AbortQuery, ChangeContext, ChangePath, Query};
+use crate::extract::{AbortQuery, ChangeContext, ChangePath, Query, RetryQuery};
 use crate::openapi::{CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
@@ -134,17 +134,19 @@ async fn undo_change(
 /// Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
 /// carry over only after an automatic abort, within the window of the first request. Needs format version 4.
 /// `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
-/// changed gets the new copies of that segment, and its author's retry withdraws it.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/retry", tag = "changes", params(ChangePath),
+/// changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
+/// repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/retry", tag = "changes", params(ChangePath, RetryQuery),
     responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
         headers(("Location" = String, description = "The URL of the new resource"))), RetryRefusals))]
 async fn retry_change(
     State(api): State<Api>,
     change: ChangeContext,
     path: ChangePath,
+    Query(query): Query<RetryQuery>,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.retry(&ctx, &path.id()).await?;
+    let changed = api.app.changes.retry(&ctx, &path.id(), query.intended()).await?;
     let location = change_location(&changed.item);
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }

@@ -213,3 +213,31 @@ async fn an_empty_environment_is_no_difference() {
     let keys: Vec<_> = matrix["items"].as_array().expect("rows").iter().map(|row| &row["key"]).collect();
     assert_eq!(keys, ["own"]);
 }
+
+#[tokio::test]
+async fn a_retry_adds_to_what_its_plan_ignores_if_the_policy_allows_that() {
+    let site = RolloutSite::new().await;
+    site.submit(&[put("prod/own", 2)], with(quick(), "ignore", json!(["cpu"]))).await.is(201);
+    site.submit(&[put("prod/own", 3)], Value::Null).await.is(201);
+    site.submit(&[put("prod/own", 4)], quick()).await.is(201);
+    for number in 1..=3 {
+        site.post(&format!("/changes/{number}/withdraw")).await.is(200);
+    }
+
+    let query = "ignore=4xx&ignore_route=GET%20/a,b&ignore_route=job";
+    let plan = site.post(&format!("/changes/1/retry?{query}")).await.is(201).json()["plan"].take();
+    assert_eq!(plan["ignore"], json!(["4xx", "cpu"]));
+    assert_eq!(plan["ignore_routes"], json!(["GET /a,b", "job"]));
+
+    for bad in ["ignore=memory", "ignore_route=", "ignore_route=a%0Ab"] {
+        site.post(&format!("/changes/1/retry?{bad}")).await.is_problem(400, "invalid_parameter");
+    }
+    let many: Vec<_> = (0..51).map(|number| format!("ignore_route=r{number}")).collect();
+    let refused = site.post(&format!("/changes/1/retry?{}", many.join("&"))).await;
+    assert_says(&refused.is(422).json()["detail"], "at most 50 routes");
+    let refused = site.post("/changes/2/retry?ignore_route=job").await;
+    assert_says(&refused.is_problem(422, "invalid_body")["detail"], "has no plan");
+
+    site.policy(json!({ "approvals": 0, "min_plan": quick() })).await.is(200);
+    site.post("/changes/3/retry?ignore_route=job").await.is_problem(422, "plan_too_loose");
+}
