@@ -9,6 +9,7 @@ mod groups;
 mod locks;
 mod options;
 mod readers;
+mod routes;
 mod running;
 mod stages;
 mod way_back;

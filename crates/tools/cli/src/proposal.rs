@@ -157,6 +157,8 @@ pub struct RequestWait<'a> {
     timeout: Option<Duration>,
     /// When the rollout was last seen in another phase than `waiting`.
     waiting_since: Instant,
+    /// Whether the present hold for a route was explained.
+    has_named_route: bool,
 }
 
 impl<'a> RequestWait<'a> {
@@ -177,6 +179,7 @@ impl<'a> RequestWait<'a> {
             warns_at_start: false,
             timeout,
             waiting_since: Instant::now(),
+            has_named_route: false,
         }
     }
 
@@ -350,6 +353,13 @@ impl<'a> RequestWait<'a> {
         if let Some(view) =
             RolloutView::of(&self.request, &self.invocation.hints).filter(|_| !self.has_ended())
         {
+            // The status would break or cut the option in this sentence, and soon erase it.
+            let hold = view.route_hold();
+            if let Some(sentence) = hold.as_ref().filter(|_| !self.has_named_route) {
+                status.note(sentence);
+            }
+            self.has_named_route = hold.is_some();
+
             let is_stalled = self.waiting_since.elapsed() > EXPLAINED_AFTER;
             let line = view.line(is_stalled);
             status.show(view.state(is_stalled), &line, std::slice::from_ref(&line));

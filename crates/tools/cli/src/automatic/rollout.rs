@@ -76,6 +76,14 @@ impl<'a> AutomaticRollout<'a> {
             destination(&request),
             self.review.emergency_offer()
         ));
+        if let Some((own, running)) = self.review.rollout.plan.as_ref().zip(request.plan.as_ref())
+            && ignores_more(own, running)
+        {
+            self.invocation.hint(&format!(
+                "warning: that plan does not ignore all that this command does. To change that, run `guardian rollout \
+                 abort {id}`, and repeat this command"
+            ));
+        }
         Box::pin(self.follow(request, deferral)).await
     }
 
@@ -156,6 +164,14 @@ impl<'a> AutomaticRollout<'a> {
 fn duplicate(impact: &ImpactBody) -> Option<u64> {
     let warning = impact.warning_details.iter().find(|warning| warning.code == "duplicate_request")?;
     warning.message.split(' ').find_map(|word| word.parse().ok())
+}
+
+fn ignores_more(own: &RolloutPlanBody, running: &RolloutPlanBody) -> bool {
+    [(&own.ignore, &running.ignore), (&own.ignore_routes, &running.ignore_routes)].iter().any(
+        |(own, running)| {
+            own.iter().flatten().any(|name| !running.as_ref().is_some_and(|names| names.contains(name)))
+        },
+    )
 }
 
 /// The number of rollouts that an environment may have, if that limit has caused the refusal.

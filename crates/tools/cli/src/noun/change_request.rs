@@ -3,7 +3,7 @@
 use super::first;
 use super::rollout::{self, FollowArgs, SteeringVerb, wait};
 use super::state_advice::advised;
-use super::undo::{self, UndoArgs};
+use super::undo::{self, RetryArgs, UndoArgs};
 use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
 use crate::output::{
@@ -78,10 +78,10 @@ pub enum ChangeRequestVerb {
     /// Submit the content of an aborted request again, and start it unless it needs an approval
     ///
     /// The new request keeps the plan, the waivers, the reason, and the times that are still ahead. Under an automatic
-    /// policy, the command follows the rollout.
+    /// policy, the command follows the rollout. --ignore and --ignore-route add to what the plan ignores.
     #[command(after_help = "Example: guardian change retry 7 --wait")]
     #[command(mut_arg("wait", |wait| wait.help("Wait for the approvals, and follow the rollout")))]
-    Retry(ApplyArgs),
+    Retry(RetryArgs),
 }
 
 /// The id of a change request.
@@ -126,7 +126,7 @@ pub struct SubmitArgs {
     staging: StagingArgs,
 }
 
-/// `guardian change apply` and `guardian change retry`.
+/// `guardian change apply`, and a part of `guardian change retry`.
 #[derive(Args, Debug)]
 pub struct ApplyArgs {
     #[command(flatten)]

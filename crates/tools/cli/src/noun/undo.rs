@@ -7,7 +7,7 @@ use crate::automatic::{AutomaticRollout, is_due};
 use crate::change::{ChangeArgs, ReviewArgs, WithRollout};
 use crate::invocation::Invocation;
 use crate::readers::{ChangedConfigs, revision_of};
-use crate::staging::RolloutTerms;
+use crate::staging::{IgnoreArgs, RolloutTerms};
 use clap::Args;
 use guardian_client::api::ChangeRequestBody;
 use guardian_toolkit::failure::{Failure, Result};
@@ -20,6 +20,15 @@ pub struct UndoArgs {
     request: IdArg,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
+}
+
+/// `guardian change retry`.
+#[derive(Args, Debug)]
+pub struct RetryArgs {
+    #[command(flatten)]
+    start: ApplyArgs,
+    #[command(flatten)]
+    ignored: IgnoreArgs,
 }
 
 pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
@@ -38,17 +47,19 @@ pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
     invocation.await_readers(review, &changed, printed).await
 }
 
-pub async fn retry(invocation: &Invocation, args: &ApplyArgs) -> Result {
-    let rollout = RolloutTerms { wait_timeout: args.limit.duration(), ..RolloutTerms::default() };
-    let review = ReviewArgs { wait: args.wait, rollout, ..ReviewArgs::default() };
-    invocation
-        .when_unlocked(&review, async || Box::pin(attempt_retry(invocation, args.request, &review)).await)
-        .await
+pub async fn retry(invocation: &Invocation, args: &RetryArgs) -> Result {
+    let rollout = RolloutTerms { wait_timeout: args.start.limit.duration(), ..RolloutTerms::default() };
+    let review = ReviewArgs { wait: args.start.wait, rollout, ..ReviewArgs::default() };
+    invocation.when_unlocked(&review, async || Box::pin(attempt_retry(invocation, args, &review)).await).await
 }
 
-async fn attempt_retry(invocation: &Invocation, old: IdArg, review: &ReviewArgs) -> Result {
+async fn attempt_retry(invocation: &Invocation, args: &RetryArgs, review: &ReviewArgs) -> Result {
+    let old = args.start.request;
+    let IgnoreArgs { ignore, ignore_route } = &args.ignored;
     let send = async |is_dry_run: bool| {
         let call = old.post(invocation, "retry")?.query_if("dry_run", is_dry_run.then_some(true));
+        let call = ignore.iter().fold(call, |call, name| call.query("ignore", name));
+        let call = ignore_route.iter().fold(call, |call, name| call.query("ignore_route", name));
         let made = call.json::<ChangeRequestBody>().await.map_err(Failure::from);
         advised(invocation, old.id, "retry", made).await
     };

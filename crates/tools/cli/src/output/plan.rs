@@ -54,6 +54,10 @@ pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
     facts.extend(checks);
     facts.extend((!aborts.is_empty()).then(|| ("Aborts", aborts.join(", or "))));
     facts.extend(named(plan.ignore.iter().flatten().cloned()).map(|measures| ("Ignores", measures)));
+    // Each has its own line, because a name may contain commas.
+    facts.extend(
+        plan.ignore_routes.iter().flatten().map(|name| ("Ignores", format!("the route {}", inert(name)))),
+    );
     facts.extend(
         (plan.enrolled_only == Some(true)).then(|| ("Cohorts", "only enrolled instances".to_owned())),
     );

@@ -77,6 +77,15 @@ impl<'a> RolloutView<'a> {
         is_unexplained || !matches!(self.rollout.phase.as_str(), "waiting" | "baking")
     }
 
+    /// The sentence of a hold for a route. It differs from others in naming an option that the user may want to copy.
+    pub fn route_hold(self) -> Option<String> {
+        self.is_held_for_route().then(|| self.sentence())
+    }
+
+    fn is_held_for_route(self) -> bool {
+        self.rollout.reason_code.as_deref() == Some("suspicious_route")
+    }
+
     /// The overview, then all measures, signals and checks with their values, and the queries as they were sent.
     pub fn block(self) -> Vec<String> {
         let mut lines = self.overview();
@@ -138,7 +147,14 @@ impl<'a> RolloutView<'a> {
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());
         lines.extend(untested_line(&self.rollout.untested));
+        lines.extend(self.untested_routes());
         lines
+    }
+
+    fn untested_routes(self) -> Option<String> {
+        let groups = self.rollout.groups.iter().filter(|group| group.routes_untested);
+        let places = named(groups.map(|group| format!("{} in {}", group.name, group.environment)))?;
+        Some(format!("Untested: the routes of {places}, whose SDK is too old to report them."))
     }
 
     fn check_lines(self, check: &MetricResultBody) -> Vec<String> {
@@ -172,7 +188,13 @@ impl<'a> RolloutView<'a> {
     /// What the author of an applied change should know. After skipped bakes, the status has said it.
     pub fn summary(self) -> Vec<String> {
         let untested = untested_line(&self.rollout.untested).filter(|_| !self.rollout.skipped_bakes);
-        self.rollout.groups.iter().flat_map(measure_warnings).chain(untested).collect()
+        self.rollout
+            .groups
+            .iter()
+            .flat_map(measure_warnings)
+            .chain(untested)
+            .chain(self.untested_routes())
+            .collect()
     }
 
     /// What the reason of a stop leaves out: the words of the failed instances, and why a check has no data.
@@ -230,7 +252,15 @@ impl<'a> RolloutView<'a> {
     fn sentence(self) -> String {
         let ChangeRequestBody { guard, reason, .. } = self.request;
         let reason = guard.as_ref().map_or(reason, |guard| &guard.reason).as_deref().unwrap_or_default();
-        self.hints.complete(&inert(&self.rollout.detail.replacen(&format!(" ({reason})"), "", 1)))
+        let text = inert(&self.rollout.detail.replacen(&format!(" ({reason})"), "", 1));
+        if !self.is_held_for_route() {
+            return self.hints.complete(&text);
+        }
+
+        // A part of the route's name may look like a command too, and must stay as it is.
+        let verb = if guard.is_some() { "change undo" } else { "rollout abort" };
+        let stop = format!("`guardian {verb} {}` does so now", self.request.id);
+        text.replacen(&stop, &self.hints.complete(&stop), 1)
     }
 
     /// The phase with the time that matters most: a possible abort, or else the end of the bake or of the wait.
@@ -279,8 +309,11 @@ impl<'a> RolloutView<'a> {
         self.rollout.groups.iter().flat_map(|group| group.signals.iter().map(move |signal| (group, signal)))
     }
 
-    /// One failing signal or worse measure. They often have the same cause, and `rollout show` has them all.
+    /// One suspicious route, failing signal or worse measure. They often have the same cause, and `rollout show` has more.
     fn first_symptom(self) -> Option<String> {
+        if self.is_held_for_route() {
+            return Some("a route may be broken".to_owned());
+        }
         let Some((group, signal)) = self.signals().find(|(_, signal)| is_failing(signal)) else {
             return self.rollout.groups.iter().flat_map(worse_measures).next();
         };
@@ -402,6 +435,41 @@ mod tests {
 
         let causes = RolloutView::of(&request, &HintOptions::default()).expect("a rollout").causes();
         assert_eq!(causes, ["web-1 in prod: too small", "web-4 in prod: out of memory"]);
+    }
+
+    #[test]
+    fn untested_routes_are_named_during_and_after_a_rollout() {
+        let mut request = request();
+        request.rollout.as_mut().expect("a rollout").groups[0].routes_untested = true;
+        let hints = HintOptions::default();
+        let view = RolloutView::of(&request, &hints).expect("a rollout");
+
+        let line = "Untested: the routes of web in prod, whose SDK is too old to report them.".to_owned();
+        assert!(view.folded_block().contains(&line));
+        assert_eq!(view.summary(), [line]);
+    }
+
+    #[test]
+    fn an_abort_keeps_the_name_of_its_route() {
+        let name = "GET /(a); `guardian list`: guardian get b\u{202e}";
+        let reason =
+            format!("{name} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed");
+        let mut request = ChangeRequestBody { state: "aborted".to_owned(), ..request() };
+        request.rollout.as_mut().expect("a rollout").detail =
+            format!("The rollout stopped itself ({reason}). Try `guardian change retry 7`.");
+        request.reason = Some(reason.clone());
+        let hints = HintOptions::default();
+        hints.name_project("shop");
+
+        let shown = format!("request 7 was aborted: {}", reason.replace('\u{202e}', r"\u{202e}"));
+        let page = crate::output::rollout_page(&request, "", "", &hints);
+        assert!(page.starts_with(&format!("Change {shown}.\n")), "{page}");
+        assert!(
+            page.contains("\nThe rollout stopped itself. Try `guardian change retry 7 --project shop`.\n"),
+            "{page}"
+        );
+        let verdict = crate::verdict::ending(&request, &hints).expect("a failure");
+        assert_eq!(verdict.message(), format!("change {shown}"));
     }
 
     fn guarded(state: &str) -> ChangeRequestBody {

@@ -31,7 +31,10 @@ pub struct MinPlanArgs {
     /// Let rollouts ignore this measure. Those without a plan of their own then do. May be repeated
     #[arg(long, value_name = "MEASURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(MEASURES))]
     ignore: Vec<String>,
-    /// Take back every earlier --ignore
+    /// Let rollouts ignore this route, such as 'GET /old'. Those without a plan of their own then do. May be repeated
+    #[arg(long, value_name = "NAME")]
+    ignore_route: Vec<String>,
+    /// Take back every earlier --ignore and --ignore-route
     #[arg(long)]
     no_ignore: bool,
     /// File with the whole minimum plan: stages, metric checks and limits
@@ -39,18 +42,22 @@ pub struct MinPlanArgs {
     min_plan: Option<RolloutPlanBody>,
     /// Remove the minimum plan
     #[arg(long, conflicts_with_all = ["min_stages", "min_bake", "min_guard", "max_unavailable", "allow_untested",
-        "no_allow_untested", "ignore", "no_ignore", "min_plan"])]
+        "no_allow_untested", "ignore", "ignore_route", "no_ignore", "min_plan"])]
     no_min_plan: bool,
 }
 
 impl MinPlanArgs {
     /// Changes only the parts of the plan that the options name.
     pub fn edit(&self, plan: &mut Option<RolloutPlanBody>) -> Result {
-        // The server keeps an `ignore` that is left out, and an older server refuses an empty one.
-        let cleared = plan.as_ref().is_some_and(|plan| plan.ignore.is_some()).then(Vec::new);
+        // The server keeps a list of either kind that is left out, and an older server refuses an empty one.
+        let no_measures = plan.as_ref().is_some_and(|plan| plan.ignore.is_some()).then(Vec::new);
+        let no_routes = plan.as_ref().is_some_and(|plan| plan.ignore_routes.is_some()).then(Vec::new);
         let mut base = self.min_plan.clone().or(plan.take()).filter(|_| !self.no_min_plan);
         if let Some(base) = base.as_mut().filter(|base| self.no_ignore || base.ignore.is_none()) {
-            base.ignore = cleared;
+            base.ignore = no_measures;
+        }
+        if let Some(base) = base.as_mut().filter(|base| self.no_ignore || base.ignore_routes.is_none()) {
+            base.ignore_routes = no_routes;
         }
 
         let parts = PlanParts {
@@ -61,6 +68,7 @@ impl MinPlanArgs {
             max_unavailable_percent: self.max_unavailable,
             untested: self.allow_untested.then_some(UntestedBody::Allow),
             ignore: &self.ignore,
+            ignore_routes: &self.ignore_route,
             option: "--min-stages",
         };
         *plan = parts.plan().map_err(Failure::usage)?;

@@ -6,5 +6,5 @@ mod stages;
 mod warnings;
 
 pub use min_plan::MinPlanArgs;
-pub use options::{RolloutTerms, StagingArgs, WaitLimitArg, require_plan};
+pub use options::{IgnoreArgs, RolloutTerms, StagingArgs, WaitLimitArg, require_plan};
 pub use warnings::{readers_of, warn_of_cohorts, warn_of_gaps};

@@ -29,10 +29,8 @@ pub struct StagingArgs {
     /// Let configs that no instance reads pass the stages
     #[arg(long, help_heading = HEADING)]
     allow_untested: bool,
-    /// Do not judge this measure, because the change is meant to affect it. May be repeated
-    #[arg(long, value_name = "MEASURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(MEASURES),
-        help_heading = HEADING)]
-    ignore: Vec<String>,
+    #[command(flatten)]
+    ignored: IgnoreArgs,
     /// File with the plan of the rollout: stages, metric checks and limits
     #[arg(long, value_name = "FILE", value_parser = plan_file, help_heading = HEADING)]
     plan: Option<RolloutPlanBody>,
@@ -42,6 +40,18 @@ pub struct StagingArgs {
     /// Give up waiting after this time. Default: 1m for the readers of a change without stages
     #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
     wait_timeout: Option<u32>,
+}
+
+/// The effects that the author of a change intends.
+#[derive(Args, Clone, Debug)]
+pub struct IgnoreArgs {
+    /// Do not judge this measure, because the change is meant to affect it. May be repeated
+    #[arg(long, value_name = "MEASURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(MEASURES),
+        help_heading = HEADING)]
+    pub ignore: Vec<String>,
+    /// Let this route fail or refuse its callers, such as 'GET /old'. May be repeated
+    #[arg(long, value_name = "NAME", help_heading = HEADING)]
+    pub ignore_route: Vec<String>,
 }
 
 /// The limit of a command that only waits.
@@ -68,8 +78,17 @@ pub struct RolloutTerms {
 
 impl StagingArgs {
     /// The ids of the options that make a change a change request.
-    pub const PROPOSING: [&str; 8] =
-        ["stages", "bake", "guard", "max_unavailable", "allow_untested", "ignore", "plan", "waive"];
+    pub const PROPOSING: [&str; 9] = [
+        "stages",
+        "bake",
+        "guard",
+        "max_unavailable",
+        "allow_untested",
+        "ignore",
+        "ignore_route",
+        "plan",
+        "waive",
+    ];
 
     /// `base` is the plan that applies without `--plan`.
     pub fn terms(self, base: Option<RolloutPlanBody>) -> Result<RolloutTerms, String> {
@@ -78,7 +97,8 @@ impl StagingArgs {
             || self.guard.is_some()
             || self.max_unavailable.is_some()
             || self.allow_untested
-            || !self.ignore.is_empty();
+            || !self.ignored.ignore.is_empty()
+            || !self.ignored.ignore_route.is_empty();
         let has_stages = base.is_some() || self.stages.is_some();
         let may_build_on_policy = base.is_none() && (has_stages || adjusts_plan);
 
@@ -102,7 +122,8 @@ impl StagingArgs {
             guard_seconds: self.guard,
             max_unavailable_percent: self.max_unavailable,
             untested: self.allow_untested.then_some(UntestedBody::Allow),
-            ignore: &self.ignore,
+            ignore: &self.ignored.ignore,
+            ignore_routes: &self.ignored.ignore_route,
             option: "--stages",
         };
         parts.plan()

@@ -116,6 +116,8 @@ pub struct PlanParts<'a> {
     pub untested: Option<UntestedBody>,
     /// They are added to those of `base`.
     pub ignore: &'a [String],
+    /// They are added too.
+    pub ignore_routes: &'a [String],
     /// The name of the option for `stages`.
     pub option: &'static str,
 }
@@ -126,7 +128,8 @@ impl PlanParts<'_> {
         let has_limit = self.guard_seconds.is_some()
             || self.max_unavailable_percent.is_some()
             || self.untested.is_some()
-            || !self.ignore.is_empty();
+            || !self.ignore.is_empty()
+            || !self.ignore_routes.is_empty();
         if self.base.is_none() && self.stages.is_none() && self.bake_seconds.is_none() && !has_limit {
             return Ok(None);
         }
@@ -155,6 +158,9 @@ impl PlanParts<'_> {
         plan.untested = self.untested.or(plan.untested);
         if !self.ignore.is_empty() {
             plan.ignore.get_or_insert_default().extend_from_slice(self.ignore);
+        }
+        if !self.ignore_routes.is_empty() {
+            plan.ignore_routes.get_or_insert_default().extend_from_slice(self.ignore_routes);
         }
         Ok(Some(plan))
     }
