@@ -1,6 +1,7 @@
 //! The readable messages for a chat: one for each revision, with a line for each thing that happened in it.
 
 use super::events::WebhookMessage;
+use crate::cohorts::sentences::names_route;
 use domain::{EnvironmentName, Webhook, WebhookFormat};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -110,7 +111,8 @@ impl WebhookMessage {
             format!("{} ({})", data.project, places.join(", "))
         };
 
-        let texts: Vec<&str> = data.message.iter().chain(&data.reason).map(String::as_str).collect();
+        let texts: Vec<String> =
+            data.message.iter().chain(&data.reason).map(|text| without_markup(text)).collect();
         let quoted = if texts.is_empty() {
             ".".to_owned()
         } else {
@@ -127,7 +129,29 @@ fn configs(events: &[&WebhookMessage]) -> String {
     format!("{} configs ({})", events.len(), shown.join(", "))
 }
 
+/// A route often has `*`, `_` or `:id:`. A chat has no escapes for such markup, but shows none in code. Only a backtick
+/// could end the code, so a letter that looks like one takes its place.
+fn without_markup(text: &str) -> String {
+    if names_route(text) { format!("`{}`", text.replace('`', "\u{2cb}")) } else { text.to_owned() }
+}
+
 /// Escapes the characters with which a chat message makes links and mentions.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_route_can_neither_leave_its_code_nor_make_a_link_or_a_mention() {
+        let told = "failed once with the change. Before, 0 of 9 calls failed";
+        let text = format!("GET /`*a*`/<!channel>/<https://a.example|b> {told}");
+        assert_eq!(
+            escaped(&without_markup(&text)),
+            format!("`GET /\u{2cb}*a*\u{2cb}/&lt;!channel&gt;/&lt;https://a.example|b&gt; {told}`")
+        );
+        assert_eq!(without_markup("raise `limit`"), "raise `limit`");
+    }
 }

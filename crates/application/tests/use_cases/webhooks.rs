@@ -15,7 +15,7 @@ const URL: &str = "https://a.example/hook";
 const OTHER: &str = "https://b.example/hook";
 const DAY: u64 = 24 * 60 * 60;
 
-struct AlwaysLeading;
+pub struct AlwaysLeading;
 
 impl Leadership for AlwaysLeading {
     fn term(&self) -> Option<u64> {

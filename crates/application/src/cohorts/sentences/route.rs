@@ -37,11 +37,24 @@ pub(crate) fn route_past(failed: &FailedRoute) -> String {
     format!("Before, {} of {} calls {verb}", grouped(failed.earlier.bad), grouped(failed.earlier.total))
 }
 
+pub(crate) fn names_route(text: &str) -> bool {
+    text.contains(PAST_MARK)
+}
+
 /// The message of an alert for someone who may not know its route; `None` if it names none. In each, the route comes
 /// after the first colon.
 pub(crate) fn without_route(message: &str) -> Option<String> {
-    let (start, _) = message.split_once(": ").filter(|(_, rest)| rest.contains(PAST_MARK))?;
+    let (start, _) = message.split_once(": ").filter(|(_, rest)| names_route(rest))?;
     Some(format!("{start}; only those who may read its configs see the route"))
+}
+
+/// The option that lets the change pass. If all requests are affected, ignoring `*` would only blame the next route.
+pub(super) fn intent_option(failed: &FailedRoute) -> String {
+    if failed.route.name.is_all_requests() && failed.route.variant.is_none() {
+        format!("--ignore {}", failed.kind.measure().name())
+    } else {
+        ignore_option(&failed.route.name)
+    }
 }
 
 /// The option as a POSIX shell needs it.
@@ -108,6 +121,12 @@ mod tests {
         let expected = "change request 7 was undone; only those who may read its configs see the route";
         assert_eq!(without_route(&message).as_deref(), Some(expected));
         assert_eq!(without_route("change request 7 was undone: 1 instance went silent: web-1"), None);
+    }
+
+    #[test]
+    fn harm_to_all_requests_is_allowed_by_its_measure() {
+        assert_eq!(intent_option(&failed("*", RunKind::Redirect)), "--ignore 4xx");
+        assert_eq!(intent_option(&failed("GET /", RunKind::Redirect)), "--ignore-route 'GET /'");
     }
 
     #[test]

@@ -6,3 +6,4 @@ mod rollouts;
 mod routes;
 mod shop;
 mod staged_changes;
+mod webhooks;
