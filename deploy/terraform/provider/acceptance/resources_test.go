@@ -119,6 +119,18 @@ func TestAPolicyKeepsItsFreezesAndUsesThePlannedVersion(t *testing.T) {
 	w.plan().exits(1, "unknown_field")
 }
 
+func TestAPolicyIgnoresOnlyTheRoutesOfItsResource(t *testing.T) {
+	w := newProject(t)
+	const routes = `, ignore_routes = ["job", "GET /a,<b>"]`
+	w.write(block("policy", "it", `environment = "prod"`, "approvals = 0",
+		`min_plan = jsonencode({ stages = [{ bake_seconds = 5 }]`+routes+` })`))
+	w.converge()
+	w.has("environments/prod/policy", "min_plan.ignore_routes.0", "GET /a,<b>")
+
+	w.edit(routes, "")
+	w.converge()
+}
+
 func TestForceDestroy(t *testing.T) {
 	t.Parallel()
 	w := newWorkspace(t)

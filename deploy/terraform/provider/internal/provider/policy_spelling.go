@@ -49,7 +49,7 @@ func canonicalWeeklyFreezes(text string) (string, error) {
 }
 
 func normalisePlan(plan api.Object) {
-	normalise(plan, planDefaults, "ignore")
+	normalise(plan, planDefaults, "ignore", "ignore_routes")
 	for _, check := range objectsIn(plan["checks"]) {
 		normalise(check, checkDefaults)
 	}

@@ -32,6 +32,8 @@ func TestSpellings(t *testing.T) {
 	check(canonicalPlan, `{"stages": [{"percent": 5}]}`, `{"stages": [{"percent": 6}]}`, false)
 	check(canonicalPlan, `{"timeout_seconds": 600}`, `{}`, true)
 	check(canonicalPlan, `{"signals": false}`, `{}`, false)
+	check(canonicalPlan, `{"ignore_routes": ["job", "GET /a", "job"]}`, `{"ignore_routes": ["GET /a", "job"]}`, true)
+	check(canonicalPlan, `{"ignore_routes": ["job"]}`, `{}`, false)
 	check(canonicalExceptions, `[{"approvals": 0}]`, `[{}]`, false)
 	check(canonicalExceptions, `[{"keys": ["a"]}, {"keys": ["b"]}]`, `[{"keys": ["b"]}, {"keys": ["a"]}]`, false)
 }
