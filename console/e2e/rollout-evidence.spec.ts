@@ -56,10 +56,55 @@ test('a sick instance holds nothing up, and a guard undoes a change that fails l
   await expect(list(page, 'Change requests').getByRole('listitem')).toHaveText([/Undone.*web-1/, /Undone.*Too early/]);
 });
 
+test('a route holds a rollout, is named by its abort, and is ignored by the retry', async ({
+  page,
+  demo,
+  instances,
+}) => {
+  const name = 'GET /<img src=x onerror=alert(1)>/`guardian get`';
+  const { root, config } = await createProject(demo, 'routed');
+  instances.extras.set('web-1', { routes: {} });
+  await instances.start(demo, root, 1);
+  const plan = encodeURIComponent(JSON.stringify({ stages: [{ bake_seconds: 3600 }] }));
+  await demo.api('PUT', `${config}?overwrite=true&propose=true&plan=${plan}`, { content: { items: 20 } });
+  await demo.api('POST', `${root}/changes/1/apply`);
+  await openAs(page, demo, ADMIN, `${root}/changes/1`);
+
+  const past = { elapsed_ms: 900_000, successes: 1828, redirects: 0, client_errors: 0, failures: 2 };
+  const run = { kind: 'failure', results: 14, began_ms: 0, last_ms: 0 };
+  const routes = { items: [{ name, past, last_call_ms: 0, run }] };
+  const told = `${name} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed.`;
+  instances.extras.set('web-1', { routes });
+  await expect(rollout(page).getByRole('heading', { level: 2 })).toContainText('Held for a route');
+  await expect(rollout(page)).toContainText(told);
+
+  // The route alone would abort after 90 seconds. The error rate needs only 20.
+  let bad = 0;
+  instances.extras.set('web-1', {
+    routes,
+    get signals() {
+      bad += 10;
+      return { http: { total: bad, bad } };
+    },
+  });
+  await expect(rollout(page).getByRole('heading', { level: 2 })).toContainText('Stopped in stage 1');
+  await expect(rollout(page)).toContainText(told);
+  await expect(group(page, 'web in prod')).toContainText(`failed route ${name}`);
+  await expect(page.locator('main img')).toHaveCount(0);
+  await expectFitsDarkPhone(page);
+
+  await button(page, 'Retry').click();
+  await page.getByRole('checkbox', { name }).check();
+  await page.getByRole('checkbox', { name: 'errors' }).check();
+  await button(page.getByRole('dialog'), 'Retry').click();
+  await expect(rollout(page)).toContainText(`It ignores errors, the route ${name}.`);
+});
+
 test('an exception frees a key from its policy, and a review names an untested key', async ({ page, demo }) => {
   const { root, editor } = await createProject(demo, 'excepted');
   const policy = `${root}/environments/prod/policy`;
-  const min_plan = { stages: [{ bake_seconds: 5 }], untested: 'allow', min_events: 7, ignore: ['cpu'] };
+  const ignore_routes = ['GET /a, b'];
+  const min_plan = { stages: [{ bake_seconds: 5 }], untested: 'allow', min_events: 7, ignore: ['cpu'], ignore_routes };
   const before = await demo.api('PUT', policy, {
     approvals: 0,
     min_plan,
@@ -70,6 +115,7 @@ test('an exception frees a key from its policy, and a review names an untested k
   await field(page, 'Untested keys').first().selectOption('');
   await page.getByText('When to abort, ignoring cpu').first().click();
   await field(page, 'cpu').first().uncheck();
+  await expect(field(page, 'Ignored routes').first()).toHaveValue('GET /a, b');
   await button(page, 'Add an exception').click();
   await button(page, 'Review').click();
   await expect(page.getByRole('alert')).toContainText('Give each exception keys, prefixes or a schema.');

@@ -35,7 +35,8 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
   const change = id ? changeHref(project, id) : page('changes', { env, state: 'all' });
   const ended = (title: string): Lead => ({ ...lead(title, change, 'Open the request'), hasSequel: true });
   const emergency = count > 1 ? `${count} emergency changes` : 'Emergency change';
-  const harm = 'A service is worse after a change';
+  const isOfRoute = alert.harm?.symptoms.includes('failed_route');
+  const harm = isOfRoute ? 'A route broke after a change' : 'A service is worse after a change';
   const leads: Record<string, Lead> = {
     emergency_change: lead(emergency, page('activity', { env }), 'Check or undo'),
     webhook_disabled: lead(`Webhook ${webhook} is disabled`, page('webhooks', { id: webhook }), 'Repair the webhook'),

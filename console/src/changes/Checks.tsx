@@ -28,16 +28,14 @@ const FAILED: Record<string, string> = {
 /** These checks pass in time, or with an approval. The others need a new change. */
 const WAITING = ['approvals', 'freeze', 'window'];
 
-/** A sentence of the server, with its times in the zone of the browser, and its commands for the shown project. */
+/** Words of the server, with their times in the zone of the browser, and their commands for the shown project. */
 export function Detail({ text }: { text: string }): ReactNode {
   const project = useProjectName();
-  return sentence(text)
-    .split(/(\d{4}-\d\d-\d\dT[\d:.]+Z|`guardian [\w -]+`)/)
-    .map((part, at) => {
-      if (at % 2 === 0) return part;
-      if (part.startsWith('`')) return <code key={at}>{`${part.slice(1, -1)} -p ${project}`}</code>;
-      return isNaN(Date.parse(part)) ? part : <At key={at} time={part} />;
-    });
+  return text.split(/(\d{4}-\d\d-\d\dT[\d:.]+Z|`guardian [\w -]+`)/).map((part, at) => {
+    if (at % 2 === 0) return part;
+    if (part.startsWith('`')) return <code key={at}>{`${part.slice(1, -1)} -p ${project}`}</code>;
+    return isNaN(Date.parse(part)) ? part : <At key={at} time={part} />;
+  });
 }
 
 function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): ReactElement {
@@ -52,7 +50,7 @@ function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): React
       <div>
         {(passed ? NAMES : FAILED)[name] ?? (passed ? 'Another check has passed' : 'Another check has not passed')}
         <small>
-          <Detail text={detail} />
+          <Detail text={sentence(detail)} />
         </small>
         {problem?.errors && <Violations errors={problem.errors} />}
         {problem?.failures && <Failures failures={problem.failures} total={problem.total} />}

@@ -11,6 +11,7 @@ import { changeHref } from '../shell/links';
 import { At, Button, Field } from '../ui/controls';
 import { ask, conclude } from '../ui/dialogs';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+import { IntendedEffects } from './IntendedEffects';
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
 export function undoRequest(change: ChangeRequest): void {
@@ -56,10 +57,12 @@ export function Retry({ change }: { change: ChangeRequest }): ReactElement {
               {not_before ? ', and keeps that time.' : ', which has passed. The new request is applied by hand.'}
             </p>
           )}
+          <IntendedEffects change={change} />
         </>
       ),
-      action: async () => {
-        const { body } = await send(request('post', `${CHANGE}/retry`, { path: pathOf(change) }));
+      action: async ({ all }) => {
+        const call = request('post', `${CHANGE}/retry`, { path: pathOf(change) });
+        const { body } = await send(withQuery(call, { ignore: all('ignore'), ignore_route: all('ignore_route') }));
         const starts = mayStart && body.impact.automatic && body.ready;
         await conclude(starts ? await startOrWithdraw(body) : `The change of #${change.id} is proposed again.`);
         navigate(changeHref(body.project, body.id));

@@ -2,7 +2,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import { useEnvironments, usePolicies, useRead, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
-import { cohortText, duration } from '../rollout/plan';
+import { cohortText, duration, ignoredText } from '../rollout/plan';
 import { At, Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { actorName, counted, sentence } from '../ui/format';
@@ -73,14 +73,15 @@ function WeeklyFreezes({ policy }: Row): ReactNode {
 
 function MinPlan({ policy }: Row): ReactNode {
   if (!policy?.min_plan) return policy && <span className="muted">Optional</span>;
-  const { stages, checks = [], guard_seconds, ignore } = policy.min_plan;
+  const { stages, checks = [], guard_seconds } = policy.min_plan;
+  const ignored = ignoredText(policy.min_plan);
   return (
     <>
       {stages.map(cohortText).join(' → ')}
       {policy.automatic && <small>automatic</small>}
       {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
       {!!guard_seconds && <small>guard {duration(guard_seconds)}</small>}
-      {!!ignore?.length && <small>ignores {ignore.join(', ')}</small>}
+      {ignored && <small>ignores {ignored}</small>}
     </>
   );
 }

@@ -8,6 +8,7 @@ import { counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Notice } from '../ui/states';
 import { Measures } from './Measures';
+import { RouteText } from './RouteText';
 import { Signals } from './Signals';
 
 type Progress = Schemas['Rollout'];
@@ -83,7 +84,7 @@ interface GroupProps extends Drawing {
 }
 
 function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement {
-  const { name, environment, keys, share, counts, untested, signals, measures = [] } = group;
+  const { name, environment, keys, share, counts, untested, signals, measures = [], failed_route } = group;
   return (
     <div className="cohort-group" role="group" aria-label={`${name} in ${environment}`}>
       <div className="cohort">
@@ -96,6 +97,11 @@ function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement
           {untested && <Badge tone="warn">untested: all {hasStopped ? 'were' : 'are'} sick</Badge>}
         </div>
         <Squares counts={counts} scale={scale} hasStopped={hasStopped} />
+        {failed_route && (
+          <div className="row">
+            <Badge tone="bad">failed route</Badge> <RouteText text={failed_route} />
+          </div>
+        )}
       </div>
       <Signals signals={signals} />
       <Measures measures={measures} hasEnded={hasEnded} />

@@ -66,10 +66,10 @@ export function Measures({ measures, hasEnded }: { measures: Measure[]; hasEnded
 
 /** What a passing rollout does not prove, for the top of its page. */
 export function Caveats({ groups = [] }: { groups?: Schemas['CohortGroup'][] }): ReactNode {
-  const caveats = groups.flatMap(({ name, environment, measures = [] }, at) => {
+  const caveats = groups.flatMap(({ name, environment, measures = [], routes_untested }, at) => {
     const warned = harmsText(namesIn(measures, 'warning'));
     const untested = harmsText(namesIn(measures, 'untested'), 'disjunction');
-    if (!warned && !untested) return [];
+    if (!warned && !untested && !routes_untested) return [];
     return (
       <p key={at}>
         <strong>
@@ -78,6 +78,7 @@ export function Caveats({ groups = [] }: { groups?: Schemas['CohortGroup'][] }):
         {warned && ` shows signs of ${warned}, which cannot stop this rollout.`}
         {untested &&
           `${warned && ' It'} is not tested for ${untested}: it has too little work, or nothing to compare with.`}
+        {routes_untested && `${(warned || untested) && ' It'} has untested routes: its SDK is too old to report them.`}
       </p>
     );
   });

@@ -1,6 +1,6 @@
 // The form of a plan. An input changes only its own field, so whatever is not edited stays exactly as it is.
 import { useState, type ReactElement } from 'react';
-import { Button, Checkbox, Field, Select } from '../ui/controls';
+import { Button, Checkbox, Field, Select, TextArea } from '../ui/controls';
 import { counted, listed } from '../ui/format';
 import { MEASURES } from './measure';
 import {
@@ -11,6 +11,7 @@ import {
   TIMEOUT_SECONDS,
   UNAVAILABLE_PERCENT,
   duration,
+  ignoredText,
   isEveryone,
   labelsOf,
   labelsText,
@@ -180,6 +181,19 @@ function IgnoreFields({ value, onChange }: Props<string[]>): ReactElement {
   );
 }
 
+/** As for the measures, an empty list is sent as such. A name may contain commas, and begin or end with a space. */
+function IgnoredRoutes({ value, onChange }: Props<string[]>): ReactElement {
+  return (
+    <TextArea
+      label="Ignored routes"
+      hint="Routes that may fail or refuse their callers, one on each line, such as GET /old."
+      rows={2}
+      defaultValue={value.join('\n')}
+      onChange={({ target }) => onChange(target.value.split('\n').filter((line) => line.trim()))}
+    />
+  );
+}
+
 /** `cohorts` are the numbers of instances that the stages would have now. */
 export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { cohorts?: number[] }): ReactElement {
   const { stages, checks = [] } = plan;
@@ -223,7 +237,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
       <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
         <summary>
           When to abort{checks.length > 0 && `, with ${counted(checks.length, 'metric check')}`}
-          {!!plan.ignore?.length && `, ignoring ${plan.ignore.join(', ')}`}
+          {ignoredText(plan) && `, ignoring ${ignoredText(plan)}`}
         </summary>
         <div className="plan">
           <div className="filters explained">
@@ -267,6 +281,10 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
             />
           </div>
           <IgnoreFields value={plan.ignore ?? []} onChange={(ignore) => onChange({ ...plan, ignore })} />
+          <IgnoredRoutes
+            value={plan.ignore_routes ?? []}
+            onChange={(ignore_routes) => onChange({ ...plan, ignore_routes })}
+          />
           {checks.map((check, at) => (
             <div key={`${moves} ${at}`} className="panel plan-check" role="group" aria-label={`Metric check ${at + 1}`}>
               <CheckFields value={check} onChange={(next) => onChange({ ...plan, checks: checks.with(at, next) })} />

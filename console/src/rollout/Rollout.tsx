@@ -12,6 +12,8 @@ import { Caveats } from './Measures';
 import { Metrics } from './Metrics';
 import { NextSteps, Quote } from './NextSteps';
 import { duration, limitsText, type Plan } from './plan';
+import { splitAtRoute } from './route';
+import { RouteText } from './RouteText';
 import { Stages } from './Stages';
 import { ReturnNow, Steering } from './Steering';
 import { Untested } from './Untested';
@@ -68,7 +70,7 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
       text: `${actor} ${state === 'aborted' ? 'aborted' : 'ended'} the rollout after ${took}.`,
     };
   }
-  const held = HELD[rollout.phase];
+  const held = rollout.reason_code === 'suspicious_route' ? 'Held for a route' : HELD[rollout.phase];
   return {
     tone: held ? 'warn' : 'accent',
     icon: held ? 'pause' : 'rollout',
@@ -93,7 +95,9 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
           <h2 aria-live="polite">{title}</h2>
           {rollout && (
             <p className="verdict">
-              <Detail text={rollout.detail} />
+              {splitAtRoute(rollout.detail).map((part, at) =>
+                at % 2 === 0 ? <Detail key={at} text={part} /> : <RouteText key={at} text={part} />,
+              )}
             </p>
           )}
           {text && <p className="muted">{text}</p>}

@@ -65,11 +65,16 @@ export function boundsText({ min, max }: MetricCheck): string {
     .join(' and ');
 }
 
+/** The measures and routes that a plan ignores, such as "cpu, the route GET /old". */
+export function ignoredText({ ignore, ignore_routes }: Plan): string {
+  return [...(ignore ?? []), ...(ignore_routes ?? []).map((name) => `the route ${name}`)].join(', ');
+}
+
 /** When a rollout aborts by itself. */
 export function limitsText(plan: Plan): string {
   const failures = plan.abort_after_failures ?? FAILURES;
   const who = failures === 1 ? 'a healthy instance rejects it or fails' : `${failures} instances fail`;
-  const signals = plan.signals === false ? '' : ' a measure gets worse,';
+  const signals = plan.signals === false ? '' : ' a route breaks, a measure gets worse,';
   const checks = plan.checks?.length ? ' a check fails three times in a row,' : '';
   const timeout = duration(plan.timeout_seconds ?? TIMEOUT_SECONDS);
   const enrolled = plan.enrolled_only ? ' Only enrolled instances take part.' : '';
@@ -77,7 +82,7 @@ export function limitsText(plan: Plan): string {
   const events = plan.min_events
     ? ` A stage needs ${counted(plan.min_events, 'event')} in each group with signals.`
     : '';
-  const ignored = plan.ignore?.length ? ` It ignores these measures: ${plan.ignore.join(', ')}.` : '';
+  const ignored = ignoredText(plan) && ` It ignores ${ignoredText(plan)}.`;
   return `It aborts by itself if ${who},${signals}${checks} or a stage waits for ${timeout}.${ignored}${pace}${events}${enrolled}`;
 }
 
@@ -100,6 +105,7 @@ export function planLines(plan: Plan): string[] {
     ...(plan.untested ? [`untested keys: ${plan.untested}`] : []),
     ...(plan.signals === false ? ['signals are not judged'] : []),
     ...(plan.ignore?.length ? [`ignored measures: ${plan.ignore.toSorted().join(', ')}`] : []),
+    ...(plan.ignore_routes ?? []).toSorted().map((name) => `ignored route: ${name}`),
     ...(plan.min_events ? [`fewest events of a stage: ${plan.min_events}`] : []),
   ];
 }
