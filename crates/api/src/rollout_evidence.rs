@@ -39,7 +39,8 @@ pub struct CohortGroupBody {
 pub struct SignalBody {
     /// The name under which the instances count.
     pub name: String,
-    /// `passing`, `failing`, `shared` if the stable instances fail too, or `pending` without events.
+    /// `passing`, `failing`, `shared` if the stable instances fail too, `warning` if it is above its limit but that
+    /// may be chance, or `pending` without events.
     pub state: String,
     /// The events of the cohort in this stage.
     pub events: u64,

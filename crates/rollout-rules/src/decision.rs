@@ -43,6 +43,8 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
     let long_lived = survey.instances().filter(|instance| has_ended_long_life(instance, moment));
     memory.instances.long_lived.extend(long_lived.map(ClassifiedInstance::tag));
+    let crashed = survey.instances().filter(|instance| instance.membership.has_crashed_before);
+    memory.instances.crashed_before.extend(crashed.map(ClassifiedInstance::tag));
     if !moment.rules.admits_by_name() {
         memory.record_health_outside_cohort(&survey);
     }

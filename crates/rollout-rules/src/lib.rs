@@ -85,10 +85,10 @@ pub use judging::{
 pub use memory::RolloutMemory;
 pub use observations::{
     CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS,
-    EndKind, EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport,
-    InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, NewerGuards, Observations, PacedChanges,
-    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, RoutePast, RouteReport,
-    RouteReports, RouteRun, StoppedChange, WorkCounters, WorkHistory, WorkSample, routes_ignored_in,
+    EndKind, EnvironmentReports, IgnoredRoutes, InstanceHealth, InstanceHistory, InstanceIdentity,
+    InstanceReport, InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, NewerGuards,
+    Observations, PacedChanges, ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment,
+    RoutePast, RouteReport, RouteReports, RouteRun, StoppedChange, WorkCounters, WorkHistory, WorkSample,
 };
 pub use planted::RolloutFault;
 pub use rule_set::RuleSet;

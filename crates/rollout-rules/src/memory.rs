@@ -110,7 +110,9 @@ impl RolloutMemory {
 
         let mut judgements = Vec::new();
         for group in &survey.groups {
-            let mut memory = known.remove(&group.tag).unwrap_or_else(|| GroupMemory::new(group, moment));
+            let mut memory = known
+                .remove(&group.tag)
+                .unwrap_or_else(|| GroupMemory::new(group, moment).continue_from_pool(group, known.values()));
             judgements.push(memory.judge(group, moment));
             self.groups.insert(group.tag, memory);
         }

@@ -73,6 +73,18 @@ faults! {
     ExitsUnbounded,
     /// Shared errors last until the timeout.
     SharedFailureIgnored,
+    /// A short outage of all instances aborts the last stage or the guard.
+    OutageBlamed,
+    /// The crashes of an instance count although it crashed without the change too.
+    OwnCrashesCounted,
+    /// A signal is shown as passing although it is above its limit.
+    StageRateHidden,
+    /// One slow moment of the stable instances excuses a slow cohort.
+    SlowdownForgotten,
+    /// A service that leaves its pool takes the present error rate for its earlier one.
+    PooledPastForgotten,
+    /// An instance loses its place although it may have restarted at a node that is not heard.
+    UnheardRestartReplaced,
     /// A route that only fails does not count.
     FailedRouteIgnored,
     /// A route that only refuses or redirects does not count.
@@ -83,6 +95,20 @@ faults! {
     NoHoldForRoutes,
     /// A route counts as broken although it fails on the stable instances too.
     StableRoutesIgnored,
+    /// A run counts although it began before the change.
+    EarlierRunCounted,
+    /// The run of one instance counts although the route works on the others.
+    NoRouteMajority,
+    /// One earlier result shows that a route used to work.
+    ShortPastTrusted,
+    /// A run aborts the rollout however short its time is.
+    ShortRunAborts,
+    /// Refusals abort the rollout although no better responses are missing.
+    NoMissingResponses,
+    /// A route counts although the plan ignores it.
+    IgnoredRouteJudged,
+    /// The abort for an error rate does not name the broken route.
+    RouteUnnamed,
 }
 
 #[cfg(feature = "testing")]

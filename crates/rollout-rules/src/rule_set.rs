@@ -107,6 +107,31 @@ impl RuleSet {
         self.is_since(ROUTE_FORMAT_VERSION)
     }
 
+    pub(crate) fn waits_out_simultaneous_failure(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::OutageBlamed)
+    }
+
+    pub(crate) fn excuses_own_crashes(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::OwnCrashesCounted)
+    }
+
+    pub(crate) fn shows_stage_rate(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::StageRateHidden)
+    }
+
+    pub(crate) fn lets_duration_settle(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::SlowdownForgotten)
+    }
+
+    pub(crate) fn keeps_pooled_past(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::PooledPastForgotten)
+    }
+
+    /// Whether every client keeps its place while it may have restarted at a node that is not heard.
+    pub(crate) fn expects_unheard_restarts(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::UnheardRestartReplaced)
+    }
+
     /// An undo or a rollback is judged only by errors and hangs, because the earlier configs may well be slower or
     /// stricter.
     pub(crate) fn judges(self, measure: Measure) -> bool {
@@ -218,6 +243,34 @@ impl RuleSet {
 
     pub(crate) fn compares_routes_with_stable(self) -> bool {
         self.is_free_of(RolloutFault::StableRoutesIgnored)
+    }
+
+    pub(crate) fn needs_run_after_change(self) -> bool {
+        self.is_free_of(RolloutFault::EarlierRunCounted)
+    }
+
+    pub(crate) fn needs_route_majority(self) -> bool {
+        self.is_free_of(RolloutFault::NoRouteMajority)
+    }
+
+    pub(crate) fn needs_route_past(self) -> bool {
+        self.is_free_of(RolloutFault::ShortPastTrusted)
+    }
+
+    pub(crate) fn needs_lasting_run(self) -> bool {
+        self.is_free_of(RolloutFault::ShortRunAborts)
+    }
+
+    pub(crate) fn needs_missing_responses(self) -> bool {
+        self.is_free_of(RolloutFault::NoMissingResponses)
+    }
+
+    pub(crate) fn ignores_routes_of_plan(self) -> bool {
+        self.is_free_of(RolloutFault::IgnoredRouteJudged)
+    }
+
+    pub(crate) fn names_route(self) -> bool {
+        self.is_free_of(RolloutFault::RouteUnnamed)
     }
 
     pub(crate) fn needs_proof_of_health(self) -> bool {

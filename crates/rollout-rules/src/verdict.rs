@@ -28,6 +28,8 @@ pub enum AbortReason {
     ErrorRate { group: String, signal: Box<SignalResult> },
     /// See the rule `shared_failure`.
     SharedFailure { group: String, signal: Box<SignalResult> },
+    /// See the rule `simultaneous_failure`.
+    SimultaneousFailure { group: String, signal: Box<SignalResult> },
     /// See the rules `confirmed_measure` and `hang_explains`.
     WorseMeasure { group: String, result: Box<MeasureResult>, cohort: NameSample<InstanceName> },
     /// See the rule `failed_route`.
@@ -116,6 +118,8 @@ pub enum Obstacle {
     SharedErrors { group: String, signal: LabelName },
     /// As `SharedErrors`, and they began with the change. See the rule `shared_failure`.
     SharedFailure { group: String, signal: LabelName },
+    /// See the rule `simultaneous_failure`.
+    SimultaneousFailure { group: String, signal: LabelName },
     /// See the rule `confirmed_measure`.
     WorseMeasure { group: String, measure: Measure },
     /// See the rule `suspicious_route`.
@@ -221,7 +225,7 @@ impl AbortReason {
             Self::FailedInstances(_) => StopCode::DuplicateId,
             Self::ErrorRate { signal, .. } => code_of(Measure::of_signal(&signal.name)),
             Self::WorseMeasure { result, .. } => code_of(result.measure),
-            Self::SharedFailure { .. } => StopCode::SharedFailure,
+            Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => StopCode::SharedFailure,
             Self::FailedRoute { .. } => StopCode::FailedRoute,
             Self::ExplainedByRoute { reason, .. } => reason.code(),
             Self::RepeatedExits(_) => StopCode::RepeatedExits,
@@ -282,7 +286,7 @@ impl Obstacle {
             Self::OverdueReports(_) => "overdue_reports",
             Self::SuspiciousSignal { .. } => "suspicious_signal",
             Self::SharedErrors { .. } => "shared_errors",
-            Self::SharedFailure { .. } => "shared_failure",
+            Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => "shared_failure",
             Self::WorseMeasure { .. } => "worse_measure",
             Self::SuspiciousRoute { .. } => "suspicious_route",
             Self::AwaitingWork { .. } => "awaiting_work",

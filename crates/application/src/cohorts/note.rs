@@ -101,7 +101,10 @@ impl StageNote {
                 check.query = check.query.chars().take(400).chain(['…']).collect();
             }
             let is_good = |signal: &SignalResult| {
-                matches!(signal.verdict, SignalVerdict::Passing | SignalVerdict::Pending)
+                matches!(
+                    signal.verdict,
+                    SignalVerdict::Passing | SignalVerdict::Pending | SignalVerdict::Warning
+                )
             };
             for signal in self.signals.values_mut().flatten().filter(|signal| is_good(signal)) {
                 signal.history.clear();

@@ -10,10 +10,8 @@ use crate::fleet::locked;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use async_trait::async_trait;
-use domain::{
-    ChangeRequest, ChangeRequestId, EnvironmentId, Rejection, Revision, RouteName, State, Timestamp,
-};
-use rollout_rules::{Blocker, NewerGuards, RefusedStep, RolloutMoment, count, routes_ignored_in};
+use domain::{ChangeRequest, ChangeRequestId, EnvironmentId, Rejection, Revision, State, Timestamp};
+use rollout_rules::{Blocker, IgnoredRoutes, NewerGuards, RefusedStep, RolloutMoment, count};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
@@ -148,7 +146,7 @@ impl RolloutJob {
         };
         moment.is_automatic = request.is_rolling() && view.state.is_automatic(request, moment.wall_time);
         let ignored_routes = routes_ignored_near(request, &view.state, moment.wall_time);
-        moment.routes_ignored_nearby = Some(&ignored_routes);
+        moment.routes_ignored_nearby = &ignored_routes;
 
         let has_led_for = self.track_leadership(time);
         let newer_guards = self.newer_guards(&view.state, request);
@@ -218,12 +216,12 @@ impl RolloutJob {
     }
 }
 
-fn routes_ignored_near(request: &ChangeRequest, state: &State, now: Timestamp) -> BTreeSet<RouteName> {
+fn routes_ignored_near(request: &ChangeRequest, state: &State, now: Timestamp) -> Vec<IgnoredRoutes> {
     let ids = request
         .environments
         .iter()
         .map(|name| EnvironmentId { project: request.id.project.clone(), name: name.clone() });
-    ids.flat_map(|id| routes_ignored_in(state, &id, now)).cloned().collect()
+    ids.flat_map(|id| IgnoredRoutes::of(state, &id, now)).collect()
 }
 
 fn applied_at(request: &ChangeRequest) -> Option<Revision> {

@@ -1,7 +1,7 @@
 //! Keeps the alert `shared_failure` open while a rollout is held for that reason. The end of the rollout also resolves it.
 
 use domain::{AlertCommand, State};
-use rollout_rules::{HoldReason, Obstacle, RolloutMoment, StageVerdict, StageWait, SteadyTime};
+use rollout_rules::{HoldReason, Obstacle, RolloutMoment, StageVerdict, SteadyTime};
 use std::time::Duration;
 
 /// Another obstacle may hide the failure for a moment, and a new leader must first count events.
@@ -21,19 +21,19 @@ impl SharedFailureAlert {
         state: &State,
         moment: &RolloutMoment<'_>,
     ) -> Option<AlertCommand> {
-        let is_present = matches!(
-            verdict,
-            StageVerdict::Hold(HoldReason::Waiting(StageWait {
-                obstacle: Obstacle::SharedFailure { .. },
-                ..
-            }))
-        );
+        let obstacle = match verdict {
+            StageVerdict::Hold(HoldReason::Waiting(wait)) => Some(&wait.obstacle),
+            _ => None,
+        };
+        let is_simultaneous = matches!(obstacle, Some(Obstacle::SimultaneousFailure { .. }));
+        let is_present = is_simultaneous || matches!(obstacle, Some(Obstacle::SharedFailure { .. }));
         if is_present {
             self.seen_at = Some(moment.now);
         }
         let absent_for = moment.now.since(*self.seen_at.get_or_insert(moment.now));
 
         let cause = match state.shared_failure_alert(&moment.request.id) {
+            None if is_simultaneous => moment.request.simultaneous_failure_cause(),
             None if is_present && moment.request.has_measure_rules() => moment.request.shared_failure_cause(),
             Some(alert) if absent_for >= RESOLVED_AFTER => alert.cause.clone(),
             _ => return None,

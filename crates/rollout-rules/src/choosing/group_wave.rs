@@ -154,6 +154,7 @@ fn admission_order(
     let random_rank = Rollout::rank(moment.rollout.revision, instance.name());
     (
         instance.membership.unhealthy,
+        instance.membership.has_crashed_before,
         workload,
         has_other_candidate,
         Reverse(recency),

@@ -11,11 +11,11 @@ use super::routes::RouteMemory;
 use super::signals::{SignalMemory, add_earlier_rates};
 use super::{progress, restart_limits, unheard_node, work};
 use crate::observations::RolloutMoment;
-use crate::survey::ServiceGroup;
+use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::thresholds::measures::SHOWN_EVENTS_MIN;
 use crate::time::SteadyTime;
 use RuleCondition::{Always, UnlessFailed, UnlessSuspicious, WithoutObjection};
-use domain::{GroupBaseline, Measure, MeasureResult, MeasureVerdict, SignalResult, SignalVerdict};
+use domain::{CohortTag, GroupBaseline, Measure, MeasureResult, MeasureVerdict, SignalResult, SignalVerdict};
 
 /// The rules run from top to bottom. The verdict is the gravest one that they find, in the order of [`GroupVerdict`]. Of
 /// equally grave ones the first counts, and a service group passes if no rule objects.
@@ -25,7 +25,7 @@ const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     (Always, |_, facts| unheard_node::judge(facts)),
     // `unexplained_crashes` and `outage`, which only hold the stage.
     (Always, |_, facts| facts.unusual.crashes.judge()),
-    // `failed_signal`, `suspicious_signal` and `shared_failure`.
+    // `failed_signal`, `suspicious_signal`, `shared_failure` and `simultaneous_failure`.
     (Always, |memory, facts| memory.signals.judge(facts, &memory.baseline.signals)),
     // `worse_measure` and `confirmed_measure`. They see the end of the bake before the rules below move it.
     (Always, |memory, facts| memory.measures.judge(facts, memory.bake.end())),
@@ -79,6 +79,8 @@ pub(crate) struct GroupMemory {
     bake: BakeMemory,
     exits: ExitMemory,
     idle: IdleMemory,
+    /// If it is a pool: its part of the cohort.
+    pooled: Vec<CohortTag>,
 }
 
 impl GroupMemory {
@@ -101,7 +103,24 @@ impl GroupMemory {
             bake: BakeMemory::new(moment.now),
             exits: ExitMemory::default(),
             idle: IdleMemory::default(),
+            pooled: Vec::new(),
         }
+    }
+
+    /// Rule `pooled_past`: a single instance of the cohort that gets company keeps the earlier error rates of its pool.
+    /// The new instances show no past, and the change may be harming them already.
+    pub(crate) fn continue_from_pool<'a>(
+        mut self,
+        group: &ServiceGroup,
+        mut known: impl Iterator<Item = &'a Self>,
+    ) -> Self {
+        let had_instance =
+            |other: &&Self| group.in_cohort().any(|instance| other.pooled.contains(&instance.tag()));
+        if let Some(pool) = known.find(had_instance) {
+            self.baseline.signals.clone_from(&pool.baseline.signals);
+            self.signals.continue_from(&pool.signals);
+        }
+        self
     }
 
     pub(crate) fn begin_stage(&mut self, now: SteadyTime) {
@@ -144,6 +163,9 @@ impl GroupMemory {
         self.update_baseline(group, moment);
         let facts = GroupFacts::new(group, &self.baseline, self.bake.has_unusual_ends(), moment);
         self.idle.observe(&facts);
+        if group.is_pool && moment.rules.keeps_pooled_past() {
+            self.pooled = group.in_cohort().map(ClassifiedInstance::tag).collect();
+        }
 
         let mut found = RuleFinding::NOTHING;
         for (condition, rule) in GROUP_RULES {

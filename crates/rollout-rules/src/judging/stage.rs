@@ -180,7 +180,9 @@ fn hang_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Abo
         .groups
         .iter()
         .filter(|group| matches!(group.verdict, GroupVerdict::Failed(_)) || group.failures.count > 0);
-    failed.find_map(|group| group.hang.clone()).filter(|_| CONSEQUENCES.contains(&reason.code()))
+    let is_consequence =
+        CONSEQUENCES.contains(&reason.code()) || matches!(reason, AbortReason::SimultaneousFailure { .. });
+    failed.find_map(|group| group.hang.clone()).filter(|_| is_consequence)
 }
 
 /// Rule `route_explains`: a large route that breaks raises the rates of its whole service. If they abort the rollout
@@ -190,7 +192,7 @@ fn route_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Ab
         .groups
         .iter()
         .find(|group| matches!(&group.verdict, GroupVerdict::Failed(own) if own == reason))?;
-    let route = failed.route.clone()?;
+    let route = failed.route.clone().filter(|_| evidence.moment.rules.names_route())?;
     route.explains(reason.code()).then(|| AbortReason::ExplainedByRoute {
         reason: Box::new(reason.clone()),
         group: failed.group.name.clone(),
@@ -210,7 +212,10 @@ fn wait_for_groups(evidence: &StageEvidence<'_>) -> Option<StageWait> {
         }
     }
     suspicions.sort_by_key(|obstacle| {
-        (!matches!(obstacle, Obstacle::SharedFailure { .. }), obstacle.has_own_limit())
+        (
+            !matches!(obstacle, Obstacle::SharedFailure { .. } | Obstacle::SimultaneousFailure { .. }),
+            obstacle.has_own_limit(),
+        )
     });
     others.sort_by_key(|obstacle| (obstacle.has_own_limit(), obstacle.needs_admission()));
 

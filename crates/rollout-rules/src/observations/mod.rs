@@ -13,7 +13,8 @@ mod work_history;
 mod work_sample;
 
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
-pub use ignored_routes::routes_ignored_in;
+pub use ignored_routes::IgnoredRoutes;
+pub(crate) use ignored_routes::is_variant_of_any_route;
 pub use input::{
     CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, RefusedStep,
 };

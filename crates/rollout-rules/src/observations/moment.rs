@@ -1,13 +1,12 @@
 //! A rollout or its guard at one moment: its replicated state, and the time.
 
+use super::ignored_routes::IgnoredRoutes;
 use crate::rule_set::RuleSet;
 use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};
 use domain::{
-    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, RouteName,
-    Timestamp,
+    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, Timestamp,
 };
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug)]
@@ -18,8 +17,8 @@ pub struct RolloutMoment<'a> {
     pub(crate) rules: RuleSet,
     /// See [`domain::State::is_automatic`]. Only the leader sets it, because only decisions depend on it.
     pub is_automatic: bool,
-    /// See [`routes_ignored_in`](super::routes_ignored_in). Only the leader sets it too.
-    pub routes_ignored_nearby: Option<&'a BTreeSet<RouteName>>,
+    /// By the other changes in its environments. Only the leader sets it too.
+    pub routes_ignored_nearby: &'a [IgnoredRoutes],
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -47,7 +46,7 @@ impl<'a> RolloutMoment<'a> {
             rollout,
             rules,
             is_automatic: false,
-            routes_ignored_nearby: None,
+            routes_ignored_nearby: &[],
             now,
             wall_time,
             stage_began: now - elapsed(began, wall_time),

@@ -18,6 +18,7 @@ pub(super) struct GroupOutline {
     pub(super) name: String,
     pub(super) keys: Vec<ConfigKey>,
     pub(super) has_several_services: bool,
+    pub(super) is_pool: bool,
     /// Indexes into the readers, in ascending order.
     pub(super) readers: Vec<usize>,
 }
@@ -122,6 +123,7 @@ fn outline(
         name: if let Some([ServiceKey::Label(only)]) = pooled_services { (*only).to_owned() } else { name },
         keys: keys.iter().take(KEYS_SHOWN_MAX).copied().cloned().collect(),
         has_several_services: service.is_none() && pooled_services.is_none_or(has_label),
+        is_pool: service.is_none(),
         readers,
     }
 }

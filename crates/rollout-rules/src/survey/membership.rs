@@ -1,6 +1,7 @@
 //! Whether an instance is in the cohort, and whether it was already unhealthy before it got the candidate.
 
 use super::health::symptom;
+use super::own_crashes::has_crashed_before;
 use super::pace::InstancePace;
 use crate::observations::{InstanceHistory, RolloutMoment};
 use crate::thresholds::instances::{CATCH_UP_TIME, PROMPT_INSTANCES_MAX, REPORT_WAIT_MAX, ROUND_TRIP_TIME};
@@ -20,6 +21,8 @@ pub(crate) struct CohortMembership {
     pub(crate) unhealthy: Option<Sickness>,
     /// Whether it is busy with an earlier change, and may yet turn out healthy or stuck.
     pub(crate) is_catching_up: bool,
+    /// Whether it has crashed lately without the candidate. See the rule `own_crashes`.
+    pub(crate) has_crashed_before: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -35,6 +38,8 @@ pub(crate) struct InstanceMemory {
     former: BTreeMap<CohortTag, FormerPlace>,
     /// Those whose service is known to be no job.
     pub(crate) long_lived: BTreeSet<CohortTag>,
+    /// The nodes keep only the last few processes, so further crashes would hide the one without the candidate.
+    pub(crate) crashed_before: BTreeSet<CohortTag>,
 }
 
 impl CohortMembership {
@@ -77,6 +82,8 @@ impl CohortMembership {
             unhealthy: unhealthy
                 .filter(|cause| *cause == Sickness::Silent || moment.rules.excuses_already_unhealthy()),
             is_catching_up: (is_behind || pace.is_returning) && unhealthy.is_none(),
+            has_crashed_before: memory.crashed_before.contains(&instance.tag)
+                || has_crashed_before(instance, admitted, moment),
         }
     }
 }

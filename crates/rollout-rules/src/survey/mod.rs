@@ -11,6 +11,7 @@ mod instance;
 mod jobs;
 mod membership;
 mod other_changes;
+mod own_crashes;
 mod pace;
 mod places;
 mod readership;

@@ -4,7 +4,7 @@
 use super::instance::{ClassifiedInstance, CohortRole};
 use super::service_group::ServiceGroup;
 use crate::observations::RolloutMoment;
-use crate::thresholds::instances::CRASH_LOOP_PAUSE_MAX;
+use crate::thresholds::instances::{CRASH_LOOP_PAUSE_MAX, OVERDUE};
 use crate::thresholds::restarts::SUCCESSOR_AGE_MAX;
 use crate::thresholds::stages::PLACE_KEPT_FOR;
 use domain::PlanStage;
@@ -134,9 +134,12 @@ fn keeps_place(
         // A replacement would only take the failure further.
         true
     } else if instance.has_shut_down() {
-        // An older client may have returned to a node that is cut off now, and would keep the candidate there.
+        // It may have returned to a node that is cut off now, and have the candidate there. An older client would stay at
+        // that node. Any other moves on, and reports before it is overdue.
         let unobserved = if instance.report().is_older_client() {
             moment.now.since(instance.history.known_until)
+        } else if moment.rules.expects_unheard_restarts() {
+            moment.now.since(instance.history.known_until).min(OVERDUE)
         } else {
             Duration::ZERO
         };

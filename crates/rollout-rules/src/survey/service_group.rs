@@ -2,6 +2,7 @@
 
 use super::grouping::GroupOutline;
 use super::instance::{ClassifiedInstance, CohortRole};
+use super::own_crashes::excuse_own_crashes;
 use crate::observations::RolloutMoment;
 use crate::rule_set::RuleSet;
 use crate::thresholds::instances::OVERDUE;
@@ -9,6 +10,7 @@ use crate::time::SteadyTime;
 use domain::{CohortTag, ConfigKey, EnvironmentName, PlanStage};
 
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct ServiceGroup {
     pub tag: CohortTag,
     pub name: String,
@@ -23,6 +25,7 @@ pub struct ServiceGroup {
     pub has_tried_candidate: bool,
     /// Whether it is a pool of different services, whose instances need not behave alike.
     pub(crate) has_several_services: bool,
+    pub(crate) is_pool: bool,
     /// Instances that began later do not raise its share yet: they may replace others whose shutdown is not known here.
     counted_until: SteadyTime,
     pub(super) rules: RuleSet,
@@ -37,6 +40,8 @@ impl ServiceGroup {
         mut instances: Vec<ClassifiedInstance>,
         moment: &RolloutMoment<'_>,
     ) -> Self {
+        excuse_own_crashes(&mut instances);
+
         let has_healthy = instances.iter().any(|instance| {
             let is_being_replaced = instance.is_in_cohort() && instance.silent_for() < OVERDUE;
             instance.is_healthy_by_itself() && (!instance.is_gone || is_being_replaced)
@@ -59,6 +64,7 @@ impl ServiceGroup {
                 .iter()
                 .any(|instance| instance.history.has_tried(moment.candidate())),
             has_several_services: outline.has_several_services,
+            is_pool: outline.is_pool,
             counted_until: known_until.max(moment.rollout_began()),
             rules: moment.rules,
             instances,

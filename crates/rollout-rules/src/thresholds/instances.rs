@@ -41,3 +41,6 @@ pub(crate) const RUNNING_JOB_MARGIN: Duration = Duration::from_secs(2);
 /// The first run of a job may have begun this long before the rollout. An older service that has ended only with the
 /// change may be its victim.
 pub(crate) const FIRST_RUN_LEAD: Duration = Duration::from_secs(10);
+
+/// A crash this long before a rollout may be the first of a series. Older ones only raise the usual restart rate.
+pub(crate) const OWN_CRASH_LEAD: Duration = Duration::from_mins(10);

@@ -62,3 +62,12 @@ pub(crate) const ONSET_TIME: Duration = Duration::from_secs(30);
 /// [`RISE_MARGIN`].
 pub(crate) const RISE_FACTOR: f64 = 1.5;
 pub(crate) const RISE_MARGIN: f64 = 0.01;
+
+/// An instance has begun to fail once it has had so many bad events more than the limit allows. Fewer are often chance.
+pub(crate) const ONSET_BAD_EVENTS: f64 = 3.0;
+/// For that, the limit is at least this. With one close to the usual rate, healthy instances would often seem to fail.
+pub(crate) const ONSET_RATE_MIN: f64 = 0.05;
+/// Failures that show within this time have begun at one moment. Instances need different times to count those events.
+pub(crate) const ONE_MOMENT: Duration = Duration::from_secs(20);
+/// An instance without any event for this long says nothing about a failure.
+pub(crate) const WITNESS_IDLE_MAX: Duration = Duration::from_secs(30);

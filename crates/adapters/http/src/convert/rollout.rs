@@ -231,6 +231,7 @@ fn signal_body(signal: &SignalResult) -> SignalBody {
         SignalVerdict::Passing => "passing",
         SignalVerdict::Failing => "failing",
         SignalVerdict::Shared => "shared",
+        SignalVerdict::Warning => "warning",
     };
     SignalBody {
         name: signal.name.to_string(),

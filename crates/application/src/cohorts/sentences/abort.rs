@@ -2,7 +2,7 @@
 
 use super::measure::{harm, values};
 use super::obstacle::awaited;
-use super::route::{broken_route, ignore_option};
+use super::route::{broken_route, ignore_option, intent_option};
 use super::words::{instances, listed};
 use domain::{Measure, SignalResult};
 use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment};
@@ -24,6 +24,12 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
                 error_rates(group, signal)
             )
         }
+        AbortReason::SimultaneousFailure { group, signal } => {
+            format!(
+                "most instances began to fail at one moment, and did not recover; {}",
+                error_rates(group, signal)
+            )
+        }
         AbortReason::WorseMeasure { group, result, cohort } => format!(
             "{} in group {group}; {}; if that is intended, use --ignore {}; the cohort was {}",
             harm(result.measure),
@@ -32,7 +38,7 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
             listed(cohort)
         ),
         AbortReason::FailedRoute { group, route } => {
-            let option = ignore_option(&route.route.name);
+            let option = intent_option(route);
             format!("{}. That was in group {group}; if it is intended, use {option}", broken_route(route))
         }
         AbortReason::ExplainedByRoute { reason, route, .. } => format!(

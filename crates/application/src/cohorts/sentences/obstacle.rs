@@ -1,7 +1,7 @@
 //! What a stage waits for, and what a person can do about it.
 
 use super::measure::harm;
-use super::route::{ignore_option, route_run};
+use super::route::{broken_route, intent_option};
 use super::words::{command, instances, listed};
 use domain::CheckName;
 use rollout_rules::{CHECK_FAILURES_MAX, CheckObstacle, EmptyCohort, Obstacle, RolloutMoment, StageWait};
@@ -18,14 +18,15 @@ pub(super) fn awaited(wait: &StageWait) -> String {
         Obstacle::OverdueReports(names) => instances(names, "to report again"),
         Obstacle::SuspiciousSignal { group, signal }
         | Obstacle::SharedErrors { group, signal }
-        | Obstacle::SharedFailure { group, signal } => {
+        | Obstacle::SharedFailure { group, signal }
+        | Obstacle::SimultaneousFailure { group, signal } => {
             format!("the error rate of signal {signal} in group {group} to fall")
         }
         Obstacle::WorseMeasure { group, measure } => {
             format!("the cohort of group {group} to recover, where {}", harm(*measure))
         }
         Obstacle::SuspiciousRoute { group, route } => {
-            format!("a route of group {group} to work again: {}", route_run(route, true))
+            format!("a route of group {group} to work again: {}", broken_route(route))
         }
         Obstacle::AwaitingWork { group } => {
             format!("the cohort of group {group} to finish some work with the change")
@@ -84,6 +85,10 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
             "The stable instances began to fail too when the cohort took the change. If that goes on, Guardian takes \
              the change back by itself; {stop} does so now."
         ),
+        Obstacle::SimultaneousFailure { .. } => format!(
+            "Most instances began to fail at one moment, so this may be an outage of something that they share. If it \
+             goes on, Guardian takes the change back by itself; {stop} does so now."
+        ),
         Obstacle::WorseMeasure { measure, .. } => format!(
             "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
              the change again with --ignore {}.",
@@ -92,7 +97,7 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
         Obstacle::SuspiciousRoute { route, .. } => format!(
             "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
              the change again with {}.",
-            ignore_option(&route.route.name)
+            intent_option(route)
         ),
         Obstacle::AwaitingWork { .. } => {
             "If too little comes, the stage passes, and its measures are shown as untested.".to_owned()

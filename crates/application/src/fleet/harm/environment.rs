@@ -15,7 +15,7 @@ use domain::{
     Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, ConfigKey, EnvironmentId, KeyFilter, State,
     Timestamp,
 };
-use rollout_rules::{InstanceHistory, SteadyTime, routes_ignored_in};
+use rollout_rules::{IgnoredRoutes, InstanceHistory, SteadyTime};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -103,7 +103,7 @@ impl WatchedEnvironment {
         let requests = EnvironmentRequests { state: &view.state, environment: &self.id };
         let readers: Vec<_> = self.groups.values().map(|group| group.reads.clone()).collect();
         let stores_routes = view.state.header().active_version >= ROUTE_FORMAT_VERSION;
-        let ignored_routes = stores_routes.then(|| routes_ignored_in(&view.state, &self.id, now));
+        let ignored_routes = stores_routes.then(|| IgnoredRoutes::of(&view.state, &self.id, now));
 
         let mut text = None;
         for (tag, group) in self.groups.iter_mut().filter(|(_, group)| !group.changes.is_empty()) {

@@ -3,8 +3,8 @@
 use super::group::{ChangeContact, HarmRound, RecentChange, WatchedGroup};
 use super::symptoms::RecentWork;
 use super::timeline::{SPANS, WATCHED_FOR};
-use domain::{FailedRoute, HarmSymptom, Measure, Revision, RouteName};
-use rollout_rules::{RouteSuspicion, SteadyTime};
+use domain::{FailedRoute, HarmSymptom, Measure, Revision};
+use rollout_rules::{IgnoredRoutes, RouteSuspicion, SteadyTime};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ impl WatchedGroup {
         &self,
         round: HarmRound,
         reported: Revision,
-        ignored_routes: Option<&[&RouteName]>,
+        ignored_routes: Option<&[IgnoredRoutes]>,
     ) -> Option<HarmFinding> {
         let oldest = self.changes.first()?.before.at;
         let spans = SPANS.into_iter().filter(|span| round.at - *span >= oldest);
@@ -106,7 +106,7 @@ impl WatchedGroup {
     fn harm_to_route(
         &self,
         change: &RecentChange,
-        ignored: &[&RouteName],
+        ignored: &[IgnoredRoutes],
     ) -> Option<(HarmSymptom, SteadyTime)> {
         let broken = self.suspicious_route(change, ignored).filter(|suspicion| suspicion.is_certain)?;
         let is_in_time =
@@ -118,15 +118,17 @@ impl WatchedGroup {
         &self,
         symptom: &HarmSymptom,
         change: &RecentChange,
-        ignored: &[&RouteName],
+        ignored: &[IgnoredRoutes],
     ) -> Option<FailedRoute> {
         let failed = self.suspicious_route(change, ignored)?.failed;
         failed.explains(symptom.code()).then_some(failed)
     }
 
-    fn suspicious_route(&self, change: &RecentChange, ignored: &[&RouteName]) -> Option<RouteSuspicion> {
+    fn suspicious_route(&self, change: &RecentChange, ignored: &[IgnoredRoutes]) -> Option<RouteSuspicion> {
+        let applies =
+            |ignored: &&IgnoredRoutes| ignored.reach(&self.reads) || change.contact != ChangeContact::Read;
         self.routes.suspicious_since(change.before.at, |route, kind| {
-            !ignored.contains(&&route.name)
+            !ignored.iter().filter(applies).any(|ignored| ignored.cover(route))
                 && (route.variant.is_none() || change.contact == ChangeContact::Read)
                 && !self.changes.iter().any(|other| other.excuses(kind.measure(), change))
         })

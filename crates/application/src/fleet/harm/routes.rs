@@ -7,6 +7,9 @@ use rollout_rules::{
 };
 use std::sync::Arc;
 
+/// A route without a call for this long shows neither harm nor recovery. Nobody may get a bad variant any more.
+const IDLE_AFTER_MS: u64 = 60_000;
+
 /// The latest reports of the instances that run the stable configs, with their times.
 #[derive(Default)]
 pub(super) struct GroupRoutes(Vec<(Arc<InstanceReport>, SteadyTime)>);
@@ -37,7 +40,7 @@ impl GroupRoutes {
         gravest_route(&witnesses.collect::<Vec<_>>(), None, is_judged)
     }
 
-    /// Whether the route still has its run; `None` if no instance lists it. The nodes go on asking about a route for a
+    /// Whether the route still has its run; `None` if no instance lists recent calls. The nodes go on asking about a route for a
     /// while, so that a recovery shows as an answer without a run.
     pub(super) fn has_run(&self, failed: &FailedRoute) -> Option<bool> {
         let items = self
@@ -45,7 +48,7 @@ impl GroupRoutes {
             .iter()
             .filter_map(|(report, _)| report.vitals.routes.as_deref())
             .flat_map(|routes| &routes.items);
-        let answers = items.filter(|item| item.route == failed.route);
+        let answers = items.filter(|item| item.route == failed.route && item.last_call_ms < IDLE_AFTER_MS);
         answers.map(|item| item.run_of(failed.kind).is_some_and(|run| run.results > 1)).max()
     }
 }

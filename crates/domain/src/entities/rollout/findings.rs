@@ -159,6 +159,8 @@ pub enum SignalVerdict {
     Failing,
     /// The stable instances are above their earlier rate too.
     Shared,
+    /// It is above its limit, but that may be chance. Only requests from format version 6 have this verdict.
+    Warning,
 }
 
 /// One measurement of a signal or a check.

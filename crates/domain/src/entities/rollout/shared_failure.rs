@@ -1,4 +1,4 @@
-//! The alert about a rollout whose stable instances fail together with its cohort. The leader opens it.
+//! The alert about a rollout whose instances fail together, as in an outage. The leader opens it.
 
 use super::events::RolloutStep;
 use crate::{
@@ -12,6 +12,16 @@ impl ChangeRequest {
         let message = format!(
             "since the rollout of change request {number} began, instances fail both with the change and without it; \
              the change may harm something that they share"
+        );
+        self.alert_cause(AlertKind::SharedFailure, message)
+    }
+
+    /// The same alert where no stable instance is left.
+    pub fn simultaneous_failure_cause(&self) -> AlertCause {
+        let number = self.id.number;
+        let message = format!(
+            "instances that ran change request {number} well began to fail at one moment; something that they share \
+             may be out, or the change may harm it"
         );
         self.alert_cause(AlertKind::SharedFailure, message)
     }

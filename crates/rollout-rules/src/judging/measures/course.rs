@@ -3,7 +3,7 @@
 use super::comparison::WorkComparison;
 use crate::observations::{RolloutMoment, WorkSample};
 use crate::survey::needs_stable_instances;
-use crate::thresholds::measures::{CONFIRMATION_TIME, UNBROKEN_HARM_TIME};
+use crate::thresholds::measures::{CONFIRMATION_TIME, UNBROKEN_HARM_TIME, WINDOW};
 use crate::time::SteadyTime;
 use domain::{Measure, MeasurePoint, MeasureResult, MeasureVerdict, MetricValue};
 use std::time::Duration;
@@ -17,6 +17,7 @@ const SHOWN_STEPS: f64 = 1e3;
 pub(super) struct MeasureCourse {
     pub(super) result: MeasureResult,
     worse_since: Option<SteadyTime>,
+    last_worse: SteadyTime,
     has_events_for_abort: bool,
     /// The verdict of the last stage that could give one.
     earlier_verdict: Option<MeasureVerdict>,
@@ -37,6 +38,7 @@ impl MeasureCourse {
                 history: Vec::new(),
             },
             worse_since: None,
+            last_worse: SteadyTime::START,
             has_events_for_abort: false,
             earlier_verdict: None,
             next_point: SteadyTime::START,
@@ -57,8 +59,13 @@ impl MeasureCourse {
         moment: &RolloutMoment<'_>,
     ) {
         let is_worse = verdict == MeasureVerdict::Worse;
-        self.worse_since = is_worse.then(|| self.worse_since.unwrap_or(moment.now));
-        self.has_events_for_abort = comparison.may_abort();
+        if is_worse {
+            self.worse_since.get_or_insert(moment.now);
+            self.last_worse = moment.now;
+        } else if !self.is_unsettled(verdict, moment) {
+            self.worse_since = None;
+        }
+        self.has_events_for_abort = is_worse && comparison.may_abort();
 
         let measure = self.result.measure;
         let shown = |sample: &WorkSample| {
@@ -73,6 +80,15 @@ impl MeasureCourse {
         if moment.now >= self.next_point && self.result.cohort.or(self.result.stable).is_some() {
             self.add_point(is_worse, moment);
         }
+    }
+
+    /// Rule `settled_duration`: a cohort that stays slow is excused only once the stable instances have been slow for a
+    /// whole window. Where some requests are quick and some slow, the median of a few jumps.
+    fn is_unsettled(&self, verdict: MeasureVerdict, moment: &RolloutMoment<'_>) -> bool {
+        self.result.measure == Measure::Duration
+            && verdict == MeasureVerdict::Warning
+            && moment.now.since(self.last_worse) <= WINDOW
+            && moment.rules.lets_duration_settle()
     }
 
     /// Rule `confirmed_measure`: a measure that is worse at the end of the bake holds the stage, and aborts it 120

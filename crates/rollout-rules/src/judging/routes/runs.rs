@@ -3,6 +3,7 @@
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
 use crate::observations::{RouteReport, RouteReports, RouteRun, chance_of_run};
+use crate::rule_set::RuleSet;
 use crate::thresholds::routes::{
     ABORT_CHANCE, ABORT_RESULTS_MIN, ABORT_RUN_TIME, MISSING_RESPONSES_MIN, PAST_RESULTS_MIN,
     SUSPICION_CHANCE,
@@ -57,19 +58,35 @@ pub fn gravest_route(
     let cohort_size = witnesses.iter().filter(|witness| witness.changed_at.is_some()).count();
 
     let mut suspicions = Vec::new();
-    for (route, answers) in listed {
+    for (route, answers) in &listed {
         let may_have_calls = cohort_size.saturating_sub(unknown.get(&route.number()).copied().unwrap_or(0));
         let kinds: BTreeSet<_> = answers.iter().filter_map(|answer| Some(answer.report.run?.kind)).collect();
         for kind in kinds.into_iter().filter(|kind| is_judged(route, *kind)) {
-            let answers = one_for_each_instance(&answers, kind);
+            let answers = one_for_each_instance(answers, kind);
             suspicions.extend(weigh(route, kind, &answers, may_have_calls, judged_since));
         }
     }
+
+    suspicions.retain(|suspicion| !is_variant_in_outage(suspicion, &listed));
 
     // A variant says more than its route. If many routes are broken, `*` has the most results, and says that.
     suspicions.into_iter().max_by_key(|RouteSuspicion { failed, is_certain, .. }| {
         (*is_certain, failed.route.variant.is_some(), failed.results, !failed.route.name.is_all_requests())
     })
+}
+
+/// Stable instances do not count the variants of a candidate, so they show an outage only by the route itself.
+fn is_variant_in_outage(
+    suspicion: &RouteSuspicion,
+    listed: &BTreeMap<&RouteId, Vec<RouteAnswer<'_>>>,
+) -> bool {
+    let FailedRoute { route: own, kind, .. } = &suspicion.failed;
+    let is_its_route =
+        |route: &RouteId| route.variant.is_none() && (route.name == own.name || own.name.is_all_requests());
+    own.variant.is_some()
+        && listed.iter().any(|(route, answers)| {
+            is_its_route(route) && is_shared(&one_for_each_instance(answers, *kind), *kind, suspicion.began)
+        })
 }
 
 /// A route with two runs is listed twice.
@@ -88,27 +105,37 @@ fn weigh(
     may_have_calls: usize,
     judged_since: Option<SteadyTime>,
 ) -> Option<RouteSuspicion> {
+    let rules = RuleSet::newest();
     let runs: Vec<_> =
         answers.iter().filter_map(|answer| Some((*answer, answer.run_since_change(kind)?))).collect();
     let began = runs.iter().map(|(answer, run)| answer.time_of(run.began_ms)).min()?;
     let last = runs.iter().map(|(answer, run)| answer.time_of(run.last_ms)).max()?;
-    if !is_usual_in_cohort(answers, runs.len(), may_have_calls, began) || is_shared(answers, kind, began) {
+    let is_usual = |with_run| {
+        is_usual_in_cohort(answers, with_run, may_have_calls, began) || !rules.needs_route_majority()
+    };
+    if !is_usual(runs.len()) || is_shared(answers, kind, began) {
         return None;
     }
 
-    let earlier = earlier_results(answers, kind)?;
+    let earlier = earlier_results(answers, kind, rules)?;
     let results = runs.iter().map(|(_, run)| run.results).fold(0, u64::saturating_add);
     let chance = chance_of_run(earlier, results);
     if chance >= SUSPICION_CHANCE {
         return None;
     }
 
+    // Sooner or later, the last result of a healthy instance is a usual error. That must not complete the majority.
+    let by_chance = usize::from(runs.iter().any(|(_, run)| run.results == 1));
+
     // Rule `failed_route`: runs abort the rollout once they are long, very unlikely, and have lasted.
     let lasted = last.since(judged_since.map_or(began, |since| since.max(began)));
     let is_certain = results >= ABORT_RESULTS_MIN
+        && is_usual(runs.len() - by_chance)
         && chance < ABORT_CHANCE
-        && lasted >= ABORT_RUN_TIME
-        && (kind == RunKind::Failure || missing_responses(&runs) >= MISSING_RESPONSES_MIN);
+        && (lasted >= ABORT_RUN_TIME || !rules.needs_lasting_run())
+        && (kind == RunKind::Failure
+            || missing_responses(&runs) >= MISSING_RESPONSES_MIN
+            || !rules.needs_missing_responses());
     Some(RouteSuspicion {
         failed: FailedRoute { route: route.clone(), kind, results, earlier },
         began,
@@ -143,7 +170,7 @@ fn is_shared(answers: &[RouteAnswer<'_>], kind: RunKind, began: SteadyTime) -> b
 
 /// Rule `route_past`: the pasts of all instances add up, and must have five results. A run that the change cannot have
 /// caused is a part of the past.
-fn earlier_results(answers: &[RouteAnswer<'_>], kind: RunKind) -> Option<EventCounts> {
+fn earlier_results(answers: &[RouteAnswer<'_>], kind: RunKind, rules: RuleSet) -> Option<EventCounts> {
     let mut sum = EventCounts::default();
     for answer in answers {
         let past = answer.report.past.counts_of(kind);
@@ -153,7 +180,9 @@ fn earlier_results(answers: &[RouteAnswer<'_>], kind: RunKind) -> Option<EventCo
         sum.total = sum.total.saturating_add(past.total).saturating_add(results);
         sum.bad = sum.bad.saturating_add(past.bad).saturating_add(bad);
     }
-    (sum.total >= PAST_RESULTS_MIN && sum.bad < sum.total).then_some(sum)
+
+    let is_known = sum.total >= PAST_RESULTS_MIN || !rules.needs_route_past();
+    (is_known && sum.bad < sum.total).then_some(sum)
 }
 
 /// Rule `refused_route`: refusals and redirects abort only if, at the earlier rate, eight better responses are missing.

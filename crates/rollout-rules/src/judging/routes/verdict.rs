@@ -3,7 +3,7 @@
 use super::runs::{RouteWitness, gravest_route};
 use crate::judging::group_facts::GroupFacts;
 use crate::judging::group_verdict::RuleFinding;
-use crate::observations::RolloutMoment;
+use crate::observations::{IgnoredRoutes, RolloutMoment, is_variant_of_any_route};
 use crate::survey::ClassifiedInstance;
 use crate::thresholds::instances::OVERDUE;
 use crate::thresholds::routes::{ABORT_RUN_TIME, HOLD_TIME_MAX};
@@ -35,8 +35,12 @@ impl RouteMemory {
             group.instances.iter().filter_map(|instance| witness(instance, moment)).collect();
         let stops = group.instances.iter().filter_map(|instance| instance.other_changes.last_stop);
         let judged_since = stops.map(|stop| stop.recovered_at).max();
+        let reaches_group = |ignored: &&IgnoredRoutes| {
+            group.in_cohort().any(|instance| ignored.reach(&instance.report().reads))
+        };
+        let ignored: Vec<_> = moment.routes_ignored_nearby.iter().filter(reaches_group).collect();
         let Some(suspicion) =
-            gravest_route(&witnesses, judged_since, |route, kind| is_judged(route, kind, moment))
+            gravest_route(&witnesses, judged_since, |route, kind| is_judged(route, kind, &ignored, moment))
         else {
             return RuleFinding::NOTHING;
         };
@@ -73,21 +77,29 @@ fn witness<'a>(instance: &'a ClassifiedInstance, moment: &RolloutMoment<'_>) -> 
     // The admission was recorded on the wall clock of a leader, so the first report of the candidate corrects it.
     let took = instance.history.attempts_of(moment.candidate()).map(|attempt| attempt.took);
     let changed_at = instance.membership.admitted.map(|admitted| took.fold(admitted, SteadyTime::min));
+    let changed_at =
+        changed_at.map(|at| if moment.rules.needs_run_after_change() { at } else { SteadyTime::START });
     Some(RouteWitness { routes, reported_at: instance.process().last_report, changed_at })
 }
 
-/// Rule `ignored_route`: a plan can ignore a route with its variants, and then also ignores refusals under `*`. A variant
-/// is judged only by the rollout of its flag.
-fn is_judged(route: &RouteId, kind: RunKind, moment: &RolloutMoment<'_>) -> bool {
+/// Rule `ignored_route`: a plan can ignore a route with its variants, and then also ignores refusals and variants under
+/// `*`. A variant is judged only by the rollout of its flag.
+fn is_judged(
+    route: &RouteId,
+    kind: RunKind,
+    by_others: &[&IgnoredRoutes],
+    moment: &RolloutMoment<'_>,
+) -> bool {
     let is_of_change = route.variant.as_ref().is_none_or(|variant| {
         moment.rules.judges_variants()
             && moment.request.changed_layers().any(|layer| layer.key == variant.flag)
     });
-    let is_intended_by_others = moment.routes_ignored_nearby.is_some_and(|names| names.contains(&route.name));
+    let is_intended = moment.plan.ignores_run(&route.name, kind)
+        || (moment.plan.ignore_routes.is_some() && is_variant_of_any_route(route))
+        || by_others.iter().any(|ignored| ignored.cover(route));
 
     is_of_change
         && moment.judges(kind.measure())
         && moment.rules.judges_run(kind)
-        && !moment.plan.ignores_run(&route.name, kind)
-        && !is_intended_by_others
+        && !(is_intended && moment.rules.ignores_routes_of_plan())
 }

@@ -42,6 +42,10 @@ impl SignalMemory {
         self.signals.values().map(SignalWindows::result)
     }
 
+    pub(crate) fn continue_from(&mut self, pool: &Self) {
+        self.onset = pool.onset;
+    }
+
     pub(crate) fn begin_stage(&mut self) {
         self.signals.values_mut().for_each(SignalWindows::begin_stage);
     }
@@ -85,10 +89,13 @@ impl SignalMemory {
     }
 
     fn failure(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<AbortReason> {
-        if let Some(failed) = self.judged(moment).find(|signal| signal.has_failed()) {
-            return Some(AbortReason::ErrorRate {
-                group: group.name.clone(),
-                signal: Box::new(failed.result().clone()),
+        if let Some(failed) = self.judged(moment).find(|signal| signal.has_failed(moment)) {
+            let group = group.name.clone();
+            let signal = Box::new(failed.result().clone());
+            return Some(if failed.is_simultaneous() {
+                AbortReason::SimultaneousFailure { group, signal }
+            } else {
+                AbortReason::ErrorRate { group, signal }
             });
         }
 
@@ -104,7 +111,9 @@ impl SignalMemory {
         let group = group.name.clone();
         let signal = result.name.clone();
 
-        Some(if result.verdict == SignalVerdict::Failing {
+        Some(if self.signals.get(&signal).is_some_and(SignalWindows::is_simultaneous) {
+            Obstacle::SimultaneousFailure { group, signal }
+        } else if result.verdict == SignalVerdict::Failing {
             Obstacle::SuspiciousSignal { group, signal }
         } else if self.shared_abort_time(moment).is_some() {
             Obstacle::SharedFailure { group, signal }
@@ -115,7 +124,7 @@ impl SignalMemory {
 
     fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
         self.judged(moment)
-            .filter_map(SignalWindows::earliest_abort)
+            .filter_map(|signal| signal.earliest_abort(moment))
             .chain(self.shared_abort_time(moment))
             .min()
     }
@@ -162,7 +171,7 @@ impl SignalMemory {
                 .signals
                 .entry(name)
                 .or_insert_with_key(|name| SignalWindows::new(name.clone(), moment.now));
-            signal.add(instance.tag(), runs_change, InstanceEvents { counts, own_earlier_rate });
+            signal.add(instance, runs_change, InstanceEvents { counts, own_earlier_rate }, moment);
             has_news = true;
         }
         has_news

@@ -6,6 +6,7 @@
 //!
 //! - `rates` demands a likelihood ratio against chance, and limits the weight of any one instance.
 //! - `windows` demands that the errors last, and compares with the stable instances as well as with the past.
+//! - `simultaneous` gives an outage time to end where no stable instance is left to show it.
 //!
 //! `counting` turns the counters of the reports into events, and `earlier` measures the past.
 
@@ -20,6 +21,7 @@ mod counting;
 mod earlier;
 mod rates;
 mod shared;
+mod simultaneous;
 mod windows;
 
 pub(super) use counting::SignalMemory;

@@ -96,6 +96,10 @@ impl EventSum {
         }
     }
 
+    pub(super) fn negated(self) -> Self {
+        Self { total: -self.total, bad: -self.bad, bad_at_own_rates: -self.bad_at_own_rates }
+    }
+
     pub(super) fn rate(self) -> f64 {
         self.bad / self.total.max(1.0)
     }

@@ -7,7 +7,7 @@ use crate::thresholds::measures::VERDICT_EVENTS;
 use crate::thresholds::signals::{ONSET_TIME, RISE_FACTOR, RISE_MARGIN};
 use crate::time::SteadyTime;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct SharedOnset {
     /// `None` before the first look at the service group.
     was_rising_before: Option<bool>,

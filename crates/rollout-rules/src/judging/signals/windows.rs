@@ -1,9 +1,11 @@
 //! One signal of one service group, judged over its last windows of time.
 
 use super::rates::{EventSum, InstanceEvents, ReferenceRates};
+use super::simultaneous::FailureOnsets;
+use crate::judging::measures::confirmation_time;
 use crate::judging::recent_values::push_recent;
 use crate::observations::RolloutMoment;
-use crate::survey::count;
+use crate::survey::{ClassifiedInstance, count};
 use crate::thresholds::signals::{
     ABORT_LIKELIHOOD_RATIO, BAD_WINDOWS_MIN, BURST_FACTOR, EMPTY_WINDOW_LENGTH_MAX,
     SUSPICION_LIKELIHOOD_RATIO, WINDOW_EVENTS_MIN, WINDOW_LENGTH_MIN, WINDOWS_KEPT,
@@ -21,10 +23,13 @@ pub(super) struct SignalWindows {
     /// The oldest first. They outlast a stage.
     closed: VecDeque<WindowSums>,
     /// The events of the cohort in this stage, less those of the open window.
-    stage_events: f64,
+    stage: EventSum,
     /// How many of the closed windows were above the limit when the last one closed.
     bad_windows: usize,
     has_failed: bool,
+    /// Whether the newest two windows are suspicious by themselves.
+    still_fails: bool,
+    onsets: FailureOnsets,
     result: SignalResult,
 }
 
@@ -47,9 +52,11 @@ impl SignalWindows {
         Self {
             open: OpenWindow { began: now, ..OpenWindow::default() },
             closed: VecDeque::new(),
-            stage_events: 0.0,
+            stage: EventSum::default(),
             bad_windows: 0,
             has_failed: false,
+            still_fails: false,
+            onsets: FailureOnsets::default(),
             result: SignalResult {
                 name,
                 verdict: SignalVerdict::Pending,
@@ -67,15 +74,25 @@ impl SignalWindows {
         &self.result
     }
 
-    pub(super) fn has_failed(&self) -> bool {
-        self.has_failed
+    /// Failures that began at one moment must also outlast the time of a shared failure.
+    pub(super) fn has_failed(&self, moment: &RolloutMoment<'_>) -> bool {
+        self.has_failed && self.outage_ends(moment).is_none_or(|end| end <= moment.now && self.still_fails)
+    }
+
+    pub(super) fn is_simultaneous(&self) -> bool {
+        self.onsets.simultaneous_since().is_some()
+    }
+
+    fn outage_ends(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        Some(self.onsets.simultaneous_since()? + confirmation_time(moment))
     }
 
     /// When enough bad windows can have closed, if the signal is suspicious.
-    pub(super) fn earliest_abort(&self) -> Option<SteadyTime> {
+    pub(super) fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
         let missing_windows = count(BAD_WINDOWS_MIN.saturating_sub(self.bad_windows).max(1));
-        (self.result.verdict == SignalVerdict::Failing)
-            .then(|| self.open.began + WINDOW_LENGTH_MIN * missing_windows)
+        (self.result.verdict == SignalVerdict::Failing).then(|| {
+            self.outage_ends(moment).unwrap_or(self.open.began + WINDOW_LENGTH_MIN * missing_windows)
+        })
     }
 
     pub(super) fn may_close(&self, now: SteadyTime) -> bool {
@@ -84,13 +101,24 @@ impl SignalWindows {
 
     pub(super) fn begin_stage(&mut self) {
         // What the open window has so far belongs to the stage before.
-        self.stage_events = -EventSum::weighted(self.open.cohort.values().copied(), false).total;
+        self.stage = EventSum::weighted(self.open.cohort.values().copied(), false).negated();
         self.result.events = 0;
     }
 
-    pub(super) fn add(&mut self, instance: CohortTag, runs_change: bool, new: InstanceEvents) {
+    pub(super) fn add(
+        &mut self,
+        instance: &ClassifiedInstance,
+        runs_change: bool,
+        new: InstanceEvents,
+        moment: &RolloutMoment<'_>,
+    ) {
+        if runs_change {
+            self.onsets.add(instance, new.counts, self.result.limit.map_or(1.0, MetricValue::get), moment);
+        }
+
         let side = if runs_change { &mut self.open.cohort } else { &mut self.open.stable };
-        let known = side.entry(instance).or_insert(InstanceEvents { counts: EventCounts::default(), ..new });
+        let known =
+            side.entry(instance.tag()).or_insert(InstanceEvents { counts: EventCounts::default(), ..new });
 
         known.counts.total = known.counts.total.saturating_add(new.counts.total);
         known.counts.bad = known.counts.bad.saturating_add(new.counts.bad);
@@ -111,12 +139,24 @@ impl SignalWindows {
         let newest_two = self.closed.back().map_or(open, |last| last.plus(open));
         let references = ReferenceRates::new(earlier, recent.stable);
 
+        let stage = self.stage.plus(open.cohort);
+        let limit = recent.cohort.limit(references.highest);
         self.result.verdict = suspicious_signal(recent, newest_two, &references);
-        self.result.events = (self.stage_events + open.cohort.total) as u64;
+        self.result.events = stage.total as u64;
         self.result.rate = shown(recent.cohort.rate()).filter(|_| recent.cohort.total > 0.0);
         self.result.earlier_rate = references.earlier.and_then(|sum| shown(sum.rate()));
         self.result.stable_rate = references.stable.and_then(|sum| shown(sum.rate()));
-        self.result.limit = shown(recent.cohort.limit(references.highest));
+        self.result.limit = shown(limit);
+
+        // Rule `stage_rate`: a signal that is above its limit, over the stage or lately, is not shown as passing.
+        let highest_rate = recent.cohort.rate().max(stage.rate());
+        if self.result.verdict == SignalVerdict::Passing
+            && highest_rate > limit
+            && moment.rules.shows_stage_rate()
+        {
+            self.result.verdict = SignalVerdict::Warning;
+            self.result.rate = shown(highest_rate);
+        }
 
         // Rule `signal_windows`: a window closes once it has lasted five seconds and has ten events from the cohort.
         let closes = self.may_close(moment.now) && open.cohort.total >= WINDOW_EVENTS_MIN;
@@ -124,6 +164,12 @@ impl SignalWindows {
             self.close(open, &references, moment);
             self.has_failed = self.is_failure(recent, &references);
         }
+
+        let is_suspicious = matches!(self.result.verdict, SignalVerdict::Failing | SignalVerdict::Shared);
+        let is_certain =
+            [recent, newest_two].iter().any(|span| span.exceeds(&references, ABORT_LIKELIHOOD_RATIO));
+        self.onsets.observe(is_suspicious || self.has_failed, is_certain, moment);
+        self.still_fails = newest_two.exceeds(&references, SUSPICION_LIKELIHOOD_RATIO);
 
         let is_dropped =
             self.open.cohort.is_empty() && moment.now.since(self.open.began) > EMPTY_WINDOW_LENGTH_MAX;
@@ -139,7 +185,7 @@ impl SignalWindows {
             is_failing: window.exceeds(references, SUSPICION_LIKELIHOOD_RATIO),
         };
         push_recent(&mut self.result.history, value);
-        self.stage_events += window.cohort.total;
+        self.stage = self.stage.plus(window.cohort);
 
         if self.closed.len() == WINDOWS_KEPT {
             self.closed.pop_front();

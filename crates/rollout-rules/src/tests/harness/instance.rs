@@ -44,6 +44,8 @@ pub(crate) enum InstanceEvent {
     SharesId,
     FallsSilent,
     LosesNode,
+    /// From now on, the leader does not hear a node to which it may turn.
+    MayBeUnheard,
     /// It reports again, and is healthy.
     Recovers,
 
@@ -87,6 +89,7 @@ pub(super) struct FakeInstance {
     contact: Contact,
     is_check_hanging: bool,
     is_duplicate: bool,
+    known_until: Option<SteadyTime>,
     work: Option<FakeWork>,
     route: Option<FakeRoute>,
 }
@@ -117,6 +120,7 @@ impl FakeInstance {
             contact: Contact::Reporting,
             is_check_hanging: false,
             is_duplicate: false,
+            known_until: None,
             work: None,
             route: None,
         }
@@ -174,6 +178,7 @@ impl FakeInstance {
             SharesId => self.is_duplicate = true,
             FallsSilent => self.contact = Contact::Silent,
             LosesNode => self.contact = Contact::NodeUnheard,
+            MayBeUnheard => self.known_until = Some(steady(now)),
             Recovers => {
                 report.vitals.health = Some(InstanceHealth::Ok);
                 self.contact = Contact::Reporting;
@@ -277,7 +282,7 @@ impl FakeInstance {
             processes,
             earlier_counters: None,
             is_node_unheard: self.contact == Contact::NodeUnheard && silent >= OVERDUE,
-            known_until: now,
+            known_until: self.known_until.unwrap_or(now),
             work: self.work.as_ref().map(|work| work.history.clone().into()),
             is_victim: false,
         };

@@ -4,8 +4,8 @@ use super::instance::{FakeInstance, InstanceEvent};
 use super::request::{close, commit, rolling_request};
 use super::values::{OTHER_CANDIDATE, Second, environment, metric_check, name, steady, wall_time};
 use crate::{
-    Blocker, CheckAnswer, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, PacedChanges,
-    RefusedStep, RolloutMemory, RolloutMoment, StageTimes, StageVerdict, StoppedChange, decide,
+    Blocker, CheckAnswer, EnvironmentReports, IgnoredRoutes, LeaderKnowledge, NewerGuards, Observations,
+    PacedChanges, RefusedStep, RolloutMemory, RolloutMoment, StageTimes, StageVerdict, StoppedChange, decide,
 };
 use domain::{
     ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Message, MetricVerdict, PlanStage, Revision,
@@ -57,7 +57,7 @@ pub(crate) struct FakeCluster {
     pub(crate) is_automatic: bool,
     pub(crate) newer_guards: NewerGuards,
     /// By other changes.
-    pub(crate) ignored_routes: BTreeSet<RouteName>,
+    pub(crate) ignored_routes: Vec<IgnoredRoutes>,
 }
 
 /// A change to the keys `cache` and `db` in `prod`, a second before its rollout. They are read by `web-1`, `web-2`, ….
@@ -79,7 +79,7 @@ pub(crate) fn web(instances: usize) -> Scenario {
         query_seconds: 0,
         is_automatic: false,
         newer_guards: NewerGuards::Absent,
-        ignored_routes: BTreeSet::new(),
+        ignored_routes: Vec::new(),
     };
 
     let scenario = Scenario {
@@ -321,7 +321,7 @@ impl Scenario {
         Observations {
             moment: RolloutMoment {
                 is_automatic: self.cluster.is_automatic,
-                routes_ignored_nearby: Some(&self.cluster.ignored_routes),
+                routes_ignored_nearby: &self.cluster.ignored_routes,
                 ..moment.expect("a rollout")
             },
             newer_guards: self.cluster.newer_guards,

@@ -58,6 +58,16 @@ fn late_group() {
 
 #[test]
 fn kept_place() {
+    let unheard = |scenario: Scenario| scenario.at(10).cohort(1, MayBeUnheard).cohort(1, ShutsDown);
+    let is_kept = |scenario: fn() -> Scenario, second| {
+        unheard(scenario()).at(second).cohort_ids() == scenario().cohort_ids()
+    };
+    cases! {
+        "a node is not heard for 29 seconds": is_kept(|| web(4), 39) => true;
+        "for 30 seconds": is_kept(|| web(4), 40) => false;
+        "before format version 6": is_kept(|| web(4).before_format_6(), 15) => false;
+    }
+
     let is_kept = |scenario: Scenario| scenario.cohort_ids() == web(4).cohort_ids();
     let shut_down = |scenario: Scenario| scenario.cohort_at(&[10], ShutsDown);
     cases! {

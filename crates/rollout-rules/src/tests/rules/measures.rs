@@ -118,6 +118,17 @@ fn confirmed_measure() {
 }
 
 #[test]
+fn settled_duration() {
+    let slower = FakeLoad { good: 2000, ..SLOW };
+    let all_slow = |scenario: Scenario| scenario.at(100).stable(3, Serves(slower));
+    cases! {
+        "the stable instances stay slow": all_slow(changed(NORMAL, SLOW)).end() => Passed(131);
+        "they are slow for a moment": all_slow(changed(NORMAL, SLOW)).at(105).stable(3, Serves(FakeLoad { good: 4000, ..NORMAL })).end() => Aborted("slowdown", 180);
+        "before format version 6": all_slow(changed(NORMAL, SLOW).before_format_6()).end() => Passed(101);
+    }
+}
+
+#[test]
 fn measured_window() {
     let pool = || web(1).with(1, "mail").timeout(600).percent(100).named("web", Serves(NORMAL));
     let rare_hang = FakeLoad { good: 0, unfinished: 1, ..one_in(15) };

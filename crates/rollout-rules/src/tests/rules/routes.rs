@@ -1,7 +1,7 @@
 //! Routes that worked before the change, and have only one kind of bad result with it.
 
-use crate::RoutePast;
 use crate::tests::harness::*;
+use crate::{IgnoredRoutes, RoutePast};
 use domain::{ChangeDirection, Measure, RunKind};
 
 /// It has had 100 successes in 10 minutes, and now fails every 10 seconds, from second 10 on.
@@ -74,9 +74,12 @@ fn route_past() {
 #[test]
 fn route_majority() {
     let cohort = |size| web(size).percent(100).pace(100).at(0).all(CountsRoutes);
+    let once = FakeRoute { first: 30, every: 1000, ..DEAD };
     let quiet = FakeRoute { first: -100, every: 10_000, ..WORKING };
     cases! {
         "one of two": cohort(2).all(Calls(WORKING)).named("web-1", Calls(DEAD)).end() => Passed(60);
+        "the other has failed once": cohort(2).all(Calls(once)).named("web-1", Calls(DEAD)).end() => Passed(240);
+        "both others have": cohort(3).all(Calls(once)).named("web-1", Calls(DEAD)).end() => Aborted("failed_route", 110);
         "two of three": cohort(3).all(Calls(DEAD)).named("web-1", Calls(WORKING)).end() => Aborted("failed_route", 110);
         "the others have had no calls": cohort(3).all(Calls(quiet)).named("web-1", Calls(DEAD)).end() => Aborted("failed_route", 110);
         "they do not know the route": cohort(3).all(Lacks(DEAD)).named("web-1", Calls(DEAD)).end() => Aborted("failed_route", 110);
@@ -92,6 +95,7 @@ fn shared_route() {
     let once = FakeRoute { first: 55, every: 1000, ..DEAD };
     cases! {
         "two of three stable instances fail too": beside(2).end() => Passed(60);
+        "it fails there without the variant": with(FakeRoute { flag: Some("db"), ..DEAD }).stable(1, Calls(DEAD)).end() => Passed(60);
         "one of three": beside(1).end() => Aborted("failed_route", 110);
         "the only one has failed once": with(DEAD).stable(1, Calls(once)).end() => Aborted("failed_route", 110);
     }
@@ -113,6 +117,11 @@ fn refused_route() {
 fn ignored_route() {
     let ignoring = |route| with(route).plan(|plan| plan.ignore_routes = Some([name(DEAD.name)].into()));
     let without = |measure, route| with(route).plan(|plan| plan.ignore = Some([measure].into()));
+    let intended_by = |key| {
+        let ignored = IgnoredRoutes { names: [name(DEAD.name)].into(), changed_keys: vec![name(key)] };
+        let reading = web(2).all(ReadsOnly("db")).at(0).cohort(1, Calls(DEAD));
+        reading.cluster(|cluster| cluster.ignored_routes = vec![ignored])
+    };
     let variant = |flag| FakeRoute { flag: Some(flag), ..DEAD };
     cases! {
         "the route": ignoring(DEAD).end() => Passed(60);
@@ -126,7 +135,9 @@ fn ignored_route() {
         "a rollback may refuse": with(REFUSED).direction(Some(ChangeDirection::Back)).end() => Passed(60);
         "a variant of a changed flag": with(variant("db")).end() => Aborted("failed_route", 110);
         "a variant of another flag": with(variant("other")).end() => Passed(60);
-        "another change intends it": with(DEAD).cluster(|cluster| cluster.ignored_routes = [name(DEAD.name)].into()).end() => Passed(60);
+        "another change intends it": intended_by("db").end() => Passed(60);
+        "but only in another service": intended_by("other").end() => Aborted("failed_route", 110);
+        "a variant under all requests": ignoring(FakeRoute { name: "*", ..variant("db") }).end() => Passed(60);
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::tests::harness::*;
 use domain::MetricValue;
+use domain::SignalVerdict::{Passing, Warning};
 
 /// A service that had 1 % of errors. So the limit is 3 %, and 2 % are harmless.
 fn serving() -> Scenario {
@@ -130,5 +131,58 @@ fn suspicious_signal() {
         "the stable instances are worse too": serving().all(Counts(200, 1000)).by(60) => Held("shared_failure");
         "a scale-out during a suspicion": per_mille(&[200]).with(6, "web").at(15).size() => 1;
         "and without one": per_mille(&[10]).with(6, "web").at(15).size() => 2;
+    }
+}
+
+#[test]
+fn simultaneous_failure() {
+    const FAILING: FakeLoad = FakeLoad { good: 10, failed: 10, ..IDLE };
+    let rolling =
+        |size| web(size).timeout(600).all(Serves(NORMAL)).plan(|plan| plan.guard_seconds = Some(300));
+    // The last stage begins at second 60, and the guard at second 120.
+    let last_stage = |size| rolling(size).next_stage().at(70);
+    let guard = |size| rolling(size).next_stage().next_stage().at(130);
+    let outage = |scenario: Scenario, end| scenario.all(Serves(FAILING)).at(end).all(Serves(NORMAL));
+    let first = rolling(3).cohort_ids().remove(0);
+    let two_new = last_stage(3).all(Serves(FAILING)).named(&first, Serves(NORMAL));
+    cases! {
+        "it holds the last stage": last_stage(3).all(Serves(FAILING)).by(100) => Held("shared_failure");
+        "it ends after 30 seconds": outage(last_stage(3), 100).end() => Passed(131);
+        "it lasts": last_stage(3).all(Serves(FAILING)).end() => Aborted("shared_failure", 191);
+        "it ends just in time": outage(last_stage(3), 175).end() => Passed(206);
+        "in the guard of one instance": outage(guard(1), 160).end() => Passed(420);
+        "it lasts there": guard(1).all(Serves(FAILING)).end() => Aborted("shared_failure", 251);
+        "it comes back": outage(outage(guard(2), 160).at(300), 330).end() => Aborted("error_rate", 320);
+        "one of two instances fails": guard(2).named("web-1", Serves(FAILING)).end() => Aborted("error_rate", 150);
+        "one after the other": guard(3).named("web-1", Serves(FAILING)).at(160).all(Serves(FAILING)).end() => Aborted("error_rate", 180);
+        "the one that has baked is well": two_new.end() => Aborted("error_rate", 90);
+        "none has baked": rolling(1).at(10).all(Serves(FAILING)).end() => Aborted("error_rate", 30);
+        "before format version 6": outage(last_stage(3).before_format_6(), 100).end() => Aborted("error_rate", 90);
+    }
+}
+
+#[test]
+fn stage_rate() {
+    let shown = |bad| windows(serving(), bad, 100).signal().verdict;
+    let earlier = [6, 6, 6, 2, 2, 2, 2, 2, 2, 2];
+    cases! {
+        "3.2 % in the stage, and 2 % lately": shown(&earlier) => Warning;
+        "that rate is shown": rate(windows(serving(), &earlier, 100)) => 0.032;
+        "2.9 % in the stage": shown(&[5, 5, 5, 2, 2, 2, 2, 2, 2, 2]) => Passing;
+        "4 % lately": shown(&[4]) => Warning;
+        "it holds nothing": windows(serving(), &earlier, 100).end() => Passed(60);
+        "before format version 6": windows(serving().before_format_6(), &earlier, 100).signal().verdict => Passing;
+    }
+}
+
+#[test]
+fn pooled_past() {
+    let grown = |scenario: Scenario| {
+        let single = scenario.all(Counts(100, 10_000)).at(10).with(3, "web").all(Counts(500, 1000)).at(11);
+        single.all(Counts(500, 1000)).by(60)
+    };
+    cases! {
+        "the new instances fail too": grown(web(1)) => Held("shared_failure");
+        "before format version 6": grown(web(1).before_format_6()) => Held("baking");
     }
 }

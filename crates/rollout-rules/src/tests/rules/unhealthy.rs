@@ -43,3 +43,21 @@ fn unhealthy_testers() {
         "they take it and stay unhealthy": outage().end() => Aborted("timeout", 100);
     }
 }
+
+#[test]
+fn own_crashes() {
+    let crashed_at =
+        |scenario: Scenario| scenario.zone("a").named("web-1", HasZone("a")).at(10).named("web-2", Crashes);
+    let again = |scenario: Scenario| crashed_at(scenario).next_stage().at(80).named("web-2", Crashes);
+    let before = |size, seconds| web(size).named("web-1", CrashedAt(seconds));
+    let crashing = |scenario: Scenario| scenario.percent(100).cohort_at(&[10, 20, 30], Crashes).end();
+    cases! {
+        "in the first stage, and again in the last": again(web(3)).end() => Passed(120);
+        "another instance crashes too": again(web(3)).named("web-3", Crashes).end() => Aborted("crashed", 80);
+        "it crashed ten minutes before the rollout": crashing(before(2, &[-600])) => Passed(60);
+        "longer before": crashing(before(2, &[-610])) => Aborted("crashed", 20);
+        "no other instance runs the change": crashing(before(1, &[-600])) => Aborted("crashed", 20);
+        "it is admitted last": before(4, &[-600]).percent(75).pace(100).cohort_ids() => ["web-2", "web-3", "web-4"];
+        "before format version 6": again(web(3).before_format_6()).end() => Aborted("crashed", 80);
+    }
+}
