@@ -208,6 +208,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
         "guardian-client",
         &[
             "aws-lc-rs",
+            "axum",
             "backon",
             "base64",
             "futures-util",
@@ -330,7 +331,7 @@ fn the_client_is_a_small_dependency() {
     let built_with = tree("guardian-client");
     assert!(built_with.contains("reqwest"), "cargo tree lists no reqwest");
     assert!(built_with.len() <= CLIENT_TREE_MAX, "{} packages: {built_with:?}", built_with.len());
-    for name in ["ring", "native-tls", "utoipa", "granit-parser", "open-feature"] {
+    for name in ["ring", "native-tls", "utoipa", "granit-parser", "open-feature", "axum"] {
         assert!(!built_with.contains(name), "guardian-client is built with {name}");
     }
 }
@@ -367,8 +368,8 @@ fn only_one_crate_names_each_technology() {
         // adapter-telemetry: OTLP over gRPC.
         ("tonic", &["adapter-raft", "adapter-telemetry", "bench", "unify"]),
         ("utoipa", &["adapter-http", "guardian-api"]),
-        // The drop-in endpoints build responses of the HTTP server (ADR 0034).
-        ("axum", &["adapter-compat", "adapter-http", "drop-in", "sim", "unify"]),
+        // The drop-in endpoints build responses of the HTTP server (ADR 0034). The client has it as a feature.
+        ("axum", &["adapter-compat", "adapter-http", "drop-in", "guardian-client", "sim", "unify"]),
         // guardian-settings: checks settings against their declaration.
         ("jsonschema", &["adapter-schema", "guardian-settings", "testkit"]),
         // operating-system: the metrics of the process, for both.

@@ -1,11 +1,13 @@
 //! The URLs of the nodes, and the one in use.
 
 use crate::node_failures::NodeFailures;
-use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER};
+use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION};
 use reqwest::header::HeaderMap;
 use std::hash::{BuildHasher as _, RandomState};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 /// The URLs of the nodes. The client uses one node until it fails, then fails over to the next.
 #[derive(Debug)]
@@ -16,8 +18,10 @@ pub(crate) struct Endpoints {
     current: AtomicUsize,
     /// Whether the node of the last state stream accepts the health and the signals in a report.
     pub(crate) takes_new_reports: AtomicBool,
-    /// Whether the last state stream, or the last reply to a report, has announced version 2 of reports.
-    takes_measures: AtomicBool,
+    /// The version of reports that the last state stream, or the last reply to a report, has announced; 0 for none.
+    report_version: AtomicU32,
+    /// When the last event of a watch, or the last reply to a report, has arrived.
+    last_contact: Mutex<Instant>,
     /// Notifies when a state stream has connected again.
     pub(crate) reconnected: Notify,
     pub(crate) failures: NodeFailures,
@@ -34,19 +38,32 @@ impl Endpoints {
             list,
             urls,
             takes_new_reports: false.into(),
-            takes_measures: false.into(),
+            report_version: 0.into(),
+            last_contact: Instant::now().into(),
             reconnected: Notify::new(),
             failures: NodeFailures::default(),
         }
     }
 
     pub(crate) fn takes_measures(&self) -> bool {
-        self.takes_measures.load(Ordering::Relaxed)
+        self.report_version.load(Ordering::Relaxed) >= REPORT_VERSION
+    }
+
+    pub(crate) fn takes_routes(&self) -> bool {
+        self.report_version.load(Ordering::Relaxed) >= ROUTES_REPORT_VERSION
     }
 
     pub(crate) fn note_report_version(&self, headers: &HeaderMap) {
         let version = headers.get(REPORT_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
-        self.takes_measures.store(version >= Some(REPORT_VERSION), Ordering::Relaxed);
+        self.report_version.store(version.unwrap_or(0), Ordering::Relaxed);
+    }
+
+    pub(crate) fn note_contact(&self) {
+        *self.last_contact.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+    }
+
+    pub(crate) fn last_contact(&self) -> Instant {
+        *self.last_contact.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn urls(&self) -> &[String] {

@@ -2,6 +2,7 @@
 //!
 //! - [`Guardian`]: typed configs for an application, which are always current and take part in rollouts.
 //! - `GuardianProvider`, with the feature `open-feature`: evaluates the flags of a [`Guardian`] for OpenFeature.
+//! - [`WorkLayer`]: counts the requests of axum or tonic by route. The feature `axum` gives it the router's patterns.
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
 //! - [`EnvironmentClient`]: reads and changes the configs of one environment, and evaluates its feature flags.
 //! - [`Watch`]: every change, once and in order, even across reconnections.

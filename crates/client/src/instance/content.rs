@@ -10,7 +10,7 @@ use super::status::InstanceStatus;
 use super::usage::KeyUsage;
 use super::work::milliseconds;
 use crate::watch::{ReportAllowance, Selection};
-use guardian_api::{InstanceReportBody, MeasuresBody};
+use guardian_api::{InstanceReportBody, MeasuresBody, RoutesBody};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -62,7 +62,7 @@ pub(super) struct ReportForms {
     pub(super) basic: InstanceReportBody,
     /// For a server that has sent `Guardian-Report-After-Ms`.
     pub(super) extended: InstanceReportBody,
-    /// For a server that has announced version 2.
+    /// For a server that has announced version 2 or 3.
     pub(super) measured: InstanceReportBody,
     /// The sum of their counters of work and signals.
     pub(super) events: u64,
@@ -86,7 +86,7 @@ impl ReportContent {
         }
     }
 
-    pub(super) fn forms(&self, order: &ReportOrder) -> ReportForms {
+    pub(super) fn forms(&self, order: &ReportOrder, takes_routes: bool) -> ReportForms {
         let mut status = order.status.clone().unwrap_or_default();
         status.rejected.extend(locked(&self.failed_binds).clone());
         let basic = body::basic(&self.fixed, &status);
@@ -101,6 +101,7 @@ impl ReportContent {
         let mut extended = body::extended(basic.clone(), &order.condition, reading.signals.clone());
         let mut measured = extended.clone();
         measured.signals = reading.signals;
+        measured.routes = self.routes(counters.work.is_some()).filter(|_| takes_routes);
         measured.measures = Some(counters);
         let usage = self.signals.flag_use().amended(&order.usage);
         body::add_usage(&mut measured, &status, &usage, order.complete_revision);
@@ -111,5 +112,17 @@ impl ReportContent {
             measured.crash = Some(body::one_line(reason));
         }
         ReportForms { basic, extended, measured, events }
+    }
+
+    /// Whether the next report has a route that may be broken, or that a node has asked for.
+    pub(super) fn lists_routes(&self) -> bool {
+        self.routes(false).is_some_and(|routes| !routes.items.is_empty())
+    }
+
+    /// A successor has the routes of its predecessor before it counts any work itself.
+    fn routes(&self, counts_work: bool) -> Option<RoutesBody> {
+        self.signals
+            .routes()
+            .with(|table, now| (counts_work || table.has_counted()).then(|| table.report(now)))
     }
 }

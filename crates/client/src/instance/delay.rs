@@ -48,7 +48,7 @@ impl ReportOrder {
 pub(super) async fn news_due(
     orders: &mut watch::Receiver<ReportOrder>,
     sent: u64,
-    may_wait: bool,
+    may_wait: impl Fn() -> bool,
 ) -> Result<(), watch::error::RecvError> {
     // One share for the whole wait: the least of many random ones would bring the instances together again.
     let share = 0.1 + 0.8 * random_share();
@@ -56,7 +56,7 @@ pub(super) async fn news_due(
     loop {
         let ReportOrder { number, urgent_number, within, .. } = *orders.borrow_and_update();
         if number > sent {
-            if urgent_number > sent || !may_wait {
+            if urgent_number > sent || !may_wait() {
                 return Ok(());
             }
             deadline = deadline.into_iter().chain([Instant::now() + within.mul_f64(share)]).min();
@@ -125,7 +125,7 @@ mod tests {
                 wanted.send_modify(later);
             }
         };
-        tokio::select! { _ = news_due(&mut orders, 0, may_wait) => {}, () = changes => {} }
+        tokio::select! { _ = news_due(&mut orders, 0, || may_wait) => {}, () = changes => {} }
         began.elapsed().as_millis()
     }
 

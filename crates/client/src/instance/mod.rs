@@ -5,7 +5,10 @@ mod condition;
 mod content;
 mod cpu;
 mod delay;
+mod difference;
+mod evaluations;
 mod faults;
+mod job;
 mod layer;
 mod ledger;
 mod link;
@@ -14,7 +17,9 @@ mod lock;
 mod log;
 mod mask;
 mod options;
+mod recovery;
 mod reporter;
+mod routes;
 mod sender;
 mod signals;
 mod status;
@@ -64,8 +69,8 @@ const START_LIMIT: Duration = Duration::from_mins(1);
 pub struct InstanceClient {
     state: Arc<InstanceLink>,
     ledger: watch::Receiver<OfferLedger>,
-    /// The number of the offer that `next` returned last.
-    delivered: u64,
+    /// The offer that `next` returned last.
+    delivered: ConfigOffer,
     tasks: JoinSet<()>,
 }
 
@@ -88,12 +93,13 @@ impl EnvironmentClient {
         let snapshot = Snapshot::start(calls, |_| {}).await?;
         let environment = self.clone();
         let reporter = InstanceReporter::start(&options, &selection, move || environment.clone())?;
-        Ok(InstanceClient::start(options, snapshot, reporter))
+        Ok(InstanceClient::start(self.clone(), options, snapshot, reporter))
     }
 }
 
 impl InstanceClient {
     pub(crate) fn start(
+        environment: EnvironmentClient,
         options: InstanceOptions,
         mut snapshot: Snapshot,
         reporter: InstanceReporter,
@@ -112,6 +118,7 @@ impl InstanceClient {
         if let Some(health) = options.health.clone() {
             tasks.spawn(state.clone().check_health(health));
         }
+        tasks.spawn(state.clone().recover_alone(environment, options.clone()));
         tasks.spawn(async move {
             let mut is_refused = false;
             loop {
@@ -132,14 +139,14 @@ impl InstanceClient {
                 link.reporter.signals().faults().note_step("offers changes", result);
             }
         });
-        Self { state, ledger, delivered: 0, tasks }
+        Self { state, ledger, delivered: ConfigOffer::default(), tasks }
     }
 
     /// Waits for configs that differ from those that it returned last. The first call returns the present ones.
     /// Snapshots that were replaced meanwhile are skipped. A new candidate is first announced to the cluster, for at
     /// most 1 s. The wait can be cancelled and repeated.
     pub async fn next(&mut self) -> InstanceSnapshot {
-        let delivered = self.delivered;
+        let delivered = self.delivered.number;
         let reporter = &self.state.reporter;
         // The wait cannot fail, because `self` has the sender.
         drop(self.ledger.wait_for(|ledger| ledger.offer.number > delivered).await);
@@ -152,7 +159,9 @@ impl InstanceClient {
             reporter.announced().await;
             let offer = self.ledger.borrow().offer.clone();
             if offer.candidates == candidates {
-                self.delivered = offer.number;
+                let change = offer.change_from(&self.delivered);
+                reporter.signals().routes().with(|table, now| table.take_change(change, now));
+                self.delivered = offer.clone();
                 return InstanceSnapshot { offer, instance: Arc::downgrade(&self.state) };
             }
         }

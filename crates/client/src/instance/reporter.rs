@@ -186,10 +186,10 @@ impl InstanceReporter {
     }
 
     /// Ends the reports, and returns that of a crash, for a caller whose runtime can no longer send it.
-    pub(super) fn crash_report(&self, reason: String) -> InstanceReportBody {
+    pub(super) fn crash_report(&self, reason: String, takes_routes: bool) -> InstanceReportBody {
         self.end(InstanceEnd::Silence);
         let order = ReportOrder { end: Some(InstanceEnd::Crash(reason)), ..self.wanted.borrow().clone() };
-        self.content.forms(&order).measured
+        self.content.forms(&order, takes_routes).measured
     }
 
     /// Reports why a key cannot be bound, and waits at most 1 s, because the process may end with this error.

@@ -15,7 +15,9 @@ use crate::panics::caught_async;
 use crate::patience::patient;
 use crate::request::Request;
 use crate::watch::Selection;
-use guardian_api::{Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER, Secret};
+use guardian_api::{
+    Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER, ROUTES_HEADER, Secret,
+};
 use reqwest::Method;
 use std::sync::Arc;
 use std::time::Duration;
@@ -120,6 +122,8 @@ impl ReportSender {
             }
 
             let due = self.due(pause, orders.clone());
+            let endpoints = &environment.transport.nodes.endpoints;
+            let may_wait = || may_wait && !(endpoints.takes_routes() && self.content.lists_routes());
             tokio::select! {
                 next = news_due(&mut orders, order.number, may_wait) => if next.is_err() { return },
                 () = due => locked(&self.content.failed_binds).retain(|key, _| !sent_binds.contains_key(key)),
@@ -147,11 +151,15 @@ impl ReportSender {
     /// Sends a report. Returns the time until the next one if the cluster has answered, be it with a refusal.
     async fn send(&mut self, environment: &EnvironmentClient, order: &ReportOrder) -> Option<Duration> {
         self.follow_key(environment).await;
-        let forms = Box::new(self.content.forms(order));
+        let endpoints = &environment.transport.nodes.endpoints;
+        let forms = Box::new(self.content.forms(order, endpoints.takes_routes()));
         let sent = match self.put(environment, &forms).await {
             Err(error) if error.is_temporary() => return None,
             sent => sent,
         };
+        let asked = sent.as_ref().ok().and_then(|answer| answer.header(ROUTES_HEADER));
+        self.content.signals.routes().with(|table, _| table.ask(asked));
+
         self.reported_events = forms.events;
         self.note_refusal(environment, sent.as_ref().err());
         let after = sent.as_ref().ok().and_then(report_after);
@@ -191,9 +199,13 @@ impl ReportSender {
         body: &InstanceReportBody,
     ) -> Result<ApiResponse, Error> {
         let call = environment.call(Method::PUT, &["instances", self.options.id()]);
-        let answer = Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send()).await?;
-        environment.transport.nodes.endpoints.note_report_version(&answer.headers);
-        Ok(answer)
+        let sent = Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send()).await;
+
+        let endpoints = &environment.transport.nodes.endpoints;
+        if sent.as_ref().err().is_none_or(|error| error.problem().is_some()) {
+            endpoints.note_contact();
+        }
+        sent.inspect(|answer| endpoints.note_report_version(&answer.headers))
     }
 
     /// Reports the work since the last report, which may be all that a short-lived process has done.

@@ -3,6 +3,7 @@
 use super::faults::ClientFaults;
 use super::lock::locked;
 use super::options::{InstanceOptions, is_label_name};
+use super::routes::RouteCounter;
 use super::usage::FlagUse;
 use super::work::{WorkOutcome, WorkTally};
 use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
@@ -25,6 +26,7 @@ struct SignalCounters {
     slots: [OnceLock<SignalCounter>; SIGNALS_MAX],
     built_in: [SignalCounter; BUILT_IN_SIGNALS.len()],
     work: Mutex<WorkTally>,
+    routes: RouteCounter,
     flag_use: FlagUse,
     faults: ClientFaults,
     options: InstanceOptions,
@@ -63,6 +65,7 @@ impl InstanceSignals {
             slots,
             built_in,
             work: Mutex::default(),
+            routes: RouteCounter::new(),
             flag_use: FlagUse::default(),
             faults: ClientFaults::new(options.clone()),
             options,
@@ -85,22 +88,12 @@ impl InstanceSignals {
         }
     }
 
-    /// Runs a job, and counts it as work and in the signal `job`. An error or a panic is a failure. A job that is
-    /// cancelled is neither good nor bad.
-    pub async fn job<T, E>(&self, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-        let timer = WorkTimer::begin(self, "job", None);
-        let result = job.await;
-        if result.is_ok() {
-            self.observe("job", true);
-            timer.end(WorkOutcome::Good);
-        } else {
-            timer.end(WorkOutcome::Failed);
-        }
-        result
-    }
-
     pub(super) fn work(&self) -> MutexGuard<'_, WorkTally> {
         locked(&self.0.work)
+    }
+
+    pub(super) fn routes(&self) -> &RouteCounter {
+        &self.0.routes
     }
 
     pub(super) fn flag_use(&self) -> &FlagUse {

@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// Work that has been open for this time is stuck.
+const STUCK_AFTER: Duration = Duration::from_secs(10);
+
 #[derive(Debug, Default)]
 pub(super) struct WorkTally {
     /// Whether the application has a layer, or has timed a job.
@@ -22,6 +25,14 @@ pub(super) enum WorkOutcome {
     Failed,
     /// The caller has left, so the work is neither open nor finished.
     Abandoned,
+}
+
+/// The work that has finished or failed so far, and the work that is stuck now.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WorkProgress {
+    pub(super) finished: u64,
+    pub(super) failed: u64,
+    pub(super) stuck: u64,
 }
 
 #[derive(Debug)]
@@ -72,6 +83,12 @@ impl WorkTally {
             .values_mut()
             .filter_map(|work| work.slow_after.take_if(|limit| now - work.began > *limit))
             .count()
+    }
+
+    pub(super) fn progress(&self) -> WorkProgress {
+        let now = Instant::now();
+        let stuck = self.open.values().take_while(|work| now - work.began >= STUCK_AFTER).count();
+        WorkProgress { finished: self.counts.finished, failed: self.counts.failed, stuck: stuck as u64 }
     }
 
     pub(super) fn counts(&self) -> Option<WorkBody> {

@@ -142,7 +142,7 @@ impl DrivenClient {
             "job" => {
                 let guardian = guardian?;
                 for _ in 0..command.count {
-                    self.job(guardian.clone(), &command.outcome).await?;
+                    self.job(guardian.clone(), command.name.clone(), &command.outcome).await?;
                 }
             }
             "serve" => return Ok(self.serve(&guardian?, command.slow_after_ms).await?.into()),
@@ -172,10 +172,10 @@ impl DrivenClient {
         self.provider.get_or_init(|| DrivenProvider::register(guardian)).await
     }
 
-    async fn job(&self, guardian: Guardian, outcome: &str) -> DriverResult<()> {
+    async fn job(&self, guardian: Guardian, name: String, outcome: &str) -> DriverResult<()> {
         if outcome != "hang" {
             let result = if outcome == "ok" { Ok(()) } else { Err("the job has failed") };
-            assert_eq!(guardian.job(async { result }).await, result);
+            assert_eq!(timed(&guardian, &name, async { result }).await, result);
             return Ok(());
         }
 
@@ -186,7 +186,7 @@ impl DrivenClient {
             released.await;
             result
         };
-        tokio::spawn(async move { guardian.job(job).await });
+        tokio::spawn(async move { timed(&guardian, &name, job).await });
         Ok(begun.await?)
     }
 
@@ -217,6 +217,12 @@ impl DrivenClient {
             "/hang" => {
                 self.work_released.notified().await;
                 StatusCode::OK.into_response()
+            }
+            path if path.starts_with("/flag/") => {
+                let guardian = self.state().guardian.clone().expect("only an open client serves");
+                let user = uri.query().unwrap_or_default().trim_start_matches("user=");
+                let is_on = self.provider(guardian).await.is_on(&path["/flag/".len()..], user).await;
+                if is_on { StatusCode::INTERNAL_SERVER_ERROR } else { StatusCode::OK }.into_response()
             }
             path => {
                 path.trim_start_matches("/status/").parse().unwrap_or(StatusCode::NOT_FOUND).into_response()
@@ -266,6 +272,14 @@ impl DrivenClient {
     fn state(&self) -> MutexGuard<'_, DrivenState> {
         self.state.lock().expect("nothing panics with the lock")
     }
+}
+
+async fn timed<E>(
+    guardian: &Guardian,
+    name: &str,
+    job: impl Future<Output = Result<(), E>>,
+) -> Result<(), E> {
+    if name.is_empty() { guardian.job(job).await } else { guardian.named_job(name, job).await }
 }
 
 #[tokio::main]

@@ -33,6 +33,11 @@ impl DrivenProvider {
         if self.provider.status() == ProviderStatus::Ready { "READY" } else { "STALE" }
     }
 
+    pub async fn is_on(&self, key: &str, user: &str) -> bool {
+        let context = EvaluationContext::default().with_targeting_key(user);
+        self.client.get_bool_value(key, Some(&context), None).await.unwrap_or(false)
+    }
+
     pub async fn answer(&self, questions: Vec<FlagQuestion>) -> Value {
         let mut answers = Vec::new();
         for FlagQuestion { key, r#type, context } in questions {

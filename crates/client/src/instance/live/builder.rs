@@ -6,6 +6,7 @@ use super::follower::OfferFollower;
 use super::offline;
 use super::slot::InstanceSlot;
 use crate::builder::endpoint;
+use crate::instance::routes::RouteFile;
 use crate::{Client, Credential, Error, InstanceOptions, Selection, ShortLivedCredential};
 use guardian_api::Secret;
 use serde_json::json;
@@ -155,10 +156,13 @@ impl GuardianBuilder {
             "servers": BTreeSet::from_iter(&servers), "project": project, "environment": name, "service": service,
             "keys": BTreeSet::from_iter(&selection.keys), "prefixes": BTreeSet::from_iter(&selection.prefixes),
         });
-        let cache = StableCache::new(self.cache_dir.or_else(cache_folder), owner, self.cache_secrets);
         let slot = InstanceSlot::take(service.map_or("rust", String::as_str));
+        let folder = self.cache_dir.or_else(cache_folder);
+        let routes = folder.as_ref().map(|folder| RouteFile::new(folder, &project, &name, &slot.id));
+        let cache = StableCache::new(folder, owner, self.cache_secrets);
+
         options.id.clone_from(&slot.id);
-        let follower = OfferFollower { options, slot };
+        let follower = OfferFollower { options, slot, routes };
         Box::pin(follower.open(client.environment(project, name), selection, cache, timeout)).await
     }
 }

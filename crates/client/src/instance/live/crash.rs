@@ -112,9 +112,10 @@ impl Drop for CrashGuard {
         let Some(instance) = &self.instance else { return };
         let Some(reason) = self.reason() else { return };
         let reason = instance.ledger.borrow().mask.apply(&reason);
-        let report = instance.reporter.crash_report(reason);
+        let endpoints = &self.environment.transport.nodes.endpoints;
+        let report = instance.reporter.crash_report(reason, endpoints.takes_routes());
 
-        if self.environment.transport.nodes.endpoints.takes_measures() {
+        if endpoints.takes_measures() {
             thread::scope(|scope| {
                 // A second panic must not reach this thread, where it would abort the process.
                 if let Ok(sending) = thread::Builder::new().spawn_scoped(scope, || self.send(&report)) {

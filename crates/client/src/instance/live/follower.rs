@@ -12,6 +12,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::instance::link::InstanceLink;
 use crate::instance::lock::locked;
+use crate::instance::routes::RouteFile;
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
 use crate::panics::caught_async;
 use crate::patience::patient;
@@ -22,7 +23,7 @@ use futures_util::future::{BoxFuture, OptionFuture};
 use guardian_api::{Code, WatchPut};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use tokio::time::{sleep, timeout};
 
 /// How long a start without a limit waits for a node with a leader.
@@ -51,6 +52,8 @@ pub(super) struct FleetLink {
 pub(super) struct OfferFollower {
     pub(super) options: InstanceOptions,
     pub(super) slot: InstanceSlot,
+    /// `None` if there is no folder for caches.
+    pub(super) routes: Option<RouteFile>,
 }
 
 /// Lives in the task of the follower, which a runtime that shuts down drops without a word.
@@ -73,6 +76,10 @@ impl OfferFollower {
         let reporter = InstanceReporter::start(&self.options, &selection, move || target.clone())?;
         let options = self.options.clone();
         let signals = reporter.signals();
+        if let Some(file) = &self.routes {
+            file.resume(signals.routes(), SystemTime::now());
+        }
+
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
         let stale = async {
             if let Some(limit) = limit {
@@ -93,7 +100,8 @@ impl OfferFollower {
         let instance = match first {
             Ok(snapshot) => {
                 let snapshot = snapshot.map_err(|error| refused_start(error, &origin))?;
-                let mut instance = InstanceClient::start(options.clone(), snapshot, reporter);
+                let mut instance =
+                    InstanceClient::start(environment.clone(), options.clone(), snapshot, reporter);
                 let mut running = RunningConfigs::new(options, selection, DocumentSet::default());
                 running.fallbacks = cache.read().map(|cached| cached.fallbacks()).unwrap_or_default();
                 guardian = Guardian::new(running, signals);
@@ -108,7 +116,7 @@ impl OfferFollower {
                 guardian = Guardian::new(running, signals);
                 locked(&guardian.core.fleet).source = source;
                 *locked(&guardian.core.cache) = Some(cache);
-                connect(connecting, calls, options, reporter).boxed()
+                connect(connecting, calls, environment.clone(), options, reporter).boxed()
             }
         };
         guardian.core.running.lock().await.values.origin = origin;
@@ -152,11 +160,12 @@ impl OfferFollower {
         }
         core.signals.faults().note_closed("the client is closed, because all its handles were dropped");
 
-        if let Some(instance) = connected.filter(|_| !guard.has_failed()) {
+        if !guard.has_failed() {
             guard.instance = None;
             let mut cache = locked(&core.cache).take();
             let flush = OptionFuture::from(cache.as_mut().map(|cache| cache.flush(&core.signals)));
-            let leave = async { tokio::join!(instance.goodbye(), flush) };
+            let goodbye = OptionFuture::from(connected.map(InstanceClient::goodbye));
+            let leave = async { tokio::join!(goodbye, flush, self.save_routes(core)) };
             // Without the goodbye, the instance counts as lost later.
             let _ = timeout(patient(GOODBYE_TIMEOUT), leave).await;
         }
@@ -164,6 +173,15 @@ impl OfferFollower {
         let callbacks = std::mem::take(&mut *locked(&core.published.callbacks));
         drop(callbacks);
         drop(self.slot);
+    }
+
+    async fn save_routes(&self, core: &LiveCore) {
+        let Some(file) = self.routes.clone() else { return };
+        let signals = core.signals.clone();
+        let saved = tokio::task::spawn_blocking(move || file.save(signals.routes(), SystemTime::now())).await;
+        if let Ok(Err(text)) = saved {
+            self.options.notify(&text);
+        }
     }
 
     /// Returns false after a panic, such as that of a value's destructor.
@@ -315,6 +333,7 @@ fn refused_start(mut error: Error, origin: &str) -> Error {
 async fn connect(
     first: BoxFuture<'static, Result<Snapshot, Error>>,
     calls: WatchCalls,
+    environment: EnvironmentClient,
     options: InstanceOptions,
     reporter: InstanceReporter,
 ) -> InstanceClient {
@@ -324,7 +343,7 @@ async fn connect(
     }
     loop {
         if let Ok(snapshot) = result {
-            return InstanceClient::start(options, snapshot, reporter);
+            return InstanceClient::start(environment, options, snapshot, reporter);
         }
         sleep(NodeRounds::longest_pause()).await;
         result = Snapshot::start(calls.clone(), |_| {}).await;

@@ -170,7 +170,7 @@ impl Guardian {
         self.core.signals.observe(name, ok);
     }
 
-    /// The middleware for axum, and for other servers that are built on tower.
+    /// The middleware for axum, tonic, and other servers that are built on tower.
     pub fn layer(&self) -> WorkLayer {
         self.core.signals.layer()
     }
@@ -178,6 +178,11 @@ impl Guardian {
     /// See [`InstanceSignals::job`].
     pub async fn job<T, E>(&self, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
         self.core.signals.job(job).await
+    }
+
+    /// See [`InstanceSignals::named_job`].
+    pub async fn named_job<T, E>(&self, name: &str, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        self.core.signals.named_job(name, job).await
     }
 
     /// The revision, the state of the connection and of the cache, and the rejections.

@@ -209,6 +209,7 @@ impl WatchConnection {
         };
         let id = event.id.as_ref().and_then(|id| id.parse().ok());
         self.silence.end(name == "bookmark");
+        self.calls.watch.endpoints().note_contact();
         if let Some(link) = &mut self.link {
             match link.receive(name, data) {
                 Ok(Some(news)) => {

@@ -7,6 +7,7 @@ mod variants;
 
 use super::Guardian;
 use super::flags::{FlagEntry, FlagTable};
+use crate::instance::evaluations::note_variant;
 use crate::instance::lock::locked;
 use flag_rules::{FlagReason, FlagResult};
 use open_feature::provider::{FeatureProvider, ProviderMetadata, ProviderStatus, ResolutionDetails};
@@ -20,7 +21,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 /// rollouts. It needs the feature `open-feature`.
 ///
 /// The answers are those of the server. A config that is no flag is a static flag whose value is its document. Flags
-/// stay current while the application refuses another config. Each evaluation counts in the signal `flags`.
+/// stay current while the application refuses another config. Each evaluation counts in the signal `flags`. A
+/// request or a job that evaluates a changed flag on its own task is also counted under the variant.
 ///
 /// OpenFeature for Rust gives a provider no default value. So a flag that is off is an error with the code
 /// `General("DISABLED")`, and one that lacks the default variant that it would serve has `General("DEFAULT")`. Neither
@@ -75,7 +77,12 @@ impl GuardianProvider {
         signals.observe("flags", outcome.is_ok());
 
         match outcome? {
-            FlagOutcome::Variant(details) => Ok(details),
+            FlagOutcome::Variant(details) => {
+                if let Some(variant) = &details.variant {
+                    note_variant(signals.routes(), key, variant);
+                }
+                Ok(details)
+            }
             FlagOutcome::NoValue(reason) => {
                 let code = EvaluationErrorCode::General(reason.to_string());
                 Err(failure(code, key, "the default of the application applies"))

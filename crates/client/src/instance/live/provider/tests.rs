@@ -1,10 +1,14 @@
 //! The provider on a fake. The conformance suite compares its answers with those of the server.
 
 use super::*;
+use crate::instance::routes::RunningChange;
 use crate::{Error, FakeGuardian};
+use axum::Router;
+use axum::body::Body;
 use open_feature::{EvaluationContextFieldValue, FlagMetadata};
 use serde_json::{Value, json};
 use std::sync::Arc;
+use tower::ServiceExt as _;
 
 fn flag(state: &str, targeting: &Value) -> Value {
     json!({
@@ -50,5 +54,36 @@ async fn only_a_flag_that_has_changed_is_prepared_again() -> Result<(), Error> {
     let after = fake.guardian().core.flags.current();
     let is_kept = |key: &str| Arc::ptr_eq(&before.entries[key], &after.entries[key]);
     assert_eq!((is_kept("changes"), is_kept("stays")), (false, true));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_call_counts_under_its_first_four_watched_flags_even_if_it_panics() -> Result<(), Error> {
+    let keys = ["old", "a", "a", "b", "c", "d", "e"];
+    let guardian = FakeGuardian::new(keys.map(|key| (key, flag("ENABLED", &json!({})))))?.guardian();
+    let routes = guardian.core.signals.routes();
+    let flags = keys[1..].iter().map(ToString::to_string).collect();
+    routes.with(|table, now| table.take_change(RunningChange { flags, ..RunningChange::default() }, now));
+
+    let provider = GuardianProvider::new(&guardian);
+    let handler = async move || {
+        for key in keys {
+            tokio::task::yield_now().await;
+            let context = EvaluationContext::default();
+            let evaluation = provider.resolve_bool_value(key, &context);
+            let result = if key == "b" {
+                provider.guardian.named_job("mail", evaluation).await
+            } else {
+                evaluation.await
+            };
+            assert!(key != "e" && result.is_ok(), "the handler fails");
+        }
+    };
+    let app = Router::new().fallback(handler).layer(guardian.layer());
+    assert!(tokio::spawn(app.oneshot(http::Request::new(Body::empty()))).await.is_err());
+
+    let failed = ["*", "* a=off", "* b=off", "* c=off", "* d=off"].map(|name| format!("{name} [0, 0, 0, 1]"));
+    assert_eq!(routes.lines()[..5], failed);
+    assert_eq!(routes.lines()[5..], ["job mail [1, 0, 0, 0]", "job mail b=off [1, 0, 0, 0]"]);
     Ok(())
 }
