@@ -75,7 +75,8 @@ class WorkCounters:
                 lock.release()
 
     def _routes(self, now: float) -> dict[str, Any]:
-        return {"routes": self.routes.report(now)} if self.is_used else {}
+        # A successor reports before it has a middleware. Without the runs of its predecessor, a stage could pass.
+        return {"routes": self.routes.report(now)} if self.is_used or not self.routes.is_empty else {}
 
     def _measures(self, now: float) -> dict[str, Any]:
         measures: dict[str, Any] = {

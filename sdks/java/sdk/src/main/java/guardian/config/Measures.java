@@ -37,7 +37,9 @@ final class Measures {
       measures.put("uptime_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bootedAt));
       report.set("signals", signals.counts());
     }
-    if (measures.has("work")) {
+
+    // A successor reports before it has a filter. Without the inherited runs, a stage could pass.
+    if (measures.has("work") || !routes.isEmpty()) {
       report.set("routes", routes.describe(System.nanoTime()));
     }
     return events;
