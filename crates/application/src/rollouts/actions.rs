@@ -26,7 +26,9 @@ impl ControllerAction {
     pub(super) fn of(decision: &RolloutDecision, state: &State, moment: &RolloutMoment<'_>) -> Option<Self> {
         if let StageVerdict::Abort(reason) = &decision.verdict {
             let mut findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
-            if let Some((name, failed)) = reason.route() {
+            if let Some((name, failed)) = reason.route()
+                && (!failed.route.name.is_all_requests() || failed.route.variant.is_some())
+            {
                 for group in findings.groups.iter_mut().filter(|group| group.name == name) {
                     group.failed_route = Some(failed.route.name.clone());
                 }
