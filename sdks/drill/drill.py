@@ -16,13 +16,14 @@ import tempfile
 import time
 from pathlib import Path
 
-from drills import harmless, harms, plain_changes
+from drills import harmless, harms, plain_changes, small_harmless, small_harms
 from harness.checks import Failure
 from rig.case import Attempt, Case, latest_attempts
 from rig.server import DevServer, Operator
 from rig.service import Service
 
-CASES = harmless.CASES + harms.CASES + plain_changes.CASES
+# The longest come first.
+CASES = small_harmless.CASES + small_harms.CASES + harmless.CASES + harms.CASES + plain_changes.CASES
 OUT = Path("target/drill").resolve()
 RESULTS = OUT / "results.jsonl"
 
@@ -36,7 +37,8 @@ async def attempt(case: Case, server: DevServer, digest: str) -> Attempt:
             try:
                 summary = await case.play(service)
             except Failure:
-                instances = await operator.get(f"environments/{'prod' if case.is_messy else 'default'}/instances")
+                environment = service.variables.get("GUARDIAN_ENVIRONMENT", "default")
+                instances = await operator.get(f"environments/{environment}/instances")
                 (folder / "instances.json").write_text(json.dumps(instances, indent=1))
                 raise
     except Exception as error:

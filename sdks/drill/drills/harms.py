@@ -45,7 +45,7 @@ UNCAUGHT_ERROR = Harm("crash", ends_as(Outcome.DROPPED), {"crashed"})
 # A killed process cannot report, so it is lost if its successor starts late.
 KILL = Harm("crash", ends_as(Outcome.DROPPED), {"crashed", "lost"})
 POLITE_EXIT = Harm("exit", ends_as(Outcome.DROPPED), {"repeated_exits", "restart_loop"})
-DENIAL = Harm("deny", ends_as(Outcome.DENIED), {"client_errors"})
+DENIAL = Harm("deny", ends_as(Outcome.DENIED), {"failed_route"})
 CUT = Harm("cut", ends_as(Outcome.CUT), {"error_rate"})
 SLOWDOWN = Harm("slow", lambda call: call.body == NEW and call.seconds >= 0.3, {"slowdown"})
 SPIN = Harm("spin", lambda call: call.body == NEW, {"cpu_usage"})

@@ -37,7 +37,7 @@ class Attempt:
             print(json.dumps(asdict(self)), file=lines)
 
     def __str__(self) -> str:
-        line = f"{self.case:26} {self.server_digest}  {self.summary}"
+        line = f"{self.case:32} {self.server_digest}  {self.summary}"
         return f"ok    {line}" if self.passed else f"FAIL  {line}\n      The logs are in {self.folder}."
 
 

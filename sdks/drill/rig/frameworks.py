@@ -32,3 +32,12 @@ FRAMEWORKS = [GO, AXUM, CELERY, FLASK, FASTAPI, EXPRESS, SPRING]
 SHORT_LIVED_FLASK = Framework("flask", "python", f"{GUNICORN} --max-requests 60", recycles_workers=True)
 SCRIPT = Framework("script", "python", "-m script_app")
 SHORT_JOB = Framework("job", "python", "-m short_job")
+
+# The applications of the small fleets.
+SHOP_UVICORN = "--port {port} --no-access-log --timeout-keep-alive 75"
+SHOP_GUNICORN = "-m gunicorn flask_shop:app --bind 127.0.0.1:{port} --timeout 120"
+FASTAPI_SHOP = Framework("small-fastapi", "python", f"-m uvicorn fastapi_shop:app {SHOP_UVICORN}")
+FLASK_SHOP = Framework("small-flask", "python", f"{SHOP_GUNICORN} --threads 4 --keep-alive 75")
+RECYCLED_FLASK_SHOP = Framework("small-recycled", "python", f"{SHOP_GUNICORN} --max-requests 60", recycles_workers=True)
+DATASETTE = Framework("small-datasette", "python", f"-m uvicorn datasette_app:app {SHOP_UVICORN}")
+GRPC = Framework("small-grpc", "python", "-m grpc_shop")

@@ -36,13 +36,14 @@ class Pod:
         self.is_removed = False
         self.restarts = True
         self.starts = 0
+        self.probe_timeout_s = PROBE_TIMEOUT_S
         self.probe_kills = 0
 
     def call(self, path: str) -> Awaitable[Call]:
         return request(self.port, path)
 
     async def is_alive(self) -> bool:
-        call = await timed(request(self.port, "/healthz", "kube-probe/1.33"), PROBE_TIMEOUT_S)
+        call = await timed(request(self.port, "/healthz", "kube-probe/1.33"), self.probe_timeout_s)
         return call.outcome is Outcome.GOOD
 
     def has_served(self, body: str) -> bool:

@@ -6,7 +6,7 @@ import os
 import random
 import time
 from collections import Counter
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 
 from harness.driver import PROGRAMS
 
@@ -41,6 +41,7 @@ class Service(contextlib.AsyncExitStack):
         self.path = "/"
         self.calls_per_second = 3.0 * framework.workers
         self.patience_s = PATIENCE_S
+        self.callers: Callable[[Pod], Coroutine[object, object, None]] = self._send_traffic
         # The ids of instances are numbered for each service of a host, so each case needs its own name.
         self.variables = operator.project.variables() | {"SERVICE": f"{operator.project.name}-{os.getpid()}"}
         self._tasks: set[asyncio.Task[None]] = set()
@@ -121,7 +122,7 @@ class Service(contextlib.AsyncExitStack):
         pod = kind(self.framework, port, self.folder / f"pod-{len(self.pods)}", self.variables)
         self.pods.append(pod)
         self.spawn(pod.supervise())
-        self.spawn(self._send_traffic(pod))
+        self.spawn(self.callers(pod))
         await until(f"{pod.folder.name} has started", lambda: pod.starts)
         return pod
 
