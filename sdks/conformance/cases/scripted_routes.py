@@ -9,7 +9,7 @@ from flags.answers import flag
 from harness.checks import contains, equal, eventually, lacks
 from harness.driver import Client
 from harness.reports import fits_version
-from harness.routes import Route, ask, hears_routes
+from harness.routes import Route, ask, describe, hears_routes
 from harness.script import Script
 from harness.states import Flag, limits
 from harness.testbed import Testbed, case
@@ -343,7 +343,12 @@ def a_successor_continues_the_counts(t: Testbed) -> None:
     app.call("close")
     equal("the modes of the saved files", [file.stat().st_mode & 0o777 for file in t.cache.glob("*.routes")], [0o600])
 
+    # A report without the run would let a stage pass, and a worker reports before it has a middleware or a job.
+    earlier = len(script.reports)
     app = t.open(script).bind("a")
+    eventually("a report of the successor", lambda: len(script.reports) > earlier)
+    first_items = json.loads(script.reports[earlier].body).get("routes", {}).get("items", [])
+    equal("the items of the first report", list(map(describe, first_items)), [MAIL.item("2 failure", successes=20)])
     run_jobs(app, "mail", fail=1)
     hears_routes(script, MAIL.item("3 failure", successes=20))
     equal("the saved files", list(t.cache.glob("*.routes")), [])
