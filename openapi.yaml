@@ -1903,8 +1903,8 @@ paths:
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
         carry over only after an automatic abort, within the window of the first request. Needs format version 4.
         `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
-        changed gets the new copies of that segment, and its author's retry withdraws it. A retry that ignores more than the
-        first request needs new approvals.
+        changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
+        repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
       operationId: retry_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
