@@ -216,7 +216,7 @@ def a_lagging_node_does_not_undo_a_cached_kill(t: Testbed) -> None:
     equal("the flag and the source", (variant(started, "cart"), started.call("source")), ("off", "cache"))
 
 
-@case(needs="withheld_keys")
+@case()
 def a_refusal_after_a_start_from_the_cache_keeps_the_key_of_a_secret(t: Testbed) -> None:
     script = t.script({"a": limits(BIG), "cart": ON, "db": Secret(limits(1, "the password"))})
     first = t.open(script).bind("a")

@@ -21,8 +21,6 @@ LACKING = {
     "example": ("rust",),
     # A servlet filter does not learn that the caller has left.
     "disconnect": ("java",),
-    # A known fault: a write of the cache during a refusal loses the keys that the cache had withheld.
-    "withheld_keys": ("rust",),
 }
 
 
