@@ -84,7 +84,13 @@ async fn what_a_guard_undoes_has_no_second_alert_even_beside_an_earlier_change()
         shop.finish(1, Conduct::Works).await;
         shop.pass(300, conduct).await;
 
-        assert_eq!(shop.kinds().await, [ChangeUndone], "{conduct:?}");
+        // Errors on all instances might be an outage, so the guard has an alert while it waits.
+        let waited = matches!(conduct, Conduct::FailsAFifth).then_some(SharedFailure);
+        assert_eq!(
+            shop.kinds().await,
+            Vec::from_iter([ChangeUndone].into_iter().chain(waited)),
+            "{conduct:?}"
+        );
     }
 }
 
@@ -93,7 +99,7 @@ async fn a_change_during_the_guard_of_another_is_suspected_if_the_undo_does_not_
     let mut shop = applied(guarded(300)).await;
     shop.pass(20, Conduct::Works).await;
     let revision = shop.world.put("k.urgent", "1").await;
-    shop.pass(100, Conduct::FailsAFifth).await;
+    shop.pass(200, Conduct::FailsAFifth).await;
 
     assert_eq!(shop.guard(1), GuardState::Undone);
     assert_eq!(shop.harm().await.revisions, [revision].into());
@@ -138,14 +144,14 @@ async fn a_shared_failure_is_not_blamed_on_an_earlier_change() {
 #[tokio::test]
 async fn instances_that_have_recovered_from_an_undo_are_watched_again() {
     let mut shop = applied(guarded(300)).await;
-    shop.pass(60, Conduct::FailsAFifth).await;
+    shop.pass(150, Conduct::FailsAFifth).await;
     assert_eq!(shop.guard(1), GuardState::Undone);
     shop.pass(200, Conduct::Works).await;
 
     shop.world.put("k", "3").await;
     shop.pass(10, Conduct::Works).await;
     shop.pass(60, Conduct::Hangs).await;
-    assert_eq!(shop.kinds().await, [HarmAfterChange, ChangeUndone]);
+    assert_eq!(shop.kinds().await, [HarmAfterChange, ChangeUndone, SharedFailure]);
 }
 
 #[tokio::test]
