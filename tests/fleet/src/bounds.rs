@@ -4,35 +4,60 @@
 use crate::summary::SeedRun;
 use crate::workload::QUIET_HARMS;
 
-/// The shares in 10,000 scenarios, which `docs/testing.md` has.
+/// The shares in 10,000 scenarios of each family, which `docs/testing.md` has.
 const FALSE_ABORT_RATE: f64 = 64.0 / 5167.0;
 const STOPPED_HARM_RATE: f64 = 2059.0 / 2321.0;
 /// Most of this harm shows only to clients with measures, so it has a bound of its own.
 const STOPPED_QUIET_HARM_RATE: f64 = 1502.0 / 2512.0;
+const ROUTE_FALSE_ABORT_RATE: f64 = 27.0 / 1239.0;
+const STOPPED_ROUTE_HARM_RATE: f64 = 674.0 / 761.0;
 /// A sample may miss these shares by so many standard deviations.
 const DEVIATIONS_MAX: f64 = 4.0;
 
 /// Prints each figure beside its bound, and returns whether all hold. The bounds have room for the chance in the seeds.
 pub fn check(runs: &[SeedRun]) -> bool {
-    let harmless = count(runs, |run| !run.is_harmful());
-    let most = (harmless * FALSE_ABORT_RATE + margin(harmless, FALSE_ABORT_RATE)).ceil();
-    let false_aborts = count(runs, SeedRun::is_false_alarm);
-    let mut all_hold = false_aborts <= most;
-    println!("{}: {false_aborts} false aborts, of at most {most}", verdict(all_hold));
+    let has_harm = |run: &SeedRun, is_quiet| {
+        run.scenario.harm.is_some_and(|harm| QUIET_HARMS.contains(&harm.kind) == is_quiet)
+    };
+    let bounds = [
+        check_false_aborts(runs, "in fleets", FALSE_ABORT_RATE, |run| !run.has_routes()),
+        check_stopped(runs, "open failures", STOPPED_HARM_RATE, |run| has_harm(run, false)),
+        check_stopped(runs, "quiet harm", STOPPED_QUIET_HARM_RATE, |run| has_harm(run, true)),
+        check_false_aborts(runs, "with routes", ROUTE_FALSE_ABORT_RATE, SeedRun::has_routes),
+        check_stopped(runs, "harm to routes", STOPPED_ROUTE_HARM_RATE, |run| {
+            run.has_routes() && run.is_harmful()
+        }),
+    ];
+    !bounds.contains(&false)
+}
 
-    for (is_quiet, rate) in [(false, STOPPED_HARM_RATE), (true, STOPPED_QUIET_HARM_RATE)] {
-        let is_of_kind = |run: &SeedRun| {
-            run.scenario.harm.is_some_and(|harm| QUIET_HARMS.contains(&harm.kind) == is_quiet)
-        };
-        let harmful = count(runs, is_of_kind);
-        let least = (harmful * rate - margin(harmful, rate)).floor().max(0.0);
-        let stopped = count(runs, |run| is_of_kind(run) && run.is_stopped_harm());
+fn check_false_aborts(
+    runs: &[SeedRun],
+    family: &str,
+    rate: f64,
+    is_of_family: impl Fn(&SeedRun) -> bool,
+) -> bool {
+    let harmless = count(runs, |run| is_of_family(run) && !run.is_harmful());
+    let most = (harmless * rate + margin(harmless, rate)).ceil();
+    let false_aborts = count(runs, |run| is_of_family(run) && run.is_false_alarm());
 
-        let kind = if is_quiet { "quiet harm" } else { "open failures" };
-        println!("{}: {stopped} changes with {kind} stopped, of at least {least}", verdict(stopped >= least));
-        all_hold &= stopped >= least;
-    }
-    all_hold
+    println!(
+        "{}: {false_aborts} of {harmless} harmless changes {family} stopped, of at most {most}",
+        verdict(false_aborts <= most)
+    );
+    false_aborts <= most
+}
+
+fn check_stopped(runs: &[SeedRun], harm: &str, rate: f64, has_harm: impl Fn(&SeedRun) -> bool) -> bool {
+    let harmful = count(runs, &has_harm);
+    let least = (harmful * rate - margin(harmful, rate)).floor().max(0.0);
+    let stopped = count(runs, |run| has_harm(run) && run.is_stopped_harm());
+
+    println!(
+        "{}: {stopped} of {harmful} changes with {harm} stopped, of at least {least}",
+        verdict(stopped >= least)
+    );
+    stopped >= least
 }
 
 fn count(runs: &[SeedRun], counts: impl Fn(&SeedRun) -> bool) -> f64 {

@@ -227,6 +227,7 @@ impl World<'_> {
             send(InstanceReport { boot_id: "twin".to_owned(), vitals, ..report.clone() });
         }
         let reply = send(report);
+        self.slots[slot].routes.asked = reply.asked_routes;
         let asked = u32::try_from(reply.report_after.as_millis()).unwrap_or(INTERVAL);
         let delay = if self.now + 2 * INTERVAL < PRESENT {
             COARSE_INTERVAL.min(PRESENT - self.now - self.rng.random_range(0..INTERVAL))
@@ -289,6 +290,10 @@ impl World<'_> {
                 vitals.pending.insert(number);
             }
         }
+        if self.scenario.routes.is_some() {
+            let changed_at = self.process(slot).changes[0].since.unwrap_or(0);
+            vitals.routes = Some(Box::new(self.slots[slot].routes.report(changed_at, now)));
+        }
         let common = self.scenario.allows_delays.then_some(&COMMON_KEY);
         let keys = deployment.keys.iter().chain(common).map(|key| ConfigKey::parse(key).expect("a key"));
         InstanceReport {
@@ -314,7 +319,10 @@ impl World<'_> {
         let process = self.slots[slot].process.as_mut().expect("the slot has a process");
         let since = std::mem::replace(&mut process.counted_at, self.now);
         if let Some(profile) = deployment.work {
-            return self.serve(slot, profile, since);
+            return match self.scenario.routes {
+                Some(_) => self.serve_routes(slot, profile.per_second, since),
+                None => self.serve(slot, profile, since),
+            };
         }
         if process.is_starting || process.is_hung {
             return;
@@ -358,6 +366,7 @@ impl World<'_> {
     pub fn end(&mut self, slot: usize) {
         self.note_of(slot, format_args!("has ended"));
         self.record_runs(slot);
+        self.oracle.last_end = self.now;
         self.slots[slot].process = None;
     }
 }

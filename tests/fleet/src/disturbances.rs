@@ -1,6 +1,7 @@
 //! What happens to a fleet whatever the change is: deploys, scaling, lost hosts, sickness and faults of nodes.
 
 use crate::promises::Symptom;
+use crate::routes::WORKER_LIFE;
 use crate::scenario::{Disturbance, Grouping, SECOND, START, pick};
 use crate::world::{Ailment, FleetEvent, PRESENT, ProcessEvent, World};
 use rand::Rng;
@@ -15,12 +16,18 @@ impl World<'_> {
             .iter()
             .all(|deployment| deployment.size <= 60 && deployment.startup < 20 * SECOND);
         self.worker_life = if is_small { pick(&mut self.rng, &[45, 120, 300, 900]) } else { 900 } * SECOND;
+        if scenario.routes.is_some() {
+            self.worker_life = WORKER_LIFE;
+        }
         self.host_life_seconds = pick(&mut self.rng, &[1, 4, 12]) * 3600;
+
         self.add_deployments(false);
         self.schedule(self.now + SECOND, FleetEvent::Tick);
         self.schedule(START - 240 * SECOND, FleetEvent::PlainWrite);
         self.plan_common_writes();
+        self.plan_own_crashes();
         self.schedule(START, FleetEvent::Rollout(0));
+
         let bake = scenario.bake();
         for disturbance in &scenario.disturbances {
             let times = match disturbance {

@@ -1,6 +1,7 @@
 //! The seeds of every CI run, and their committed outcomes. A seed determines its whole run, so the outcomes are
 //! compared exactly, and a changed verdict shows in a diff.
 
+use crate::routes::{FIRST_ROUTE_SEED, RouteCase};
 use crate::summary::SeedRun;
 use std::collections::BTreeSet;
 use std::fs;
@@ -20,33 +21,32 @@ pub const RARE_SEEDS: &[u64] = &[
 ];
 /// The same with measures.
 pub const RARE_WORK_SEEDS: &[u64] = &[
+    500_255, // In the guard, all processes exit cleanly and stay away.
     500_403, // Old clients keep exiting before they report the change, and the leader changes.
+    501_747, // A single instance gets company, and leaves its pool with more than the share of the rest.
+    502_905, // The cohort loses its traffic, and all stable instances are new.
+    503_353, // A single instance gets company that shares its errors.
     503_738, // Another rollout restarts a hung instance.
     504_207, // A scanner on a stable instance looks like an outage that the change repairs.
     505_044, // An instance that was dismissed as idle looks busy by its past.
+    506_693, // An instance of the cohort restarts at a node that then freezes.
     506_911, // An instance spins that has only just got its traffic.
+    509_018, // The median of the only stable instance jumps while the cohort is slow.
+    509_973, // In the guard, all processes of one service exit cleanly and stay away.
 ];
-/// The seeds in which the controller still breaks a rule. Move a seed to [`RARE_WORK_SEEDS`] when it is fixed.
-pub const KNOWN_FAILURES: &[u64] = &[
-    500_255, // In the guard, all processes exit cleanly and stay away.
-    501_747, // A process restarts during a deploy or at a freezing node, and the share is exceeded.
-    502_905, // Harm leaves its stage in a very small service that scales out or loses a host.
-    503_353, // As 502,905.
-    506_693, // As 501,747.
-    509_018, // As 502,905.
-    509_973, // As 500,255.
-];
-const ORDINARY_SEEDS: Range<u64> = 0..100;
+const ORDINARY_SEEDS: Range<u64> = 0..80;
+/// One for each case.
+const ROUTE_SEEDS: Range<u64> = FIRST_ROUTE_SEED..FIRST_ROUTE_SEED + RouteCase::COUNT;
 
 const OUTCOMES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/outcomes.txt");
 const HEADER: &str = "\
 # How each fixed seed of the fleet simulation ends. `scripts/fleet-sim one SEED` shows why.
-# Columns: seed, harm, end. `excused by` names a reason of src/promises.rs to allow an escape; BREAKS is a known failure.
+# Columns: seed, harm, end. `excused by` names a reason of src/promises.rs to allow an escape.
 # `UPDATE=1 scripts/fleet-sim fixed` writes this file. Explain each changed line in the commit.
 ";
 
 pub fn seeds() -> Vec<u64> {
-    ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS, KNOWN_FAILURES].concat()).collect()
+    ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS].concat()).chain(ROUTE_SEEDS).collect()
 }
 
 /// Prints the faults of these runs, and returns whether there is none. With `UPDATE=1`, first writes their outcomes.
@@ -58,8 +58,10 @@ pub fn check(runs: &[SeedRun]) -> bool {
     }
     let committed = fs::read_to_string(OUTCOMES_FILE).expect("the outcomes can be read");
 
-    // An update must not accept a broken rule, so the known failures are listed here and not in the file.
-    let mut faults: Vec<String> = runs.iter().filter_map(unexpected_violation).collect();
+    // An update must not accept a broken rule.
+    let broken = runs.iter().filter(|run| run.has_violation());
+    let mut faults: Vec<String> =
+        broken.map(|run| format!("Seed {} breaks a rule.", run.scenario.seed)).collect();
     if committed != actual {
         faults.push(format!(
             "The outcomes differ from tests/fleet/outcomes.txt. If that is intended, run with UPDATE=1.\n{}",
@@ -71,24 +73,19 @@ pub fn check(runs: &[SeedRun]) -> bool {
         println!("FAILED: {fault}");
     }
     if faults.is_empty() {
-        println!("ok: {} outcomes as committed, with {} known failures", runs.len(), KNOWN_FAILURES.len());
+        println!("ok: {} outcomes as committed", runs.len());
     }
     faults.is_empty()
 }
 
-fn unexpected_violation(run: &SeedRun) -> Option<String> {
-    let seed = run.scenario.seed;
-    match (run.has_violation(), KNOWN_FAILURES.contains(&seed)) {
-        (true, false) => Some(format!("Seed {seed} breaks a rule.")),
-        (false, true) => Some(format!("Seed {seed} passes now: move it out of KNOWN_FAILURES.")),
-        (true, true) | (false, false) => None,
-    }
-}
-
 /// One line with the harm, the verdict on each change, and the judgement of the checker. It has no times and no
 /// sentences, which change without a change of the verdict.
-fn outcome(SeedRun { scenario, result }: &SeedRun) -> String {
-    let harm = scenario.harm.map_or("harmless".to_owned(), |harm| format!("{:?}", harm.kind));
+fn outcome(run: &SeedRun) -> String {
+    let SeedRun { scenario, result } = run;
+    let harmless = || {
+        scenario.routes.as_ref().map_or("harmless".to_owned(), |routes| format!("harmless {:?}", routes.case))
+    };
+    let harm = run.harm().unwrap_or_else(harmless);
     let verdicts = (0..scenario.changes.len()).map(|change| match result.verdicts.get(&change) {
         Some(verdict) => format!("change {} {verdict}", change + 1),
         None => format!("change {} has no verdict", change + 1),

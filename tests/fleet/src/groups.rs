@@ -88,11 +88,29 @@ impl World<'_> {
         }
     }
 
+    /// A pool keeps its cohort when a single instance gets company and leaves it, as after a scale-in.
+    fn largest_size(&self, group: &Group, change: usize) -> u32 {
+        let has_left = |(at, deployment): &(usize, &Deployment)| {
+            deployment.size == 1
+                && !group.has(*at)
+                && deployment.environment == group.environment
+                && self.scenario.changed_keys(change, deployment) == group.keys
+        };
+        let left = self
+            .scenario
+            .deployments
+            .iter()
+            .enumerate()
+            .filter(has_left)
+            .map(|(_, deployment)| deployment.size);
+        group.size + if group.service.is_none() { left.sum() } else { 0 }
+    }
+
     fn check_shares(&mut self, change: usize) {
         let stages = self.oracle.rollouts[change].stages;
         for group in self.groups(Some(change)) {
             let running = self.count(&group, |process| process.changes[change].since.is_some());
-            if running > self.scenario.share(stages, group.environment, group.size) {
+            if running > self.scenario.share(stages, group.environment, self.largest_size(&group, change)) {
                 self.violate(Violation::Share, format_args!("{running} run #{} in {group:?}", change + 1));
             }
             let is_late = self.scenario.deployments[group.deployments[0]].is_late

@@ -102,13 +102,14 @@ impl World<'_> {
 
     fn record_victim(&mut self, slot: usize, symptom: Symptom) {
         let at = self.now;
+        let judged_since = self.oracle.guard_began().unwrap_or(START);
         let process = self.process(slot);
         let victim = Victim {
             slot,
             symptom,
             at,
             ran_for: at - process.changes[0].since.expect("it runs the new value"),
-            is_young: process.started > START,
+            is_young: process.started > judged_since,
             was_sick: self.slots[slot].ailment.is_some(),
             deployment: self.slots[slot].deployment,
         };

@@ -12,8 +12,10 @@ mod disturbances;
 mod fixed;
 mod groups;
 mod harm;
+mod mutants;
 mod oracle;
 mod promises;
+mod routes;
 mod scenario;
 mod summary;
 mod work;
@@ -22,27 +24,29 @@ mod workload;
 mod world;
 
 use clap::Parser;
-use fixed::{KNOWN_FAILURES, RARE_SEEDS, RARE_WORK_SEEDS};
+use fixed::{RARE_SEEDS, RARE_WORK_SEEDS};
 use oracle::{RunResult, Violation};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
-use scenario::{HarmKind, SECOND, Scenario};
+use routes::FIRST_ROUTE_SEED;
+use scenario::Scenario;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 use summary::SeedRun;
-use workload::WorkDisturbanceKind;
 use world::{Recording, World};
 
 /// The most commands that a rollout to 10,000 instances may write.
 const LARGE_COMMANDS_MAX: u64 = 50;
+/// `many` prints its figures after so many seeds, so that a run that is cut short is of use.
+const BATCH_SEEDS: usize = 500;
 
 /// Simulates rollouts to fleets in virtual time.
 #[derive(Parser)]
 enum FleetCommand {
-    /// Runs many seeds, and prints their figures. Fails on a violation, on too many false aborts, and on too
-    /// little stopped harm.
+    /// Runs many seeds, and as many with routes, and prints their figures. Fails on a violation, on too many false
+    /// aborts, and on too little stopped harm.
     Many {
         #[arg(long, default_value_t = 1000)]
         count: u64,
@@ -86,19 +90,22 @@ fn main() -> ExitCode {
         FleetCommand::Digests { count, jobs } => digests(count, jobs),
         FleetCommand::Rare => judge(&run_all(&[RARE_SEEDS, RARE_WORK_SEEDS].concat(), 1, Recording::Nothing)),
         FleetCommand::One { seed } => one(seed),
-        FleetCommand::Mutants { count, names } => mutants(count, &names),
+        FleetCommand::Mutants { count, names } => mutants::find(count, &names),
         FleetCommand::Large => large(),
     };
     if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 fn scenario_of(seed: u64) -> Scenario {
+    if seed >= FIRST_ROUTE_SEED {
+        return Scenario::with_routes(seed);
+    }
+
     let mut scenario = Scenario::new(seed);
     if !RARE_SEEDS.contains(&seed) {
         scenario.add_work(&mut SmallRng::seed_from_u64(seed.rotate_left(32) ^ u64::from(u32::MAX)));
         // Further events would take the rare situation away from its seed.
-        let is_rare = RARE_WORK_SEEDS.contains(&seed) || KNOWN_FAILURES.contains(&seed);
-        scenario.allows_delays = seed.is_multiple_of(3) && !is_rare;
+        scenario.allows_delays = seed.is_multiple_of(3) && !RARE_WORK_SEEDS.contains(&seed);
     }
     scenario
 }
@@ -131,25 +138,29 @@ fn run_all(seeds: &[u64], jobs: usize, recording: Recording) -> Vec<SeedRun> {
 }
 
 fn many(count: u64, first: u64, jobs: usize) -> bool {
-    let seeds: Vec<_> = (0..count).map(|at| first.wrapping_add(at)).collect();
+    let seeds: Vec<_> = (0..count).map(|at| first.wrapping_add(at) % FIRST_ROUTE_SEED).collect();
     println!("The seeds begin at {first}.");
-    let runs = run_timed(&seeds, jobs);
+
+    let began = Instant::now();
+    let mut runs = Vec::new();
+    for batch in seeds.chunks(BATCH_SEEDS) {
+        let with_routes: Vec<_> = batch.iter().map(|seed| FIRST_ROUTE_SEED + seed).collect();
+        runs.extend(run_all(&[batch, &with_routes].concat(), jobs, Recording::Nothing));
+        println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
+        summary::print_totals(&runs);
+    }
 
     let breaks_no_rule = judge(&runs);
     bounds::check(&runs) && breaks_no_rule
 }
 
 fn fixed(jobs: usize) -> bool {
-    let runs = run_timed(&fixed::seeds(), jobs);
+    let began = Instant::now();
+    let runs = run_all(&fixed::seeds(), jobs, Recording::Nothing);
+    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
+
     summary::print(&runs);
     fixed::check(&runs)
-}
-
-fn run_timed(seeds: &[u64], jobs: usize) -> Vec<SeedRun> {
-    let began = Instant::now();
-    let runs = run_all(seeds, jobs, Recording::Nothing);
-    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
-    runs
 }
 
 fn digests(count: u64, jobs: usize) -> bool {
@@ -191,6 +202,10 @@ fn one(seed: u64) -> bool {
     for deployment in &scenario.deployments {
         println!("{deployment:?}");
     }
+    if let Some(routes) = &scenario.routes {
+        println!("{routes:?}");
+    }
+
     let result = World::run(&scenario, Recording::Trace);
     println!(
         "{}\n{} commands, violations: {:?}",
@@ -199,48 +214,6 @@ fn one(seed: u64) -> bool {
         result.violations.keys()
     );
     result.violations.is_empty()
-}
-
-fn mutants(count: usize, names: &[String]) -> bool {
-    let is_named = |fault: &&RolloutFault| names.is_empty() || names.contains(&format!("{fault:?}"));
-    let faults: Vec<_> = RolloutFault::ALL.iter().filter(is_named).collect();
-    if faults.len() < names.len() {
-        println!("A name is unknown or repeated. The faults are {:?}.", RolloutFault::ALL);
-        return false;
-    }
-
-    let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
-    let mut are_all_found = true;
-    for fault in faults {
-        let seeds = (0..u64::MAX).filter(|seed| can_show(&scenario_of(*seed), *fault));
-        let mut planted = seeds.take(count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
-        if let Some(found) = planted
-            .find(|faulty| fails(faulty) && !fails(&run(faulty.scenario.seed, None, Recording::Nothing)))
-        {
-            let first = found.result.violations.keys().next();
-            let how = first.map_or("a harmless change is stopped".to_owned(), |kind| format!("{kind:?}"));
-            println!("{fault:?}: found by seed {}: {how}", found.scenario.seed);
-        } else {
-            println!("{fault:?}: NOT FOUND in {count} seeds");
-            are_all_found = false;
-        }
-    }
-    are_all_found
-}
-
-/// Some faults matter only in rare scenarios, so the search skips the others.
-fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
-    let is_calm_with = |kind| scenario.disturbances.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
-    let has_little_work = scenario.deployments[0].events_per_second == 0 && scenario.bake() < 60 * SECOND;
-    match fault {
-        RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
-        RolloutFault::IdleCohortKept => {
-            is_calm_with(None) && scenario.is_disturbed_by(WorkDisturbanceKind::BlueToGreen)
-        }
-        RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
-        RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),
-        _ => true,
-    }
 }
 
 fn large() -> bool {

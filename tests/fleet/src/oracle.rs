@@ -3,7 +3,7 @@
 
 use crate::cluster::request_id;
 use crate::promises::{Excuse, OrdinaryEnd, PassedStage, Symptom, Victim};
-use crate::scenario::{Disturbance, GUARD_SECONDS, SECOND, START, Scenario};
+use crate::scenario::{Disturbance, SECOND, START, Scenario};
 use crate::world::World;
 use domain::{ChangeRequest, Ending, GuardState, StopCode};
 use std::collections::BTreeMap;
@@ -20,6 +20,9 @@ pub enum Violation {
     PaceOfReturn,
     HarmLeftStage,
     HarmPassedGuard,
+    EmptyGuardPassed,
+    RouteNotNamed,
+    PassingAboveLimit,
     Unproven,
     NoWorkShown,
     ExitsSpread,
@@ -81,6 +84,8 @@ pub struct Oracle {
     pub victims: Vec<Victim>,
     pub ordinary_ends: Vec<OrdinaryEnd>,
     pub late_since: u32,
+    /// When a process last ended.
+    pub last_end: u32,
     /// Whether a process has loaded configs since the last check of the limits.
     pub has_news: bool,
     pub is_finished: bool,
@@ -116,6 +121,11 @@ impl Oracle {
             self.other_commands = commands;
         }
         self.rollouts.push(RolloutCourse::default());
+    }
+
+    /// `None` before the first change is applied.
+    pub fn guard_began(&self) -> Option<u32> {
+        self.rollouts.first().filter(|first| first.is_applied).map(|first| first.stage_at)
     }
 
     pub fn is_first_applied(&self) -> bool {
@@ -196,11 +206,22 @@ impl World<'_> {
             }
             Some(guard) if guard.state == GuardState::Watching => {}
             // A guard that ends early is still answerable for its whole time.
-            _ if self.now < stage_at + GUARD_SECONDS * SECOND => {}
+            _ if self.now < stage_at + self.scenario.plan.guard_seconds.unwrap_or(0) * SECOND => {}
             _ => {
+                self.check_untested_guard(change, request);
                 self.pass(change);
                 self.oracle.rollouts[change].is_over = true;
             }
+        }
+    }
+
+    /// A guard may end without any instance, as after a scale-in, but must say so.
+    fn check_untested_guard(&mut self, change: usize, request: &ChangeRequest) {
+        let is_empty = self.slots.iter().all(|slot| slot.process.is_none());
+        let is_settled = self.cluster.outage.is_none() && self.now > self.oracle.last_end + 45 * SECOND;
+        let has_run_out = request.guard().is_some_and(|guard| !guard.has_ended_early());
+        if is_empty && is_settled && has_run_out && request.untested_guard().is_none() {
+            self.violate(Violation::EmptyGuardPassed, format_args!("#{} counts as tested", change + 1));
         }
     }
 
@@ -231,6 +252,9 @@ impl World<'_> {
             self.oracle.result.is_stopped_early =
                 self.oracle.rollouts[0].stages < self.scenario.plan.stages.len();
         }
+        if self.scenario.routes.is_some() {
+            self.check_route_is_named(reason);
+        }
         if self.scenario.has(Disturbance::BrokenStable) {
             self.violate(Violation::FixAborted, format_args!("{reason}"));
         }
@@ -248,6 +272,9 @@ impl World<'_> {
         if !stage.is_guard {
             self.check_proof(change, stage.stages);
             self.check_work(stage.stages);
+        }
+        if self.scenario.routes.is_some() {
+            self.check_routes(stage);
         }
         if change == 0 && self.scenario.harm.is_some_and(|harm| harm.is_in_guard == stage.is_guard) {
             self.check_spread();

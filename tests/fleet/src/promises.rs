@@ -13,7 +13,7 @@ pub struct Victim {
     pub symptom: Symptom,
     pub at: u32,
     pub ran_for: u32,
-    /// Whether it started during the rollout.
+    /// Whether it started during the rollout; in the guard, whether it started during that.
     pub is_young: bool,
     pub was_sick: bool,
 }
@@ -73,6 +73,10 @@ pub enum Excuse {
     NoReference,
     /// A disturbance has raised the reference.
     MaskedByDisturbance,
+    /// The broken route has had too few calls, before the change or with it.
+    FewCalls,
+    /// A route that fails only sometimes is left to the signals.
+    RouteSometimesWorks,
 }
 
 /// A stage, or the guard, that has just passed.

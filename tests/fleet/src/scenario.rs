@@ -1,5 +1,6 @@
 //! What a seed stands for: a fleet, a plan, the disturbances and the harm. All times are in milliseconds.
 
+use crate::routes::RouteScenario;
 use crate::workload::{WorkDisturbance, WorkProfile};
 use domain::{EnvironmentName, PlanStage, RolloutPlan};
 use rand::rngs::SmallRng;
@@ -9,7 +10,7 @@ use std::collections::BTreeSet;
 pub const SECOND: u32 = 1000;
 /// The time at which the first rollout starts.
 pub const START: u32 = 3600 * SECOND;
-pub const GUARD_SECONDS: u32 = 240;
+const GUARD_SECONDS: u32 = 240;
 
 #[derive(Clone, Debug)]
 pub struct Scenario {
@@ -25,6 +26,8 @@ pub struct Scenario {
     pub harm: Option<Harm>,
     /// Whether reports may wait; see `delay.rs`.
     pub allows_delays: bool,
+    /// `None` if the clients report no routes.
+    pub routes: Option<RouteScenario>,
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -176,6 +179,7 @@ impl Scenario {
             work_disturbance: None,
             harm: None,
             allows_delays: false,
+            routes: None,
         };
         if !scenario.has(Disturbance::BrokenStable) && rng.random() {
             scenario.harm = Some(scenario.choose_harm(rng));
@@ -198,6 +202,7 @@ impl Scenario {
             work_disturbance: None,
             harm: None,
             allows_delays: false,
+            routes: None,
         }
     }
 

@@ -15,7 +15,18 @@ impl SeedRun {
     }
 
     pub fn is_harmful(&self) -> bool {
-        self.scenario.harm.is_some()
+        self.harm().is_some()
+    }
+
+    pub fn has_routes(&self) -> bool {
+        self.scenario.routes.is_some()
+    }
+
+    /// Its name; `None` for a harmless change.
+    pub fn harm(&self) -> Option<String> {
+        let of_route =
+            self.scenario.routes.as_ref().map(|routes| routes.case).filter(|case| case.is_harmful());
+        self.scenario.harm.map(|harm| format!("{:?}", harm.kind)).or(of_route.map(|case| format!("{case:?}")))
     }
 
     pub fn is_stopped_harm(&self) -> bool {
@@ -26,8 +37,15 @@ impl SeedRun {
         !self.is_harmful() && !self.result.stops.is_empty()
     }
 
+    /// Such as `aborted in stage 1 (lost)`.
+    fn first_stop(&self) -> Option<String> {
+        let change = self.result.stops.keys().next()?;
+        Some(self.result.verdicts[change].to_string())
+    }
+
     fn disturbances(&self) -> Vec<String> {
-        let names: Vec<_> = self.scenario.disturbances.iter().map(|kind| format!("{kind:?}")).collect();
+        let mut names: Vec<_> = self.scenario.disturbances.iter().map(|kind| format!("{kind:?}")).collect();
+        names.extend(self.scenario.routes.iter().map(|routes| format!("{:?}", routes.case)));
         if names.is_empty() { vec!["Calm".to_owned()] } else { names }
     }
 
@@ -44,17 +62,40 @@ impl SeedRun {
 }
 
 pub fn print(runs: &[SeedRun]) {
+    for (title, family) in families(runs) {
+        println!("\n{title}");
+        print_family(&family);
+    }
+}
+
+/// One line for each family of scenarios.
+pub fn print_totals(runs: &[SeedRun]) {
+    for (title, family) in families(runs) {
+        let (harmful, harmless): (Vec<_>, Vec<_>) = family.iter().partition(|run| run.is_harmful());
+        let broken: Vec<_> = family.iter().copied().filter(|run| run.has_violation()).collect();
+        println!(
+            "  {title}: harm stopped {}; false aborts {}; violations {}",
+            share(&harmful, SeedRun::is_stopped_harm),
+            share(&harmless, SeedRun::is_false_alarm),
+            seeds(&broken)
+        );
+    }
+}
+
+fn families(runs: &[SeedRun]) -> BTreeMap<&'static str, Vec<&SeedRun>> {
     let all: Vec<_> = runs.iter().collect();
-    let (harmful, harmless): (Vec<_>, Vec<_>) = runs.iter().partition(|run| run.is_harmful());
-    println!("Scenarios with a violation: {}", share(&all, SeedRun::has_violation));
-    for (kind, runs) in grouped(&all, |run| run.result.violations.keys().copied().collect()) {
+    grouped(&all, |run| vec![if run.has_routes() { "Small services with routes" } else { "Fleets" }])
+}
+
+fn print_family(all: &[&SeedRun]) {
+    let (harmful, harmless): (Vec<_>, Vec<_>) = all.iter().partition(|run| run.is_harmful());
+    println!("Scenarios with a violation: {}", share(all, SeedRun::has_violation));
+    for (kind, runs) in grouped(all, |run| run.result.violations.keys().copied().collect()) {
         println!("  {kind:?}: {}\n    {}", seeds(&runs), runs[0].result.violations[&kind]);
     }
 
     println!("Harmful changes that were stopped: {}", share(&harmful, SeedRun::is_stopped_harm));
-    for (kind, runs) in
-        grouped(&harmful, |run| run.scenario.harm.iter().map(|harm| format!("{:?}", harm.kind)).collect())
-    {
+    for (kind, runs) in grouped(&harmful, |run| run.harm().into_iter().collect()) {
         let early = runs.iter().filter(|run| run.result.is_stopped_early).count();
         println!("  {kind:23} {}; {early} before the last stage", share(&runs, SeedRun::is_stopped_harm));
     }
@@ -65,9 +106,7 @@ pub fn print(runs: &[SeedRun]) {
     }
 
     println!("Harmless changes that were stopped: {}", share(&harmless, SeedRun::is_false_alarm));
-    for (reason, runs) in
-        grouped(&harmless, |run| run.result.stops.values().take(1).map(|stop| gist(stop)).collect())
-    {
+    for (reason, runs) in grouped(&harmless, |run| run.first_stop().into_iter().collect()) {
         println!("  {reason}: {}", seeds(&runs));
     }
     println!("Harmless changes: how many were stopped, and their duration over bakes and restarts:");
@@ -79,8 +118,8 @@ pub fn print(runs: &[SeedRun]) {
         let ratios = spread(runs.iter().filter_map(|run| run.result.duration_ratio).collect());
         println!("  {name:23} {:24} {ratios}", share(&runs, SeedRun::is_false_alarm));
     }
-    println!("Scenarios in which reports waited: {}", share(&all, |run| run.result.delayed_reports > 0));
-    println!("Commands of a scenario: {}", spread(runs.iter().map(|run| run.result.commands).collect()));
+    println!("Scenarios in which reports waited: {}", share(all, |run| run.result.delayed_reports > 0));
+    println!("Commands of a scenario: {}", spread(all.iter().map(|run| run.result.commands).collect()));
 }
 
 fn grouped<'a, K: Ord>(
@@ -115,14 +154,4 @@ fn spread<T: PartialOrd + std::fmt::Display>(mut values: Vec<T>) -> String {
         values[values.len() / 2],
         values[values.len() * 95 / 100]
     )
-}
-
-/// The start of a reason, without its names and numbers.
-fn gist(reason: &str) -> String {
-    let is_name =
-        |word: &str| word.contains(char::is_numeric) || word.contains("prod") || word.contains("staging");
-    let mut words: Vec<_> = reason.split(' ').map(|word| if is_name(word) { "_" } else { word }).collect();
-    words.dedup();
-    words.truncate(16);
-    words.join(" ")
 }

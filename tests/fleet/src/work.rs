@@ -174,7 +174,7 @@ impl World<'_> {
     }
 }
 
-fn add_good(counters: &mut WorkCounters, duration_ms: u64, count: u64) {
+pub fn add_good(counters: &mut WorkCounters, duration_ms: u64, count: u64) {
     counters.durations[DURATION_BOUNDS_MS.partition_point(|bound| *bound < duration_ms)] += count;
     counters.finished += count;
 }

@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 /// Harm is promised to be caught from so many requests a second and instance, once it has lasted [`LASTING`].
 const PROMISED_RATE: f64 = 2.0;
 const LASTING: u32 = 15 * SECOND;
+/// A process has reported its work after this time.
+const REPORTED_PAST: u32 = 15 * SECOND;
 /// The design's 120 seconds, and the time to notice the errors.
 const SHARED_FAILURE_MAX: u32 = 180 * SECOND;
 const MOVING_WORK: [WorkDisturbanceKind; 4] = [
@@ -38,7 +40,11 @@ impl World<'_> {
         let is_reference = |slot: &usize| has_work(slot) && process(slot).started < START;
 
         let needs_stable = matches!(kind, HarmKind::Slowdown | HarmKind::CpuSpin | HarmKind::LostTraffic);
-        let has_stable = !stage.is_guard && deployment.size > 1 && stable.iter().any(is_reference);
+        // Traffic that moves to new instances is a switch from blue to green, so its reference needs a past of its own.
+        let had_traffic = |slot: &usize| process(slot).started + deployment.startup + REPORTED_PAST < START;
+        let is_peer =
+            |slot: &usize| is_reference(slot) && (kind != HarmKind::LostTraffic || had_traffic(slot));
+        let has_stable = !stage.is_guard && deployment.size > 1 && stable.iter().any(is_peer);
         let has_past = members.iter().any(is_reference) || (has_stable && kind != HarmKind::LostTraffic);
 
         if !members.iter().any(has_work) {

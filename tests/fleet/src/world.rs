@@ -4,6 +4,7 @@ use crate::client::Process;
 use crate::cluster::SimulatedCluster;
 use crate::digest::DecisionDigest;
 use crate::oracle::{Oracle, RunResult};
+use crate::routes::{RouteCounts, RouteTraffic};
 use crate::scenario::{Deployment, Disturbance, Grouping, SECOND, START, Scenario};
 use application::{InstanceIdentity, RequestContext};
 use domain::{InstanceName, LabelName, LabelValue, Labels, Revision};
@@ -31,6 +32,7 @@ pub struct World<'a> {
     pub host_life_seconds: u32,
     /// Those that have the errors of a harmed process.
     pub broken_deployments: BTreeSet<usize>,
+    pub route_traffic: RouteTraffic,
     queue: BTreeMap<u32, Vec<FleetEvent>>,
     /// By service; services with a label share one.
     credentials: BTreeMap<Option<usize>, RequestContext>,
@@ -54,6 +56,7 @@ pub struct Slot {
     pub process: Option<Process>,
     pub boots: u32,
     pub crashes: u32,
+    pub routes: RouteCounts,
     pub ailment: Option<Ailment>,
     /// Whether its process gets no successor.
     pub is_retired: bool,
@@ -77,6 +80,7 @@ pub enum FleetEvent {
     Rollout(usize),
     Disturbance(Disturbance),
     Heal,
+    OwnCrash,
     Add {
         deployment: usize,
     },
@@ -135,6 +139,7 @@ impl<'a> World<'a> {
             worker_life: 0,
             host_life_seconds: 0,
             broken_deployments: BTreeSet::new(),
+            route_traffic: RouteTraffic::default(),
             queue: BTreeMap::new(),
             credentials: BTreeMap::new(),
             announced: Revision(0),
@@ -209,6 +214,7 @@ impl<'a> World<'a> {
             process: None,
             boots: 0,
             crashes: 0,
+            routes: RouteCounts::default(),
             ailment: None,
             is_retired: false,
         });
@@ -244,6 +250,7 @@ impl<'a> World<'a> {
                 self.cluster.heal();
                 self.announced = Revision(0);
             }
+            FleetEvent::OwnCrash => self.crash_by_itself(),
             FleetEvent::Add { deployment } => self.add_slot(deployment),
             FleetEvent::Boot { slot, .. } if self.slots[slot].is_retired => {}
             FleetEvent::Boot { slot, is_renamed } => {

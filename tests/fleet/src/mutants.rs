@@ -1,0 +1,87 @@
+//! Shows that the simulation finds each fault that can be planted in the rules.
+
+use crate::fixed::RARE_WORK_SEEDS;
+use crate::routes::{FIRST_ROUTE_SEED, RouteCase};
+use crate::scenario::{HarmKind, SECOND, Scenario};
+use crate::summary::SeedRun;
+use crate::workload::WorkDisturbanceKind;
+use crate::world::Recording;
+use crate::{run, scenario_of};
+use rollout_rules::RolloutFault;
+
+/// Tries up to `count` seeds for each fault with one of these names, or for all. Returns whether each was found.
+pub fn find(count: usize, names: &[String]) -> bool {
+    let is_named = |fault: &&RolloutFault| names.is_empty() || names.contains(&format!("{fault:?}"));
+    let faults: Vec<_> = RolloutFault::ALL.iter().filter(is_named).collect();
+    if faults.len() < names.len() {
+        println!("A name is unknown or repeated. The faults are {:?}.", RolloutFault::ALL);
+        return false;
+    }
+
+    let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
+    let mut are_all_found = true;
+    for fault in faults {
+        let mut planted =
+            seeds_for(*fault).take(count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
+        if let Some(found) = planted
+            .find(|faulty| fails(faulty) && !fails(&run(faulty.scenario.seed, None, Recording::Nothing)))
+        {
+            let first = found.result.violations.keys().next();
+            let how = first.map_or("a harmless change is stopped".to_owned(), |kind| format!("{kind:?}"));
+            println!("{fault:?}: found by seed {}: {how}", found.scenario.seed);
+        } else {
+            println!("{fault:?}: NOT FOUND in {count} seeds");
+            are_all_found = false;
+        }
+    }
+    are_all_found
+}
+
+/// Some faults matter only in rare scenarios, so the search skips the others.
+fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
+    use RolloutFault::{PooledPastForgotten, SlowdownForgotten, UnheardRestartReplaced};
+
+    if let Some(case) = route_case_of(fault) {
+        let has_case = move |seed: &u64| scenario_of(*seed).routes.is_some_and(|routes| routes.case == case);
+        Box::new((FIRST_ROUTE_SEED..u64::MAX).filter(has_case))
+    } else if matches!(fault, PooledPastForgotten | SlowdownForgotten | UnheardRestartReplaced) {
+        Box::new(RARE_WORK_SEEDS.iter().copied())
+    } else {
+        Box::new((0..FIRST_ROUTE_SEED).filter(move |seed| can_show(&scenario_of(*seed), fault)))
+    }
+}
+
+fn route_case_of(fault: RolloutFault) -> Option<RouteCase> {
+    Some(match fault {
+        RolloutFault::FailedRouteIgnored | RolloutFault::NoHoldForRoutes | RolloutFault::RouteUnnamed => {
+            RouteCase::DeadRoute
+        }
+        RolloutFault::RefusedRouteIgnored => RouteCase::RefusedRoute,
+        RolloutFault::VariantsIgnored => RouteCase::FailedVariant,
+        RolloutFault::StableRoutesIgnored => RouteCase::SharedRouteOutage,
+        RolloutFault::EarlierRunCounted => RouteCase::BrokenBefore,
+        RolloutFault::NoRouteMajority => RouteCase::OneBrokenPod,
+        RolloutFault::ShortPastTrusted => RouteCase::NewRoute,
+        RolloutFault::ShortRunAborts => RouteCase::RouteOutage,
+        RolloutFault::NoMissingResponses => RouteCase::RetryingClient,
+        RolloutFault::IgnoredRouteJudged => RouteCase::RemovedRoute,
+        RolloutFault::OutageBlamed => RouteCase::DependencyOutage,
+        RolloutFault::OwnCrashesCounted => RouteCase::OwnCrashes,
+        RolloutFault::StageRateHidden => RouteCase::FlakyRoute,
+        _ => return None,
+    })
+}
+
+fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
+    let is_calm_with = |kind| scenario.disturbances.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
+    let has_little_work = scenario.deployments[0].events_per_second == 0 && scenario.bake() < 60 * SECOND;
+    match fault {
+        RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
+        RolloutFault::IdleCohortKept => {
+            is_calm_with(None) && scenario.is_disturbed_by(WorkDisturbanceKind::BlueToGreen)
+        }
+        RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
+        RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),
+        _ => true,
+    }
+}

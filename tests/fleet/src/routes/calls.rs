@@ -1,0 +1,238 @@
+//! The single calls of a service with routes, and what the case of its scenario does to them.
+
+#![expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "these are random numbers")]
+
+use super::counts::CallResult::{self, ClientError, Failure, Redirect, Success};
+use super::counts::RouteCounts;
+use super::scenario::{PROBE, ROUTES, Route, RouteCase, RouteScenario};
+use crate::scenario::SECOND;
+use crate::work::add_good;
+use crate::world::{FleetEvent, World};
+use domain::EventCounts;
+use rand::Rng;
+use std::collections::BTreeMap;
+
+const PROBE_INTERVAL: u32 = 10 * SECOND;
+const USUAL_REFUSALS: f64 = 0.02;
+const DURATION_MS: u64 = 25;
+
+/// What has really happened to the calls of all pods.
+#[derive(Default)]
+pub struct RouteTraffic {
+    /// By slot: when its first process with the change got it.
+    pub(super) changed_at: BTreeMap<usize, u32>,
+    /// The times of the calls that the change has broken.
+    pub(super) broken_calls: Vec<u32>,
+    /// The requests that were served with the change.
+    pub(super) with_change: EventCounts,
+    calls_of_new_route: u32,
+    crashing_slot: Option<usize>,
+}
+
+#[derive(Clone, Copy)]
+struct Call {
+    at: u32,
+    /// `None` for a path that does not exist.
+    route: Option<Route>,
+    /// Whether its caller is refused whatever the service does.
+    is_unwelcome: bool,
+}
+
+impl<'a> World<'a> {
+    pub(super) fn route_scenario(&self) -> &'a RouteScenario {
+        self.scenario.routes.as_ref().expect("the scenario has routes")
+    }
+
+    /// Serves the calls since that time, in their order.
+    pub fn serve_routes(&mut self, slot: usize, per_second: f64, since: u32) {
+        let process = self.process(slot);
+        let changed_at = process.changes[0].since;
+        if process.is_starting {
+            return;
+        }
+        if let Some(at) = changed_at {
+            self.route_traffic.changed_at.entry(slot).or_insert(at);
+        }
+
+        for call in self.calls(per_second, since) {
+            let RouteScenario { case, route, share, .. } = *self.route_scenario();
+            let evaluates_flag = matches!(case, RouteCase::FailedVariant | RouteCase::RefusingVariant)
+                && call.route == Some(route)
+                && changed_at.is_some();
+            let variant = evaluates_flag.then(|| if self.rng.random_bool(share) { "on" } else { "off" });
+
+            let effect = changed_at.and_then(|_| self.effect_of_change(slot, call, variant));
+            self.route_traffic.broken_calls.extend(effect.map(|_| call.at));
+            let result = effect
+                .or_else(|| self.effect_of_disturbance(slot, call))
+                .unwrap_or_else(|| self.usual_result(slot, call));
+
+            let is_request = call.route != Some(PROBE);
+            if let Some(route) = call.route {
+                self.slots[slot].routes.count(route.name, is_request, variant, result, call.at);
+            }
+            if is_request {
+                self.count_request(slot, result, effect.is_some() && case == RouteCase::Throttling);
+            }
+        }
+    }
+
+    pub fn plan_own_crashes(&mut self) {
+        let Some(routes) =
+            self.scenario.routes.as_ref().filter(|routes| routes.case == RouteCase::OwnCrashes)
+        else {
+            return;
+        };
+        let interval = routes.time.end - routes.time.start;
+        for number in 0..4 {
+            self.schedule(routes.time.start + number * interval, FleetEvent::OwnCrash);
+        }
+    }
+
+    /// The first crash strikes a pod without the change, and the later ones strike the same.
+    pub fn crash_by_itself(&mut self) {
+        let mut slots = self.running_slots();
+        slots.retain(|slot| {
+            let is_stable = self.process(*slot).changes[0].since.is_none();
+            !self.process(*slot).is_stopping
+                && self.route_traffic.crashing_slot.map_or(is_stable, |own| own == *slot)
+        });
+
+        if let Some(&slot) = slots.first() {
+            self.route_traffic.crashing_slot = Some(slot);
+            self.slots[slot].routes = RouteCounts::default();
+            self.crash(slot);
+        }
+    }
+
+    fn calls(&mut self, per_second: f64, since: u32) -> Vec<Call> {
+        let RouteScenario { case, route, time, .. } = self.route_scenario();
+        let mut calls = Vec::new();
+        for at in self.random_times(per_second, since) {
+            let mut rank: f64 = self.rng.random();
+            let chosen = ROUTES.into_iter().find(|route| {
+                rank -= route.share;
+                rank < 0.0
+            });
+            calls.push(Call { at, route: chosen.or(Some(ROUTES[0])), is_unwelcome: false });
+        }
+
+        let probes =
+            (since / PROBE_INTERVAL + 1..=self.now / PROBE_INTERVAL).map(|number| number * PROBE_INTERVAL);
+        calls.extend(probes.map(|at| Call { at, route: Some(PROBE), is_unwelcome: false }));
+
+        let further_per_second = match case {
+            RouteCase::Scanner => 2.0 * per_second,
+            RouteCase::ExpiredToken | RouteCase::RetryingClient => 0.2,
+            RouteCase::NewRoute => route.share * per_second,
+            _ => 0.0,
+        };
+        for at in self.random_times(further_per_second, since).into_iter().filter(|at| time.contains(at)) {
+            let has_route = *case != RouteCase::Scanner || self.rng.random_ratio(1, 50);
+            calls.push(Call {
+                at,
+                route: has_route.then_some(*route),
+                is_unwelcome: *case != RouteCase::NewRoute,
+            });
+        }
+
+        calls.sort_by_key(|call| call.at);
+        calls
+    }
+
+    /// The times of independent events until now.
+    fn random_times(&mut self, per_second: f64, since: u32) -> Vec<u32> {
+        let mut times = Vec::new();
+        let mut time = f64::from(since);
+        while per_second > 0.0 {
+            time -= (1.0 - self.rng.random::<f64>()).ln() * 1000.0 / per_second;
+            if time >= f64::from(self.now) {
+                break;
+            }
+            times.push(time as u32);
+        }
+        times
+    }
+
+    fn effect_of_change(&mut self, slot: usize, call: Call, variant: Option<&str>) -> Option<CallResult> {
+        let RouteScenario { case, route, delay, .. } = *self.route_scenario();
+        if call.at < self.route_traffic.changed_at[&slot] + delay {
+            return None;
+        }
+
+        let is_of_route = call.route == Some(route);
+        let is_request = call.route != Some(PROBE);
+        match case {
+            RouteCase::DeadRoute | RouteCase::FailedLogin | RouteCase::FailedProbe if is_of_route => {
+                Some(Failure)
+            }
+            RouteCase::FlakyRoute if is_of_route => self.rng.random::<bool>().then_some(Failure),
+            RouteCase::RefusedRoute | RouteCase::RemovedRoute if is_of_route => Some(ClientError),
+            RouteCase::RedirectLoop if is_request => Some(Redirect),
+            RouteCase::Throttling if is_request => Some(ClientError),
+            RouteCase::FailedVariant if variant == Some("on") => Some(Failure),
+            RouteCase::RefusingVariant if variant == Some("on") => Some(ClientError),
+            _ => None,
+        }
+    }
+
+    fn effect_of_disturbance(&mut self, slot: usize, call: Call) -> Option<CallResult> {
+        let RouteScenario { case, route, time, share, .. } = self.route_scenario();
+        if !time.contains(&call.at) {
+            return None;
+        }
+
+        let is_of_route = call.route == Some(*route);
+        match case {
+            _ if call.is_unwelcome => Some(ClientError),
+            RouteCase::BrokenBefore | RouteCase::RouteOutage | RouteCase::SharedRouteOutage
+                if is_of_route =>
+            {
+                Some(Failure)
+            }
+            RouteCase::OneBrokenPod if is_of_route && slot == 0 => Some(Failure),
+            RouteCase::DependencyOutage if call.route != Some(PROBE) => {
+                self.rng.random_bool(*share).then_some(Failure)
+            }
+            RouteCase::NewRoute if is_of_route => {
+                self.route_traffic.calls_of_new_route += 1;
+                (self.route_traffic.calls_of_new_route > 2).then_some(ClientError)
+            }
+            _ => None,
+        }
+    }
+
+    fn usual_result(&mut self, slot: usize, call: Call) -> CallResult {
+        let usual = call.route.map_or(ClientError, |route| route.usual);
+        if call.route == Some(PROBE) || usual == Failure {
+            usual
+        } else if self.rng.random_bool(self.deployment(slot).error_rate) {
+            Failure
+        } else if self.rng.random_bool(USUAL_REFUSALS) {
+            ClientError
+        } else {
+            usual
+        }
+    }
+
+    /// Counts it in the work and in the signal.
+    fn count_request(&mut self, slot: usize, result: CallResult, is_throttled: bool) {
+        let process = self.process(slot);
+        let counters = &mut process.work.counters;
+        counters.started += 1;
+        match result {
+            Success | Redirect => add_good(counters, DURATION_MS, 1),
+            ClientError if is_throttled => counters.throttled += 1,
+            ClientError => counters.client_errors += 1,
+            Failure => counters.failed += 1,
+        }
+        counters.finished = counters.started;
+        process.events = EventCounts { total: counters.finished, bad: counters.failed };
+
+        if process.changes[0].since.is_some() {
+            self.route_traffic.with_change.total += 1;
+            self.route_traffic.with_change.bad += u64::from(result == Failure);
+            self.oracle.work_with_change[0] += 1;
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! Small services in which one route can break. Unlike the other scenarios, these play each single request, because
+//! the order of the results matters. They have seeds of their own, from [`FIRST_ROUTE_SEED`] on.
+
+mod calls;
+mod counts;
+mod promises;
+mod scenario;
+
+pub use calls::RouteTraffic;
+pub use counts::RouteCounts;
+pub use scenario::{FIRST_ROUTE_SEED, RouteCase, RouteScenario, WORKER_LIFE};

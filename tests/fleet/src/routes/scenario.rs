@@ -1,0 +1,227 @@
+//! What a seed with routes stands for: one to three pods, the plan of a protected environment, and one case. The
+//! disturbances are assumed, not measured in real services.
+
+use super::counts::CallResult;
+use crate::scenario::{Deployment, Disturbance, Grouping, Layout, SECOND, START, Scenario, pick};
+use crate::workload::{LatencyShape, WorkProfile};
+use domain::{PlanStage, RolloutPlan, RouteName, UntestedRule};
+use rand::rngs::SmallRng;
+use rand::{Rng, SeedableRng};
+use std::ops::Range;
+
+pub const FIRST_ROUTE_SEED: u64 = 10_000_000_000;
+/// That of a worker which is recycled after 60 requests.
+pub const WORKER_LIFE: u32 = 30 * SECOND;
+/// The changed key. It is a flag in the cases with a variant.
+pub const FLAG: &str = "a";
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Route {
+    pub name: &'static str,
+    /// Of the ordinary requests.
+    pub share: f64,
+    pub usual: CallResult,
+}
+
+const ITEMS: Route = Route::new("GET /items", 0.2);
+const SEARCH: Route = Route::new("GET /search", 0.1);
+const LOGIN: Route = Route { usual: CallResult::Redirect, ..Route::new("POST /login", 0.05) };
+const CHECKOUT: Route = Route::new("POST /checkout", 0.04);
+const EXPORT: Route = Route::new("GET /export", 0.01);
+const NEW: Route = Route::new("GET /new", 0.04);
+pub const PROBE: Route = Route::new("probe /healthz", 0.05);
+/// The shares add up to one.
+pub const ROUTES: [Route; 10] = [
+    Route::new("GET /", 0.3),
+    ITEMS,
+    Route::new("GET /items/{id}", 0.15),
+    SEARCH,
+    Route::new("GET /cart", 0.085),
+    Route::new("gRPC shop.Cart/Add", 0.06),
+    LOGIN,
+    CHECKOUT,
+    EXPORT,
+    Route { usual: CallResult::Failure, ..Route::new("GET /legacy", 0.005) },
+];
+
+#[derive(Clone, Debug)]
+pub struct RouteScenario {
+    pub case: RouteCase,
+    /// The one that the case concerns.
+    pub route: Route,
+    /// From getting the change to its harm.
+    pub delay: u32,
+    /// For a disturbance that begins or ends.
+    pub time: Range<u32>,
+    /// Of the users who get the new variant, or of the requests that need a dependency.
+    pub share: f64,
+}
+
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum RouteCase {
+    // The change is harmful.
+    DeadRoute,
+    RefusedRoute,
+    /// It fails instead of redirecting.
+    FailedLogin,
+    RedirectLoop,
+    /// Every request gets a 429.
+    Throttling,
+    FailedProbe,
+    FailedVariant,
+    /// It fails every second time.
+    FlakyRoute,
+
+    // The change is harmless.
+    Calm,
+    /// It asks for paths that do not exist, and is refused on a route.
+    Scanner,
+    /// One caller is refused beside the others.
+    ExpiredToken,
+    /// The same on a route that others rarely call.
+    RetryingClient,
+    /// It has just been deployed, and refuses all but its first two calls.
+    NewRoute,
+    /// It has failed since shortly before the rollout.
+    BrokenBefore,
+    /// The plan ignores it.
+    RemovedRoute,
+    RefusingVariant,
+    /// For 30 seconds, in the last stage or in the guard.
+    DependencyOutage,
+    /// For up to a minute.
+    RouteOutage,
+    /// For minutes, and it begins while there are stable instances.
+    SharedRouteOutage,
+    /// A route fails on one of several pods, from the last stage or the guard on.
+    OneBrokenPod,
+    /// A pod crashes in the first stage without the change, and later with it.
+    OwnCrashes,
+}
+
+use RouteCase::{
+    BrokenBefore, Calm, DeadRoute, DependencyOutage, ExpiredToken, FailedLogin, FailedProbe, FailedVariant,
+    FlakyRoute, NewRoute, OneBrokenPod, OwnCrashes, RedirectLoop, RefusedRoute, RefusingVariant,
+    RemovedRoute, RetryingClient, RouteOutage, Scanner, SharedRouteOutage, Throttling,
+};
+
+const HARMFUL: [RouteCase; 8] =
+    [DeadRoute, RefusedRoute, FailedLogin, RedirectLoop, Throttling, FailedProbe, FailedVariant, FlakyRoute];
+const HARMLESS: [RouteCase; 13] = [
+    Calm,
+    Scanner,
+    ExpiredToken,
+    RetryingClient,
+    NewRoute,
+    BrokenBefore,
+    RemovedRoute,
+    RefusingVariant,
+    DependencyOutage,
+    RouteOutage,
+    SharedRouteOutage,
+    OneBrokenPod,
+    OwnCrashes,
+];
+
+impl Route {
+    const fn new(name: &'static str, share: f64) -> Self {
+        Self { name, share, usual: CallResult::Success }
+    }
+}
+
+impl RouteCase {
+    /// So many seeds in a row have each case once.
+    pub const COUNT: u64 = (HARMFUL.len() + HARMLESS.len()) as u64;
+
+    pub fn is_harmful(self) -> bool {
+        HARMFUL.contains(&self)
+    }
+}
+
+impl Scenario {
+    pub fn with_routes(seed: u64) -> Self {
+        let rng = &mut SmallRng::seed_from_u64(seed);
+        let number = usize::try_from((seed - FIRST_ROUTE_SEED) % RouteCase::COUNT).expect("a small number");
+        let routes = RouteScenario::new([&HARMFUL[..], &HARMLESS].concat()[number], rng);
+
+        let fewest_pods =
+            if matches!(routes.case, SharedRouteOutage | OneBrokenPod | OwnCrashes) { 2 } else { 1 };
+        let work = WorkProfile {
+            per_second: pick(rng, &[2.0, 2.0, 2.0, 0.5]),
+            latency: LatencyShape::Narrow,
+            has_pool: false,
+        };
+        let deployment = Deployment {
+            service: 0,
+            environment: "prod",
+            keys: &[FLAG],
+            size: rng.random_range(fewest_pods..=3),
+            grouping: Grouping::Label,
+            is_old: false,
+            restarts: false,
+            has_health: false,
+            keeps_names: true,
+            is_late: false,
+            startup: SECOND,
+            events_per_second: 0,
+            work: Some(work),
+            error_rate: 0.01,
+        };
+
+        let removed = RouteName::parse(routes.route.name).expect("a name");
+        let plan = RolloutPlan {
+            guard_seconds: Some(300),
+            untested: Some(UntestedRule::Allow),
+            ignore_routes: (routes.case == RemovedRoute).then(|| [removed].into()),
+            ..RolloutPlan::new(vec![PlanStage::new(5, 60)])
+        };
+
+        Self {
+            seed,
+            history: rng.random_range(900..=2400) * SECOND,
+            layout: Layout::OnlyProd,
+            deployments: vec![deployment],
+            changes: vec![&[FLAG]],
+            plan,
+            disturbances: rng.random_ratio(1, 4).then_some(Disturbance::Recycling).into_iter().collect(),
+            work_disturbance: None,
+            harm: None,
+            allows_delays: false,
+            routes: Some(routes),
+        }
+    }
+}
+
+impl RouteScenario {
+    fn new(case: RouteCase, rng: &mut SmallRng) -> Self {
+        let route = match case {
+            DeadRoute | RefusedRoute => pick(rng, &[CHECKOUT, CHECKOUT, EXPORT, SEARCH]),
+            FlakyRoute | ExpiredToken | RouteOutage => pick(rng, &[CHECKOUT, SEARCH]),
+            FailedLogin => LOGIN,
+            FailedProbe => PROBE,
+            FailedVariant | RefusingVariant => ITEMS,
+            RetryingClient => EXPORT,
+            NewRoute => NEW,
+            _ => CHECKOUT,
+        };
+
+        // Undisturbed, the last stage begins after about 60 seconds, and the guard after 120.
+        let (starts, lengths) = match case {
+            BrokenBefore => (-240..-90, 3600..3601),
+            NewRoute => (-30..-5, 3600..3601),
+            DependencyOutage => (if rng.random() { 65..120 } else { 120..390 }, 30..31),
+            RouteOutage => (0..360, 20..61),
+            SharedRouteOutage => (-10..20, 120..300),
+            OneBrokenPod => (65..200, 3600..3601),
+            OwnCrashes => (5..50, 60..150),
+            _ => (-30..300, 60..600),
+        };
+        let start = START.saturating_add_signed(rng.random_range(starts) * 1000);
+        let time = start..start + rng.random_range(lengths) * SECOND;
+
+        let is_late = case.is_harmful() && rng.random_ratio(1, 4);
+        let delay = if is_late { rng.random_range(70..200) * SECOND } else { 0 };
+        let share = pick(rng, if case == DependencyOutage { &[0.2, 0.5, 1.0] } else { &[0.05, 0.2, 0.2] });
+        Self { case, route, delay, time, share }
+    }
+}
