@@ -9,6 +9,7 @@ const LOOKS: Record<string, { text: string; tone?: 'good' | 'bad' | 'warn' }> = 
   passing: { text: 'passing', tone: 'good' },
   failing: { text: 'failing', tone: 'bad' },
   shared: { text: 'stable instances fail too', tone: 'warn' },
+  warning: { text: 'above its limit', tone: 'warn' },
 };
 
 function comparison({ events, earlier_rate, stable_rate }: Schemas['Signal']): string {
