@@ -12,14 +12,14 @@ const EARLIER_RESULTS_MIN: u64 = 5;
 
 /// How the configs that an application gets differ from those that it had.
 #[derive(Debug, Default)]
-pub(in crate::instance) struct RunningChange {
-    pub(in crate::instance) has_other_documents: bool,
+pub(crate) struct RunningChange {
+    pub(crate) has_other_documents: bool,
     /// The flags among the documents that differ.
-    pub(in crate::instance) flags: Vec<String>,
+    pub(crate) flags: Vec<String>,
     /// All candidates that it has now, with the keys of their flags.
-    pub(in crate::instance) candidates: BTreeMap<u64, Vec<String>>,
+    pub(crate) candidates: BTreeMap<u64, Vec<String>>,
     /// The earlier candidates that have become stable.
-    pub(in crate::instance) promoted: BTreeSet<u64>,
+    pub(crate) promoted: BTreeSet<u64>,
 }
 
 /// All requests and jobs so far, also those of earlier processes with the same id.

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::time::Instant;
 
 #[derive(Debug)]
-pub(in crate::instance) struct RouteCounter {
+pub(crate) struct RouteCounter {
     timed: Mutex<TimedRoutes>,
     /// Spares most calls the cost of collecting their flags.
     may_watch_flags: AtomicBool,
@@ -23,13 +23,13 @@ struct TimedRoutes {
 }
 
 impl RouteCounter {
-    pub(in crate::instance) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let timed = TimedRoutes { table: RouteTable::default(), began: Instant::now(), began_ms: 0 };
         Self { timed: timed.into(), may_watch_flags: false.into() }
     }
 
     /// Calls a function with the table and the time. That is read under the lock, so it never runs backwards.
-    pub(in crate::instance) fn with<T>(&self, function: impl FnOnce(&mut RouteTable, u64) -> T) -> T {
+    pub(crate) fn with<T>(&self, function: impl FnOnce(&mut RouteTable, u64) -> T) -> T {
         let mut timed = locked(&self.timed);
         let now = timed.began_ms.saturating_add(milliseconds(timed.began.elapsed()));
         let result = function(&mut timed.table, now);
@@ -37,7 +37,7 @@ impl RouteCounter {
         result
     }
 
-    pub(in crate::instance) fn may_watch_flags(&self) -> bool {
+    pub(crate) fn may_watch_flags(&self) -> bool {
         self.may_watch_flags.load(Ordering::Relaxed)
     }
 

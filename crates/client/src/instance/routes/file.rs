@@ -14,7 +14,7 @@ use std::{fs, io};
 const EXTENSION: &str = "routes";
 
 #[derive(Clone, Debug)]
-pub(in crate::instance) struct RouteFile(PathBuf);
+pub(crate) struct RouteFile(PathBuf);
 
 #[derive(Deserialize, Serialize)]
 struct SavedRoutes<T> {
@@ -25,14 +25,14 @@ struct SavedRoutes<T> {
 }
 
 impl RouteFile {
-    pub(in crate::instance) fn new(folder: &Path, project: &str, environment: &str, id: &str) -> Self {
+    pub(crate) fn new(folder: &Path, project: &str, environment: &str, id: &str) -> Self {
         let hash = digest(&SHA256, format!("{project}\n{environment}\n{id}").as_bytes());
         let name = hash.as_ref()[..16].iter().fold(0, |name, byte| (name << 8) | u128::from(*byte));
         Self(folder.join(format!("rust-{name:032x}.{EXTENSION}")))
     }
 
     /// Must be called before anything is counted. It deletes the file, so that a crash does not bring old runs back.
-    pub(in crate::instance) fn resume(&self, counter: &RouteCounter, now: SystemTime) {
+    pub(crate) fn resume(&self, counter: &RouteCounter, now: SystemTime) {
         let Ok(text) = fs::read(&self.0) else { return };
         drop(fs::remove_file(&self.0));
         let Ok(saved) = serde_json::from_slice::<SavedRoutes<RouteTable>>(&text) else { return };
@@ -44,7 +44,7 @@ impl RouteFile {
     }
 
     /// Does nothing if nothing was counted.
-    pub(in crate::instance) fn save(&self, counter: &RouteCounter, now: SystemTime) -> Result<(), String> {
+    pub(crate) fn save(&self, counter: &RouteCounter, now: SystemTime) -> Result<(), String> {
         let text = counter.with(|table, table_ms| {
             let saved = SavedRoutes { saved_ms: since_1970(now), table_ms, table: &*table };
             table.has_counted().then(|| serde_json::to_vec(&saved))

@@ -11,7 +11,7 @@ const ASKED_MAX: usize = 16;
 
 impl RouteTable {
     /// Takes the header `Guardian-Routes` of a response to a report.
-    pub(in crate::instance) fn ask(&mut self, header: Option<&str>) {
+    pub(crate) fn ask(&mut self, header: Option<&str>) {
         let numbers =
             header.unwrap_or_default().split(',').filter_map(|number| number.trim().parse::<u32>().ok());
         self.asked = numbers.take(ASKED_MAX).collect();
@@ -19,7 +19,7 @@ impl RouteTable {
         self.asked.dedup();
     }
 
-    pub(in crate::instance) fn report(&mut self, now: u64) -> RoutesBody {
+    pub(crate) fn report(&mut self, now: u64) -> RoutesBody {
         self.drop_unwatched(now);
         let unlikely = self.unlikely_runs(now);
         let mut body = RoutesBody::new();
@@ -34,7 +34,7 @@ impl RouteTable {
             match numbered.iter().find(|(number, _)| number == asked) {
                 None => body.unknown.push(*asked),
                 Some((_, entry)) if entry.history.runs().next().is_none() => {
-                    body.items.push(item(entry, None, now))
+                    body.items.push(item(entry, None, now));
                 }
                 Some((_, entry)) => {
                     let runs = entry.history.runs().filter(|run| !is_listed(run));

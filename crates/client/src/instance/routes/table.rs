@@ -15,7 +15,7 @@ const PROBES_MAX: usize = 8;
 const NOT_FOUND: u16 = 404;
 
 #[derive(Debug, Default, Deserialize, Serialize)]
-pub(in crate::instance) struct RouteTable {
+pub(crate) struct RouteTable {
     /// The route `*`.
     all_requests: Option<RouteEntry>,
     routes: RouteEntries<ROUTES_MAX>,
@@ -30,7 +30,7 @@ pub(in crate::instance) struct RouteTable {
 }
 
 impl RouteTable {
-    pub(in crate::instance) fn record(&mut self, call: FinishedCall<'_>, now: u64) {
+    pub(crate) fn record(&mut self, call: FinishedCall<'_>, now: u64) {
         let kind = ResultKind::of(call.status);
         let result = TimedResult { kind, at: now, follows_change: self.changes.is_recent(now) };
 
@@ -54,7 +54,7 @@ impl RouteTable {
     }
 
     /// Must be called before the application runs other configs.
-    pub(in crate::instance) fn take_change(&mut self, change: RunningChange, now: u64) {
+    pub(crate) fn take_change(&mut self, change: RunningChange, now: u64) {
         self.drop_unwatched(now);
         let Some(since) = self.changes.take(change, self.totals, now) else { return };
 
@@ -66,16 +66,16 @@ impl RouteTable {
     }
 
     #[cfg(feature = "open-feature")]
-    pub(in crate::instance) fn is_watched(&self, flag: &str, now: u64) -> bool {
+    pub(crate) fn is_watched(&self, flag: &str, now: u64) -> bool {
         self.changes.is_watched(flag, now)
     }
 
     /// The change request of the newest candidate, if most work had succeeded before it.
-    pub(in crate::instance) fn suspect(&self) -> Option<u64> {
+    pub(crate) fn suspect(&self) -> Option<u64> {
         self.changes.suspect()
     }
 
-    pub(in crate::instance) fn has_counted(&self) -> bool {
+    pub(crate) fn has_counted(&self) -> bool {
         self.totals.results > 0 || !self.routes.by_key.is_empty()
     }
 

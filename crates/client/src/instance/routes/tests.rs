@@ -59,7 +59,7 @@ impl TestTable {
 
 impl RouteCounter {
     /// Each entry with its successes, redirects, client errors and failures.
-    pub(in crate::instance) fn lines(&self) -> Vec<String> {
+    pub(crate) fn lines(&self) -> Vec<String> {
         use super::results::ResultKind::{ClientError, Failure, Redirect, Success};
 
         let line = |entry: &entries::RouteEntry, now| {
