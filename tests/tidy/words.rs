@@ -47,6 +47,7 @@ const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/identity/external.rs", "https"),
     ("crates/application/src/testing/endpoints.rs", "https"),
     ("crates/application/tests/use_cases/webhooks.rs", "https"),
+    ("crates/application/tests/use_cases/harm/webhooks.rs", "https"),
 ];
 
 /// The line without its comment. A `//` inside a string, as in `"https://…"`, is mistaken for the start of a

@@ -57,7 +57,8 @@ pub struct AlertBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct HarmBody {
-    /// `error_rate`, `crashed`, `repeated_exits`, `hang` or `client_errors`. Later releases may add symptoms.
+    /// `error_rate`, `crashed`, `repeated_exits`, `hang`, `client_errors` or `failed_route`. Later releases may add
+    /// symptoms.
     pub symptoms: Vec<String>,
     /// The revisions of the changes, including those that the caller may not read.
     pub revisions: Vec<u64>,

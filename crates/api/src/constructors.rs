@@ -15,10 +15,10 @@ use crate::{
     OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody,
     PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange,
     ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange,
-    RollbackBody, RolloutPlanBody, RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody,
-    Secret, SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody,
-    TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody,
-    WebhookChangeBody, WeeklyFreezeBody, WorkBody,
+    RollbackBody, RolloutPlanBody, RotateSecretKeyBody, RouteBody, RoutePastBody, RouteRunBody, RoutesBody,
+    RunKindBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, SecretPolicyChange,
+    SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody, TransactionOperationBody,
+    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody, WeeklyFreezeBody, WorkBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -244,3 +244,31 @@ impl WorkBody {
 }
 
 constructors!(@default WorkBody);
+
+impl RoutesBody {
+    /// A body that lists nothing.
+    pub fn new() -> Self {
+        Self::default()
+    }
+}
+
+impl RoutePastBody {
+    /// A body in which all counts are 0.
+    pub fn new() -> Self {
+        Self::default()
+    }
+}
+
+impl RouteBody {
+    /// A body with the required fields. The other fields are not set.
+    pub fn new(name: impl Into<String>, past: RoutePastBody, last_call_ms: u64) -> Self {
+        Self { name: name.into(), flag: None, variant: None, past, last_call_ms, run: None }
+    }
+}
+
+impl RouteRunBody {
+    /// A body with the required fields.
+    pub fn new(kind: RunKindBody, results: u64, began_ms: u64, last_ms: u64) -> Self {
+        Self { kind, results, began_ms, last_ms }
+    }
+}

@@ -99,31 +99,3 @@ pub enum RunKindBody {
     /// A status from 300 to 399, except 304.
     Redirect,
 }
-
-impl RoutesBody {
-    /// A body that lists nothing.
-    pub fn new() -> Self {
-        Self::default()
-    }
-}
-
-impl RoutePastBody {
-    /// A body in which all counts are 0.
-    pub fn new() -> Self {
-        Self::default()
-    }
-}
-
-impl RouteBody {
-    /// A body with the required fields. The other fields are not set.
-    pub fn new(name: impl Into<String>, past: RoutePastBody, last_call_ms: u64) -> Self {
-        Self { name: name.into(), flag: None, variant: None, past, last_call_ms, run: None }
-    }
-}
-
-impl RouteRunBody {
-    /// A body with the required fields.
-    pub fn new(kind: RunKindBody, results: u64, began_ms: u64, last_ms: u64) -> Self {
-        Self { kind, results, began_ms, last_ms }
-    }
-}

@@ -25,6 +25,7 @@ mod record;
 mod reply;
 mod report;
 mod resumed_work;
+mod route_text;
 mod row_changes;
 mod rows;
 mod sample;
@@ -47,6 +48,7 @@ pub use rollout_rules::{
     CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance,
     LOST_AFTER, MeasureCounters, RoutePast, RouteReport, RouteReports, RouteRun, WorkCounters,
 };
+pub(crate) use route_text::{route_past, route_run};
 pub(crate) use row_changes::{RowNeed, RowReader};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub(crate) use sample::InstanceSample;

@@ -147,10 +147,10 @@ mod tests {
     #[test]
     fn a_route_can_neither_leave_its_code_nor_make_a_link_or_a_mention() {
         let told = "failed once with the change. Before, 0 of 9 calls failed";
-        let text = format!("GET /`*a*`/<!channel>/<https://a.example|b> {told}");
+        let text = format!("GET /`*a*`/<!channel>/<mailto:a@a.example|b> {told}");
         assert_eq!(
             escaped(&without_markup(&text)),
-            format!("`GET /\u{2cb}*a*\u{2cb}/&lt;!channel&gt;/&lt;https://a.example|b&gt; {told}`")
+            format!("`GET /\u{2cb}*a*\u{2cb}/&lt;!channel&gt;/&lt;mailto:a@a.example|b&gt; {told}`")
         );
         assert_eq!(without_markup("raise `limit`"), "raise `limit`");
     }

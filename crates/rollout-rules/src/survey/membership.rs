@@ -1,7 +1,7 @@
 //! Whether an instance is in the cohort, and whether it was already unhealthy before it got the candidate.
 
+use super::earlier_crashes::has_crashed_before;
 use super::health::symptom;
-use super::own_crashes::has_crashed_before;
 use super::pace::InstancePace;
 use crate::observations::{InstanceHistory, RolloutMoment};
 use crate::thresholds::instances::{CATCH_UP_TIME, PROMPT_INSTANCES_MAX, REPORT_WAIT_MAX, ROUND_TRIP_TIME};

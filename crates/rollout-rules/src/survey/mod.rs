@@ -3,6 +3,7 @@
 
 mod candidate_run;
 mod detection;
+mod earlier_crashes;
 mod fleet;
 mod forecast;
 mod grouping;

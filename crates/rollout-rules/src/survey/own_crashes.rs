@@ -1,28 +1,9 @@
 //! Instances that have begun to crash for a reason of their own, but too slowly to count as restarting.
 
+use super::earlier_crashes::is_crash;
 use super::instance::ClassifiedInstance;
-use crate::observations::{EndKind, InstanceHistory, RolloutMoment};
-use crate::thresholds::instances::{OVERDUE, OWN_CRASH_LEAD};
-use crate::time::SteadyTime;
+use crate::thresholds::instances::OVERDUE;
 use domain::Sickness;
-
-/// Whether a process has crashed lately without any candidate, and was replaced before the instance was admitted.
-pub(super) fn has_crashed_before(
-    instance: &InstanceHistory,
-    admitted: Option<SteadyTime>,
-    moment: &RolloutMoment<'_>,
-) -> bool {
-    // An older client does not name the candidate that makes it crash.
-    if instance.report().is_older_client() || !moment.rules.excuses_own_crashes() {
-        return false;
-    }
-
-    instance.processes.iter().zip(&instance.processes[1..]).any(|(process, successor)| {
-        process.end.is_some_and(|end| is_crash(end.kind) && end.at + OWN_CRASH_LEAD >= moment.rollout_began())
-            && !process.holds_a_candidate()
-            && admitted.is_none_or(|at| successor.began <= at)
-    })
-}
 
 /// Rule `own_crashes`: an instance that crashed before it got the candidate, and does so again with it, was already
 /// unhealthy. That holds only while at least as many others run the change, and none of them crashes.
@@ -52,8 +33,4 @@ pub(super) fn excuse_own_crashes(instances: &mut [ClassifiedInstance]) {
 
 fn crashes_with_change(instance: &ClassifiedInstance) -> bool {
     instance.runs().any(|(process, run)| run.is_some() && process.end.is_some_and(|end| is_crash(end.kind)))
-}
-
-fn is_crash(kind: EndKind) -> bool {
-    matches!(kind, EndKind::CrashAndRestart | EndKind::Silence)
 }

@@ -143,8 +143,12 @@ impl<'a> World<'a> {
     /// The times of independent events until now.
     fn random_times(&mut self, per_second: f64, since: u32) -> Vec<u32> {
         let mut times = Vec::new();
+        if per_second <= 0.0 {
+            return times;
+        }
+
         let mut time = f64::from(since);
-        while per_second > 0.0 {
+        loop {
             time -= (1.0 - self.rng.random::<f64>()).ln() * 1000.0 / per_second;
             if time >= f64::from(self.now) {
                 break;

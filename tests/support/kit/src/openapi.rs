@@ -305,10 +305,12 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
         let expected = match name.as_str() {
             "retry-after" => answer.status == 503,
             // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
-            // refuses the request before authentication. Only a report with `restart_for` gets `Guardian-Restart`.
+            // refuses the request before authentication. Only a report with `restart_for` gets `Guardian-Restart`,
+            // and only a service with an unlikely run gets `Guardian-Routes`.
             "idempotent-replayed"
             | "guardian-change-requests"
             | "guardian-restart"
+            | "guardian-routes"
             | "guardian-dry-run"
             | "guardian-warning"
             | "guardian-warning-codes"

@@ -85,7 +85,11 @@ fn after_stop(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     } else {
         String::new()
     };
-    format!("{state}{caution} Correct the change, or try it again with {retry}.")
+    let findings = request.rollout.as_ref().and_then(|rollout| rollout.findings.as_ref());
+    let names_route =
+        findings.is_some_and(|found| found.groups.iter().any(|group| group.failed_route.is_some()));
+    let options = if names_route { " and the options above" } else { "" };
+    format!("{state}{caution} Correct the change, or try it again with {retry}{options}.")
 }
 
 /// Whether Guardian aborted the rollout because it found no instance for it.

@@ -1,6 +1,7 @@
 //! What has happened to a broken route. Its name is an application's own text.
 
-use domain::{FailedRoute, RouteId, RouteName, RunKind};
+use crate::fleet::{route_past, route_run};
+use domain::{FailedRoute, RouteName};
 
 /// Every text that names a route has these words, and nothing else that Guardian writes into an alert has them.
 const PAST_MARK: &str = ". Before, ";
@@ -8,33 +9,6 @@ const PAST_MARK: &str = ". Before, ";
 /// Such as "POST /checkout failed 14 times in a row with the change. Before, 2 of 1,830 calls failed".
 pub(super) fn broken_route(failed: &FailedRoute) -> String {
     format!("{} with the change. {}", route_run(failed, true), route_past(failed))
-}
-
-/// Such as "POST /checkout failed 14 times in a row". Not everyone who reads it may know the key of a flag.
-pub(crate) fn route_run(failed: &FailedRoute, names_flag: bool) -> String {
-    let verb = match (failed.kind, failed.route.name.is_all_requests()) {
-        (RunKind::Failure, _) => "failed",
-        (RunKind::ClientError, true) => "were refused with a 4xx status",
-        (RunKind::ClientError, false) => "was refused with a 4xx status",
-        (RunKind::Redirect, true) => "were redirected",
-        (RunKind::Redirect, false) => "was redirected",
-    };
-    let times = if failed.results == 1 {
-        "once".to_owned()
-    } else {
-        format!("{} times in a row", grouped(failed.results))
-    };
-    format!("{} {verb} {times}", subject(&failed.route, names_flag))
-}
-
-/// Such as "Before, 2 of 1,830 calls failed".
-pub(crate) fn route_past(failed: &FailedRoute) -> String {
-    let verb = match failed.kind {
-        RunKind::Failure => "failed",
-        RunKind::ClientError => "were refused",
-        RunKind::Redirect => "were redirected",
-    };
-    format!("Before, {} of {} calls {verb}", grouped(failed.earlier.bad), grouped(failed.earlier.total))
 }
 
 pub(crate) fn names_route(text: &str) -> bool {
@@ -62,29 +36,10 @@ pub(super) fn ignore_option(name: &RouteName) -> String {
     format!("--ignore-route '{}'", name.as_str().replace('\'', r"'\''"))
 }
 
-fn subject(route: &RouteId, names_flag: bool) -> String {
-    let name = if route.name.is_all_requests() { "requests" } else { route.name.as_str() };
-    match &route.variant {
-        None => name.to_owned(),
-        Some(variant) if names_flag => {
-            format!("{name} with the variant {} of {}", variant.name, variant.flag)
-        }
-        Some(_) => format!("{name} with one variant of a flag"),
-    }
-}
-
-fn grouped(number: u64) -> String {
-    if number < 1000 {
-        number.to_string()
-    } else {
-        format!("{},{:03}", grouped(number / 1000), number % 1000)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use domain::{ConfigKey, EventCounts, RouteVariant};
+    use domain::{ConfigKey, EventCounts, RouteId, RouteVariant, RunKind};
 
     fn failed(name: &str, kind: RunKind) -> FailedRoute {
         let route = RouteId { name: RouteName::parse(name).expect("a name"), variant: None };

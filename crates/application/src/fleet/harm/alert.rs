@@ -2,7 +2,7 @@
 //! alerts than configs.
 
 use super::timeline::bad_share;
-use crate::cohorts::sentences::{route_past, route_run};
+use crate::fleet::route_text::{route_past, route_run};
 use domain::limits::CHANGES_PER_ALERT_MAX;
 use domain::{ChangeHarm, FailedRoute, HarmSymptom, RateRise, SuspectChange};
 use std::cmp::Reverse;

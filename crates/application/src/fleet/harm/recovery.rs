@@ -29,6 +29,11 @@ impl WatchedGroup {
         is_change_in_force: bool,
         now: SteadyTime,
     ) -> GroupCondition {
+        // The rate of the whole service also falls when a broken route is merely called less.
+        if is_change_in_force && self.routes.explain(symptom.code()) {
+            return GroupCondition::Harmed;
+        }
+
         match symptom {
             HarmSymptom::FailedWork { signal, rise } => {
                 self.by_work(now, |work| of_rate(work.signal(signal), *rise))

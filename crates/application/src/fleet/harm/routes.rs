@@ -1,9 +1,10 @@
 //! The routes of a service group after a change, and after an alert. The comparisons are those of rollouts.
 
 use super::requests::candidates_of;
-use domain::{FailedRoute, RouteId, RunKind};
+use domain::{FailedRoute, RouteId, RunKind, StopCode};
 use rollout_rules::{
-    InstanceHistory, InstanceReport, OVERDUE, RouteSuspicion, RouteWitness, SteadyTime, gravest_route,
+    InstanceHistory, InstanceReport, OVERDUE, RouteReport, RouteSuspicion, RouteWitness, SteadyTime,
+    gravest_route,
 };
 use std::sync::Arc;
 
@@ -40,15 +41,28 @@ impl GroupRoutes {
         gravest_route(&witnesses.collect::<Vec<_>>(), None, is_judged)
     }
 
+    /// Whether a route has an unlikely run of the results that make up harm with this code.
+    pub(super) fn explain(&self, code: StopCode) -> bool {
+        let kind = match code {
+            StopCode::ErrorRate => RunKind::Failure,
+            StopCode::ClientErrors => RunKind::ClientError,
+            _ => return false,
+        };
+        self.items().any(|item| item.run_of(kind).is_some() && item.is_worth_asking())
+    }
+
     /// Whether the route still has its run; `None` if no instance lists recent calls. The nodes go on asking about a route for a
     /// while, so that a recovery shows as an answer without a run.
     pub(super) fn has_run(&self, failed: &FailedRoute) -> Option<bool> {
-        let items = self
-            .0
+        let answers =
+            self.items().filter(|item| item.route == failed.route && item.last_call_ms < IDLE_AFTER_MS);
+        answers.map(|item| item.run_of(failed.kind).is_some_and(|run| run.results > 1)).max()
+    }
+
+    fn items(&self) -> impl Iterator<Item = &RouteReport> {
+        self.0
             .iter()
             .filter_map(|(report, _)| report.vitals.routes.as_deref())
-            .flat_map(|routes| &routes.items);
-        let answers = items.filter(|item| item.route == failed.route && item.last_call_ms < IDLE_AFTER_MS);
-        answers.map(|item| item.run_of(failed.kind).is_some_and(|run| run.results > 1)).max()
+            .flat_map(|routes| &routes.items)
     }
 }

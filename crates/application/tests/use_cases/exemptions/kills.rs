@@ -36,8 +36,8 @@ async fn with_cart(world: World) -> World {
 }
 
 async fn protected_cart(rules: PolicyRules) -> World {
-    let world = with_cart(World::new().await).await;
-    protect(&world, "default", rules).await;
+    let world = Box::pin(with_cart(Box::pin(World::new()).await)).await;
+    Box::pin(protect(&world, "default", rules)).await;
     world
 }
 

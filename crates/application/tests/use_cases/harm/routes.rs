@@ -26,7 +26,7 @@ async fn an_alert_names_the_route_until_it_works_again() {
     assert_eq!(
         shop.message().await,
         format!(
-            "a route of checkout broke after the change at revision {revision}: POST /checkout failed 40 times in a row. \
+            "a route of checkout broke after the change at revision {revision}: POST /checkout failed 44 times in a row. \
              Before, 4 of 2,000 calls failed"
         )
     );
@@ -35,6 +35,19 @@ async fn an_alert_names_the_route_until_it_works_again() {
     shop.pass(400, Conduct::BreaksRoute).await;
     assert_eq!(shop.states().await, [Open]);
     shop.pass(20, Conduct::Works).await;
+    assert_eq!(shop.states().await, [Resolved]);
+}
+
+#[tokio::test]
+async fn an_alert_about_a_rate_outlasts_the_rate_while_a_route_is_broken() {
+    let mut shop = Shop::new().await;
+    shop.world.put("k", "2").await;
+    shop.pass(40, Conduct::FailsAFifth).await;
+    shop.pass(200, Conduct::BreaksRoute).await;
+    assert_eq!(shop.states().await, [Open]);
+    assert_eq!(shop.harm().await.symptoms, ["error_rate"].into());
+
+    shop.pass(60, Conduct::Works).await;
     assert_eq!(shop.states().await, [Resolved]);
 }
 

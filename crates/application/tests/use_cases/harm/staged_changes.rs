@@ -88,7 +88,7 @@ async fn what_a_guard_undoes_has_no_second_alert_even_beside_an_earlier_change()
         let waited = matches!(conduct, Conduct::FailsAFifth).then_some(SharedFailure);
         assert_eq!(
             shop.kinds().await,
-            Vec::from_iter([ChangeUndone].into_iter().chain(waited)),
+            [ChangeUndone].into_iter().chain(waited).collect::<Vec<_>>(),
             "{conduct:?}"
         );
     }

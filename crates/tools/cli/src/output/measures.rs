@@ -35,6 +35,7 @@ pub fn folded_measures(group: &CohortGroupBody) -> Vec<String> {
         Some(format!("{verb} {names}"))
     };
     let clauses = [
+        group.failed_route.as_ref().map(|_| "has a broken route".to_owned()),
         clause("passes", &["passing"]),
         clause("has too little data for", &["untested", "pending"]),
         clause("ignores", &["ignored"]),
