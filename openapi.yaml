@@ -6470,7 +6470,9 @@ components:
         symptoms:
           type: array
           items: {type: string}
-          description: '`error_rate`, `crashed`, `repeated_exits`, `hang` or `client_errors`. Later releases may add symptoms.'
+          description: |-
+            `error_rate`, `crashed`, `repeated_exits`, `hang`, `client_errors` or `failed_route`. Later releases may add
+            symptoms.
         truncated: {type: boolean, description: Whether more configs were changed than an alert can hold.}
     HeaderLine:
       type: object
