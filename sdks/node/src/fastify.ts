@@ -6,10 +6,15 @@ import type { Guardian } from './guardian.js';
 import { type MiddlewareOptions, PATTERN } from './middleware.js';
 
 export type FastifyHook = (
-  request: { raw: IncomingMessage | Http2ServerRequest; routeOptions?: { url?: string | undefined } },
+  request: { raw: IncomingMessage | Http2ServerRequest },
   reply: { raw: ServerResponse | Http2ServerResponse },
   done: () => void,
 ) => void;
+
+/** Where Fastify keeps the pattern of a request's route. `FastifyHook` leaves it out, to stay as it was released. */
+interface RoutedRequest {
+  routeOptions?: { url?: string | undefined };
+}
 
 /** An `onRequest` hook that does what `guardian.middleware` does. Add it before other hooks. */
 export function fastifyHook(guardian: Guardian, options?: MiddlewareOptions): FastifyHook {
@@ -17,7 +22,7 @@ export function fastifyHook(guardian: Guardian, options?: MiddlewareOptions): Fa
   // It returns nothing, because Fastify would run the handler twice after both `done` and a promise.
   return (request, reply, done) => {
     const raw = request.raw as IncomingMessage & { [PATTERN]?: string };
-    raw[PATTERN] = request.routeOptions?.url;
+    raw[PATTERN] = (request as RoutedRequest).routeOptions?.url;
     middleware(raw, reply.raw as ServerResponse, () => done());
   };
 }
