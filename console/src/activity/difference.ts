@@ -2,9 +2,7 @@
 import { structuredPatch } from 'diff';
 import { forDiff } from '../json/secret';
 import { pretty } from '../json/text';
-
-/** Comparing two large, unrelated documents would freeze the page. */
-const DIFF_MS_MAX = 2000;
+import { DIFF_MS_MAX } from '../ui/diffRows';
 
 /** Empty if the documents are the same. An absent document has no lines. */
 export function difference(before: string | undefined, after: string | undefined): string {

@@ -7,7 +7,7 @@ import { Badge, Button, Checkbox, EnvironmentBadge, Field, Select } from '../ui/
 import { CopyAs } from '../ui/CopyAs';
 import { counted, isProduction } from '../ui/format';
 import { PageHead, PagedList } from '../ui/layout';
-import { Empty, Loaded, Notice } from '../ui/states';
+import { Empty, Loaded } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { promote } from './promote';
 import { Difference } from './words';
@@ -97,9 +97,6 @@ function Differences({
                     <small className="push">Nothing to promote: {from} has no layer of its own</small>
                   )}
                 </header>
-                {item.text_truncated && (
-                  <Notice tone="warn">Only the start of the differences is shown. More values may differ.</Notice>
-                )}
                 <Difference project={project} from={from} to={to} item={item} />
               </section>
             ))}

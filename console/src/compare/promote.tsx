@@ -2,7 +2,7 @@
 import type { ReactElement } from 'react';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
-import { masked } from '../json/secret';
+import { excerpt, hasLines } from '../json/lines';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Button, Checkbox } from '../ui/controls';
@@ -10,7 +10,7 @@ import { ask } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
 import { outcomeOf, type Outcome, type Promotion } from './outcome';
-import { ConflictSide } from './words';
+import { ConflictSide, ConflictTexts } from './words';
 
 function call(project: string, body: Promotion): ApiRequest {
   return request('post', '/projects/{project}/promotions', { path: { project }, body });
@@ -123,10 +123,12 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
     const absence = pointer ? 'no value, or one too long to show here' : 'the whole config, as it is there';
     return (
       <ConflictSide place={{ project, environment: body[name], key }} pointer={pointer}>
-        {value === undefined ? <em>{absence}</em> : <code>{masked(value)}</code>}
+        {value === undefined ? <em>{absence}</em> : <code>{excerpt(value)}</code>}
       </ConflictSide>
     );
   };
+  const mayHaveText = (at: number): boolean =>
+    ['from', 'to'].map((name) => problem.raw('conflicts', at, name)).some((value) => !value || hasLines(value));
   ask({
     title: `The environments disagree on ${counted(total, 'value')}`,
     submit: 'Review',
@@ -152,6 +154,7 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
                 Keep in {body.to}: {side(conflict, at, 'to')}
               </span>
             </label>
+            {mayHaveText(at) && <ConflictTexts project={project} from={body.from} to={body.to} conflict={conflict} />}
           </fieldset>
         ))}
         {total > conflicts.length && (

@@ -4,6 +4,7 @@ import { Link } from 'wouter';
 import { useEnvironments, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
+import { stringOf } from '../json/lines';
 import { masked } from '../json/secret';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
@@ -18,6 +19,7 @@ import { CopyAndMove } from './copy';
 import { History } from './History';
 import { Readers, Rejections } from './instances';
 import { useSource, type ConfigSource } from './source';
+import { TextView } from './TextView';
 import { Values } from './Values';
 import './config.css';
 
@@ -115,13 +117,16 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
       {own && layers && <Copyable label={`Own layer of ${place.environment}`} text={masked(pretty(own.text))} />}
     </div>
   );
+  const text = stringOf(effective.text);
+  const values = <Values place={place} source={source} />;
   return (
     <>
       <Facts facts={facts} />
       <Tabs
         tabs={{
-          Values: <Values place={place} source={source} />,
-          Document: document,
+          ...(text === undefined
+            ? { Values: values, Document: document }
+            : { Text: <TextView text={text} />, Values: values }),
           History: <History place={place} source={source} />,
           Contracts: <Contracts place={place} document={effective.text} />,
         }}

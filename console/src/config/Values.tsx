@@ -4,7 +4,8 @@ import { Link } from 'wouter';
 import { useRead, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { Passage } from '../changes/Passage';
-import { isSealed, masked } from '../json/secret';
+import { excerpt } from '../json/lines';
+import { isSealed } from '../json/secret';
 import { SecretActions } from '../secrets/actions';
 import { SecretValue } from '../secrets/SecretValue';
 import { Withheld } from '../secrets/Withheld';
@@ -72,10 +73,10 @@ export function Values({ place, source }: { place: ConfigPlace; source: ConfigSo
                         <SecretValue key={source.effective?.meta.revision} place={place} pointer={pointer} />
                       ) : !refusals.write ? (
                         <Link className="value" href={editorHref(place, pointer)} title="Edit this value">
-                          <code>{masked(preview)}</code>
+                          <code>{excerpt(preview)}</code>
                         </Link>
                       ) : (
-                        <code>{masked(preview)}</code>
+                        <code>{excerpt(preview)}</code>
                       )}
                     </td>
                     <td>

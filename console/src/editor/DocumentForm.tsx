@@ -28,7 +28,7 @@ interface Props {
   onSeal: (pointer: string, fields: Fields) => void;
   onSubmit: () => void;
   /** Shows the document as text, for a paste that replaces it. */
-  onText: (view: 'JSON' | 'YAML') => void;
+  onText: (view: 'JSON' | 'YAML' | 'Text') => void;
 }
 
 const WELCOME = (
@@ -46,9 +46,9 @@ function PasteOffer({ fields, onText }: Pick<Props, 'fields' | 'onText'>): React
     <div className="row new-field">
       <span className="muted">Do you have a file already?</span>
       <span className="row">
-        {(['JSON', 'YAML'] as const).map((view) => (
+        {(['JSON', 'YAML', 'Text'] as const).map((view) => (
           <Button key={view} refusal={unfinished(fields.entries)} onClick={() => onText(view)}>
-            Paste {view}
+            Paste {view === 'Text' ? 'text' : view}
           </Button>
         ))}
       </span>

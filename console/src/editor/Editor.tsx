@@ -6,6 +6,7 @@ import { reload, useAutomaticEnvironments } from '../api/queries';
 import { CONFIG, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
+import { hasLines, stringOf } from '../json/lines';
 import { ANY } from '../json/shape';
 import { parse, pretty, rangeFault } from '../json/text';
 import { dryRun, waitsAsRequest, type Verdict } from '../review/dryRun';
@@ -38,11 +39,13 @@ import { OnlyOverrides, Unbinding } from './notices';
 import { SecretNotes } from './SecretNotes';
 
 const TextEditor = lazy(() => import('./TextEditor'));
+const PlainEditor = lazy(() => import('./PlainEditor'));
 
 /** A larger document has no form, and is checked only in the review. */
 const LIVE_BYTES_MAX = 32 * 1024;
 
-type View = 'Form' | 'JSON' | 'YAML';
+const VIEWS = ['Text', 'Form', 'JSON', 'YAML'] as const;
+type View = (typeof VIEWS)[number];
 
 interface Props {
   place: ConfigPlace;
@@ -71,7 +74,14 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   // Parsing a large document after each keystroke would delay the next one.
   const text = isLarge ? settled : draft.text;
   const fault = useMemo(() => draft.yaml?.fault ?? parse(text).fault ?? rangeFault(text), [draft.yaml?.fault, text]);
-  const [view, setView] = useState<View>(draft.yaml ? 'YAML' : isLarge || fault ? 'JSON' : 'Form');
+  const plain = useMemo(() => stringOf(draft.text), [draft.text]);
+  const usualView = isLarge || fault ? 'JSON' : 'Form';
+  // The form hides a secret, and offers the choices that a schema has for a single line.
+  const startsAsText =
+    plain !== undefined && !secrecy.pointers.includes('') && (hasLines(draft.text) || !source.effective?.meta.schema);
+  const [view, setView] = useState<View>(draft.yaml ? 'YAML' : startsAsText ? 'Text' : usualView);
+  // A merge or another mode may replace a text by another document.
+  if (view === 'Text' && plain === undefined) setView(usualView);
   const [isPasting, setPasting] = useState(false);
 
   const isOutdated = isStale(draft, source);
@@ -139,7 +149,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   };
   const show = (next: View, isForPaste = false): void => {
     setPasting(isForPaste);
-    if (hasDraft && next !== view) setDraft({ ...draft, yaml: undefined, entries: undefined });
+    if (next === 'Text' && plain === undefined)
+      setDraft({ ...draft, text: '""', mode: 'replace', yaml: undefined, entries: undefined });
+    else if (hasDraft && next !== view) setDraft({ ...draft, yaml: undefined, entries: undefined });
     setView(next);
   };
   const edited = ({ text: next, entries }: Fields): Draft => ({ ...draft, text: next, entries });
@@ -161,7 +173,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       )}
       <div className="filters">
         <div className="segments" role="group" aria-label="View">
-          {(['Form', 'JSON', 'YAML'] as const).map((name) => (
+          {VIEWS.filter((name) => name !== 'Text' || plain !== undefined).map((name) => (
             <Button
               key={name}
               aria-pressed={name === view}
@@ -225,10 +237,18 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         </div>
       )}
       {shape.error && !hasCode(shape.error, 'forbidden') && <Failure error={shape.error} retry={shape.refetch} />}
-      {view !== 'Form' && draft.mode === 'merge' && (
+      {view !== 'Form' && plain === undefined && draft.mode === 'merge' && (
         <OnlyOverrides place={place} source={source} canReadBase={base !== undefined} />
       )}
-      {view !== 'Form' ? (
+      {view === 'Text' ? (
+        <Suspense fallback={<Loading />}>
+          <PlainEditor
+            text={plain ?? ''}
+            isSelected={isPasting}
+            onChange={(next) => setDraft({ ...draft, text: JSON.stringify(next) })}
+          />
+        </Suspense>
+      ) : view !== 'Form' ? (
         <Suspense fallback={<Loading />}>
           <TextEditor
             key={view}

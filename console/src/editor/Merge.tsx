@@ -2,13 +2,15 @@
 import { useMemo, type ReactElement } from 'react';
 import { useRead } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
+import { excerpt } from '../json/lines';
 import { threeWay, type Conflict } from '../json/merge';
-import { MASK, concealed, masked, plainSecrets } from '../json/secret';
+import { MASK, concealed, plainSecrets } from '../json/secret';
 import { stepsOf, textAt } from '../json/text';
 import type { Secrecy } from '../secrets/secrecy';
 import { Form } from '../ui/dialogs';
 import { author, counted } from '../ui/format';
 import { Notice } from '../ui/states';
+import { TextConflict } from '../ui/TextConflict';
 
 interface Side<Mode> {
   text: string;
@@ -28,7 +30,7 @@ interface Props<Mode> {
 }
 
 function shortened(value = '(absent)'): string {
-  const text = masked(value);
+  const text = excerpt(value);
   return text.length > 300 ? `${text.slice(0, 300)}…` : text;
 }
 
@@ -91,6 +93,11 @@ export function Merge<Mode>(props: Props<Mode>): ReactElement {
                 <input type="radio" name={String(at)} value="theirs" />
                 Take theirs: <code>{shortened(conflict.theirs)}</code>
               </label>
+              <TextConflict
+                before={conflict.theirs}
+                after={mineOf(conflict)}
+                names={{ before: 'their version', after: 'your draft' }}
+              />
             </fieldset>
           ))}
         </Form>

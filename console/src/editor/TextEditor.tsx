@@ -1,4 +1,4 @@
-// A text editor for JSON or YAML, with completion and errors in place.
+// A text editor for JSON or YAML, with completion and errors in place, or for plain text.
 import { autocompletion, closeBrackets } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { json as jsonLanguage } from '@codemirror/lang-json';
@@ -6,7 +6,7 @@ import { yaml as yamlLanguage } from '@codemirror/lang-yaml';
 import { HighlightStyle, bracketMatching, foldGutter, indentOnInput, syntaxHighlighting } from '@codemirror/language';
 import { lintGutter, setDiagnostics, type Diagnostic } from '@codemirror/lint';
 import { searchKeymap } from '@codemirror/search';
-import { Annotation, Transaction } from '@codemirror/state';
+import { Annotation, Transaction, type Extension } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { useEffect, useRef, type ReactElement } from 'react';
@@ -23,6 +23,8 @@ interface Props {
   json: string;
   /** Edits YAML: this text, or with `true` the YAML of `json`. */
   yaml?: string | true;
+  /** Edits `json` as plain text, with these extensions in place of those for a language. */
+  plain?: Extension;
   shape: Shape;
   /** Whether the text starts selected and with the focus, so that a paste replaces it. */
   isSelected?: boolean;
@@ -65,24 +67,24 @@ export default function TextEditor(props: Props): ReactElement {
     latest.current = props;
   });
   useEffect(() => {
-    const { yaml: isYaml, label } = latest.current;
+    const { yaml: isYaml, plain, label } = latest.current;
+    const language = [
+      isYaml ? yamlLanguage() : jsonLanguage(),
+      [lintGutter(), foldGutter(), indentOnInput(), bracketMatching(), closeBrackets()],
+      [masks, syntaxHighlighting(COLOURS)],
+      autocompletion({
+        icons: false,
+        override: [(context) => (isYaml ? completeYaml : completeJson)(latest.current.shape, context)],
+      }),
+    ];
     const editor = new EditorView({
       parent: parent.current ?? undefined,
       extensions: [
         EditorView.cspNonce.of(document.querySelector<HTMLMetaElement>('meta[name=style-nonce]')?.content ?? ''),
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
-        isYaml ? yamlLanguage() : jsonLanguage(),
-        [lineNumbers(), lintGutter(), foldGutter(), history(), indentOnInput(), bracketMatching(), closeBrackets()],
-        [
-          highlightSpecialChars(),
-          masks,
-          syntaxHighlighting(COLOURS),
-          keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
-        ],
-        autocompletion({
-          icons: false,
-          override: [(context) => (isYaml ? completeYaml : completeJson)(latest.current.shape, context)],
-        }),
+        [lineNumbers(), history(), highlightSpecialChars()],
+        plain ?? language,
+        keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
         EditorView.updateListener.of(({ docChanged, state, transactions }) => {
           if (!docChanged || transactions.some((one) => one.annotation(OUTSIDE))) return;
           const text = state.doc.toString();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { inferSchema } from './infer';
-import { MASK, concealed, forDiff, masked, plainSecrets } from './secret';
+import { MASK, concealed, forDiff, masked, plainSecrets, sealsAlike } from './secret';
 import { ANY, shapeOf } from './shape';
 import { compact } from './text';
 
@@ -8,6 +8,12 @@ const [A, B, C] = ['a-1', 'b_2', 'c3'].map((end) => `"guardian:secret:v1:${end}"
 
 test('ciphertext is masked, also at the end of a preview', () => {
   expect(masked(`{"a":${A},"n":1.0,"b":"guardian:secret:v1:xy…`)).toBe(`{"a":${MASK},"n":1.0,"b":${MASK}`);
+});
+
+test('documents seal alike if no value is secret in only one of them', () => {
+  expect(sealsAlike(`{"a":${A}}`, `{"a":${B},"b":1}`)).toBe(true);
+  expect(sealsAlike(`{"a":${A},"b":1}`, `{"a":1,"b":${B}}`)).toBe(false);
+  expect(sealsAlike('"a\\n"', A)).toBe(false);
 });
 
 test('a diff tells a changed secret from a kept and a new one', () => {

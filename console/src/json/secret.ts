@@ -24,6 +24,13 @@ export function sealedValues(text: string): Map<string, string> {
   return new Map(text.includes(PREFIX) ? find(parse(text).tree, []) : []);
 }
 
+/** Whether two documents have their secrets at the same places, so that neither shows what the other hides. */
+export function sealsAlike(first = '', second = ''): boolean {
+  const one = sealedValues(first);
+  const other = sealedValues(second);
+  return one.size === other.size && [...one.keys()].every((pointer) => other.has(pointer));
+}
+
 /** Two versions of a document with the words that the server's diffs have for secrets. */
 export function forDiff(before: string, after: string): [string, string] {
   const old = sealedValues(before);

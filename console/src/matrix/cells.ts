@@ -1,7 +1,7 @@
 // The fields that the cells of a row show: those in which its environments differ.
 import { parseTree, type Node } from 'jsonc-parser';
 import type { Schemas } from '../api/request';
-import { masked } from '../json/secret';
+import { excerpt } from '../json/lines';
 import { jsonFields, nodeAt, parse, stepsOf, textOf } from '../json/text';
 import { isProduction } from '../ui/format';
 
@@ -11,7 +11,7 @@ type Column = Schemas['MatrixColumn'];
 export interface CellField {
   /** Empty for the whole document. */
   name: string;
-  /** JSON without secrets. It is absent if the document has no such field. */
+  /** JSON without secrets, or the start of a text. It is absent if the document has no such field. */
   value?: string;
 }
 
@@ -31,7 +31,7 @@ function valueOf(preview: string, node: Node): string {
 }
 
 function field(pointer: string, value?: string): CellField {
-  return { name: stepsOf(pointer).join('.'), value: value && masked(value) };
+  return { name: stepsOf(pointer).join('.'), value: value && excerpt(value) };
 }
 
 /** A field of a whole document; nothing if the preview ends too early to tell. */
@@ -45,7 +45,7 @@ function fieldIn(preview: string, pointer: string): CellField | undefined {
 function firstFields(preview: string): CellField[] {
   const all = jsonFields(preview, parseTree(preview));
   if (all.length === 0) return [field('', preview)];
-  return all.map(({ name, value }) => ({ name, value: masked(valueOf(preview, value)) }));
+  return all.map(({ name, value }) => ({ name, value: excerpt(valueOf(preview, value)) }));
 }
 
 /** The fields of each cell. An inherited cell has none if it would only repeat the first fields of another cell. */

@@ -6,13 +6,15 @@ import { SecretWarnings } from '../secrets/notices';
 import { useProjectName } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
 import { Diff, isLong, visible } from '../ui/Diff';
+import { DIFF_MS_MAX, diffRows } from '../ui/diffRows';
 import { counted, sentence } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { Failures, Notice } from '../ui/states';
+import type { Row } from '../ui/textRows';
 import { bindingChanges, bindingSentences } from './bindings';
 import type { DryRun } from './dryRun';
 import { changedFields } from './fields';
-import { environmentsOf, gapsOf, grouped, isUnreadable, named, type Group } from './gaps';
+import { diffOf, environmentsOf, gapsOf, grouped, isUnreadable, named, type Group } from './gaps';
 import { InWords } from './InWords';
 import { meaningOfEffect } from './meaning';
 import { abortsRollout } from './stops';
@@ -23,6 +25,13 @@ const OPEN_MAX = 10;
 /** More changed fields than this are counted. */
 const FIELDS_MAX = 10;
 
+/** A comparison may run out of time. Each is made once, so that a page counts as cut exactly what it shows as cut. */
+const ROWS = new WeakMap<Schemas['Effect'], Row[]>();
+
+interface ComparedGroup extends Group {
+  rows: Row[];
+}
+
 export function isNothing(dryRun: DryRun): boolean {
   return dryRun.unchanged === true || (dryRun.effects ?? []).every(({ action }) => action === 'unchanged');
 }
@@ -32,8 +41,8 @@ export function foldedCount(effects: Schemas['Effect'][]): number {
   return foldedIn(groupsOf(effects));
 }
 
-function foldedIn(groups: Group[]): number {
-  const isCut = ({ effect, meaning }: Group): boolean => !meaning?.isComplete && isLong(effect.text ?? '');
+function foldedIn(groups: ComparedGroup[]): number {
+  const isCut = ({ rows, meaning }: ComparedGroup): boolean => !meaning?.isComplete && isLong(rows);
   return groups.filter((group, at) => !group.isAside && !isUnreadable(group.effect) && (at >= OPEN_MAX || isCut(group)))
     .length;
 }
@@ -86,7 +95,7 @@ interface DiffsProps {
 }
 
 /** The groups of effects, each with what there is to say besides its diff. */
-function groupsOf(effects: Schemas['Effect'][], purpose?: string): Group[] {
+function groupsOf(effects: Schemas['Effect'][], purpose?: string): ComparedGroup[] {
   const bindings = bindingChanges(effects);
   const remark = (effect: Schemas['Effect']): string => {
     if (effect.text) {
@@ -99,9 +108,15 @@ function groupsOf(effects: Schemas['Effect'][], purpose?: string): Group[] {
       return 'No value changes, but its schema or the way it inherits does.';
     return `No value changes. ${purpose ?? 'The server does not say whether its schema or the way it inherits does.'}`;
   };
-  return grouped(effects, (effect) => {
+  const groups = grouped(effects, (effect) => {
     const meaning = meaningOfEffect(effect);
     return { meaning, remark: meaning?.isComplete ? '' : remark(effect) };
+  });
+  const deadline = Date.now() + DIFF_MS_MAX;
+  return groups.map((group) => {
+    const rows = ROWS.get(group.effect) ?? diffRows(diffOf(group.effect) ?? '', deadline);
+    ROWS.set(group.effect, rows);
+    return { ...group, rows };
   });
 }
 
@@ -124,7 +139,7 @@ export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
           </div>
         </Notice>
       )}
-      {groups.map(({ effect, name, environments, gap, remark, meaning, isAside }, at) => (
+      {groups.map(({ effect, name, environments, gap, remark, meaning, isAside, rows }, at) => (
         <details key={at} className="panel effect" open={isWhole || (at < OPEN_MAX && !isAside)}>
           <summary>
             {isUnreadable(effect) ? (
@@ -149,7 +164,7 @@ export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
           {remark && (effect.text || !gap) && <p className="muted">{remark}</p>}
           {effect.text && !isUnreadable(effect) && (
             <InWords meaning={meaning}>
-              <Diff text={effect.text} isWhole={isWhole} onWhole={unfold} />
+              <Diff text={effect.text} rows={rows} isWhole={isWhole} onWhole={unfold} />
             </InWords>
           )}
         </details>

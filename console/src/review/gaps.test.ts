@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Schemas } from '../api/request';
-import { gapsOf, requestGaps } from './gaps';
+import { diffOf, gapsOf, grouped, requestGaps } from './gaps';
 
 const effect = (more: Partial<Schemas['Effect']>): Schemas['Effect'] => ({
   kind: 'config',
@@ -29,6 +29,17 @@ test('a whole diff, an empty one and a new environment have no gap', () => {
 test('a cut diff does not hide behind a whole one with the same text', () => {
   const effects = [effect({ text: '+1', name: 'shop/dev/limits' }), effect({ text: '+1', truncated: true })];
   expect(gapsOf(effects)).toEqual([expect.stringMatching(/^limits in prod: /)]);
+});
+
+test('the cut diff of a text is made whole from the texts, unless one is missing or secret', () => {
+  const cut = effect({ text: '-"a\\n"\n', truncated: true, before: 'a\n', after: 'b\n' });
+  expect([diffOf(cut), gapsOf([cut])]).toEqual(['-"a\\n"\n+"b\\n"\n', []]);
+  expect(grouped([cut, { ...cut, name: 'shop/dev/limits', after: 'c\n' }])).toHaveLength(2);
+  for (const other of [
+    { ...cut, before: undefined },
+    { ...cut, after: 'guardian:secret:v1:x' },
+  ])
+    expect([diffOf(other), gapsOf([other]).length]).toEqual([cut.text, 1]);
 });
 
 test('an open request is whole only if its dry run has passed', () => {

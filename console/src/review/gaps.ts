@@ -1,5 +1,6 @@
 // The effects of a change as a review lists them, and what that list cannot show.
 import type { Schemas } from '../api/request';
+import { isSealed } from '../json/secret';
 import { newlySealed } from '../secrets/secrecy';
 import { counted, valueName } from '../ui/format';
 import type { Meaning } from './meaning';
@@ -35,6 +36,20 @@ function bindsOnlyNewConfigs(effect: Effect, all: Effect[]): boolean {
   return Object.keys(effect.after).every((place) => created.has(place));
 }
 
+const isPlainText = (document: unknown): boolean => typeof document === 'string' && !isSealed(`"${document}`);
+
+/** The server cuts the diff of a large text, which has all of it twice. The effect may still have both texts. */
+function hasTexts({ action, before, after }: Effect): boolean {
+  return (action === 'create' || isPlainText(before)) && (action === 'delete' || isPlainText(after));
+}
+
+/** The unified diff of an effect, whole where that is possible. */
+export function diffOf(effect: Effect): string | undefined {
+  if (!effect.truncated || !hasTexts(effect)) return effect.text;
+  const line = (sign: string, text: unknown): string => (isPlainText(text) ? `${sign}${JSON.stringify(text)}\n` : '');
+  return line('-', effect.before) + line('+', effect.after);
+}
+
 /** What is new has no earlier settings that could be missing. */
 function gapOf(effect: Effect, isNew: boolean): string | undefined {
   const { kind, text, patch, from_version } = effect;
@@ -43,7 +58,8 @@ function gapOf(effect: Effect, isNew: boolean): string | undefined {
     return `It changes ${count ? counted(Number(count), 'inherited document') : 'documents'} that you may not read.`;
   }
   if (effect.too_large) return 'The change is too large to compare. Any value may change.';
-  if (effect.truncated) return 'Only the start of the differences is shown. More values may change.';
+  if (effect.truncated && !hasTexts(effect))
+    return 'Only the start of the differences is shown. More values may change.';
   if (!isNew && text?.startsWith('--- not recorded'))
     return 'The earlier settings are not available, so every line looks new.';
   if (text || (text === '' && !patch?.length) || (kind !== 'config' && kind !== 'schema')) return undefined;
@@ -64,7 +80,7 @@ export function grouped(effects: Effect[], describe?: (effect: Effect) => Pick<G
     const isAside = bindsOnlyNewConfigs(effect, effects);
     const gap = gapOf(effect, isAside);
     const description = describe?.(effect);
-    const lines = effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '');
+    const lines = diffOf(effect)?.replace(/^--- .*\n\+\+\+ .*\n/, '');
     const id = [effect.kind, effect.action, name, gap, JSON.stringify(description), lines].join('\n');
     const group = groups.get(id) ?? { effect, name, environments: [], gap, isAside, ...description };
     if (isConfig) group.environments.push(first);

@@ -185,10 +185,12 @@ interface CopyableProps {
   /** Whether the text was copied, with the button or in another way. */
   isCopied?: boolean;
   onCopied?: () => void;
+  /** Is shown in place of `text`. */
+  children?: ReactNode;
 }
 
 /** Text to take elsewhere, such as a secret that is shown once. */
-export function Copyable({ label, text, isCopied, onCopied }: CopyableProps): ReactElement {
+export function Copyable({ label, text, isCopied, onCopied, children }: CopyableProps): ReactElement {
   const [result, setResult] = useState('');
   const copy = async (): Promise<void> => {
     try {
@@ -211,7 +213,7 @@ export function Copyable({ label, text, isCopied, onCopied }: CopyableProps): Re
         </Button>
       </div>
       <pre role="group" aria-label={label} tabIndex={0}>
-        {text}
+        {children ?? text}
       </pre>
     </div>
   );

@@ -57,3 +57,15 @@ export function shorten(before: string, after: string): [Piece[], Piece[]] | und
   };
   return [side(before, 'added'), side(after, 'removed')];
 }
+
+/** The pieces of a line in which only white space changes, which no reader would see unmarked. */
+export function changedSpaces(before: string, after: string): [Piece[], Piece[]] | undefined {
+  if (before === after || before.replace(/\s/g, '') !== after.replace(/\s/g, '')) return undefined;
+  const [start, end] = sharedEnds(before, after);
+  const side = (text: string): Piece[] => [
+    { kind: 'same', text: text.slice(0, start) },
+    { kind: 'changed', text: text.slice(start, text.length - end) },
+    { kind: 'same', text: text.slice(text.length - end) },
+  ];
+  return [side(before), side(after)];
+}
