@@ -1,3 +1,0 @@
-import{g as e}from"./Warnings-DvfYfQGM.js";import{o}from"./index-CNJdIEq0.js";import{l as n}from"./text-Cj6eqcqS.js";var r=2e3;function i(i,a){let[t=``,s=``]=[i,a].map(e=>e?n(e)+`
-`:``),c=e(``,``,...o(t,s),``,``,{context:3,timeout:r});if(!c)throw Error(`The documents differ too much to be compared here. Use guardian diff.`);return c.hunks.flatMap(({oldStart:e,lines:o})=>e>1?[`@@`,...o]:o).join(`
-`)}export{i as t};

@@ -1,1 +1,0 @@
-import{M as e}from"./index-CNJdIEq0.js";import{n}from"./states-BxkHqC3C.js";import{y as t}from"./libraries-BGDtMiLa.js";var r=t();function i(t){return t().catch(t=>e(`This cannot be opened`,r.jsx(n,{error:t})))}export{i as t};
