@@ -49,6 +49,7 @@ mod spring;
 mod stale_start;
 mod supervision;
 mod terminal;
+mod texts;
 mod times;
 mod tls;
 mod user_text;

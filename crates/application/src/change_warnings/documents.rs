@@ -5,8 +5,9 @@ use super::targeting::{flag_warnings, segment_warnings};
 use super::words::{ShortList, place_name};
 use crate::commit::{ChangeWarning, WarningCode};
 use domain::{CIPHERTEXT_PREFIX, ConfigId, Content, SecretPlace, is_within};
-use exact_json::{JsonNode, parse, suspicion, visit};
+use exact_json::{CommentSearch, JsonNode, JsonPlace, StringSuspicion, examine_string, parse, visit};
 use flag_rules::{has_flag_shape, is_killed};
+use std::collections::BTreeSet;
 
 /// A shorter list may double without a warning.
 const DOUBLED_ITEMS_MIN: usize = 20;
@@ -106,16 +107,46 @@ impl<'a> ExaminedDocument<'a> {
 
             let own_name = if place.pointer.is_empty() { id.key.as_str() } else { place.name };
             let name = named.as_ref().map_or(own_name, String::as_str);
-            let plain = place.scalars().filter(|value| !value.starts_with(CIPHERTEXT_PREFIX));
-            if let Some(reason) =
-                plain.filter_map(|value| suspicion(name, &value)).find(|reason| !reason.is_encrypted())
-                && !secrets().any(|secret| is_within(place.pointer, &secret.pointer))
-            {
-                places.push(format!("{} {}", place_name(place.pointer), reason.text()));
+            let found = new_passwords(place, name);
+            if !found.is_empty() && !secrets().any(|secret| is_within(place.pointer, &secret.pointer)) {
+                for sentence in found {
+                    places.push(sentence);
+                }
             }
         });
         places.text()
     }
+}
+
+/// Describes a changed value that looks like a secret. Of a text, it describes the lines that the earlier text lacks.
+fn new_passwords(place: JsonPlace<'_>, name: &str) -> Vec<String> {
+    let is_document = place.pointer.is_empty();
+    let mut found = Vec::new();
+
+    for value in place.scalars().filter(|value| !value.starts_with(CIPHERTEXT_PREFIX)) {
+        match examine_string(name, &value, is_document, CommentSearch::Skip) {
+            StringSuspicion::Whole(reason) if reason.is_encrypted() => {}
+            StringSuspicion::Whole(reason) => {
+                return vec![format!("{} {}", place_name(place.pointer), reason.text())];
+            }
+            StringSuspicion::Lines(lines) => {
+                found.extend(
+                    lines.iter().map(|line| (line.number, line.reason, [line.lead, line.value].concat())),
+                );
+            }
+        }
+    }
+    if found.is_empty() {
+        return Vec::new();
+    }
+
+    let earlier = place.other.map(|value| JsonPlace { value, ..place });
+    let earlier: Vec<_> = earlier.iter().flat_map(JsonPlace::scalars).collect();
+    let known: BTreeSet<&str> = earlier.iter().flat_map(|text| text.lines()).collect();
+    found.retain(|(_, _, text)| !text.lines().all(|line| known.contains(line)));
+
+    let of_place = if is_document { String::new() } else { format!(" of {}", place_name(place.pointer)) };
+    found.iter().map(|(number, reason, _)| format!("line {number}{of_place} {}", reason.text())).collect()
 }
 
 fn size_warnings(before: &JsonNode<'_>, after: &JsonNode<'_>) -> Vec<(WarningCode, String)> {

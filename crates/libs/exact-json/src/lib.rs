@@ -11,6 +11,7 @@ mod parse;
 mod patch;
 mod places;
 mod pointer;
+mod suspect_lines;
 mod suspicion;
 #[cfg(test)]
 mod tests;
@@ -25,6 +26,7 @@ pub use node::{JsonMember, JsonNode};
 pub use parse::{NESTING_MAX, parse};
 pub use patch::{JsonOperation, JsonOperations, PatchError, PatchLimits, PatchedDocument};
 pub use places::PlaceFault;
+pub use suspect_lines::{CommentSearch, StringSuspicion, SuspectLine, examine_string};
 pub use suspicion::{Suspicion, is_placeholder, suspicion};
 pub use three_way::{MergeConflict, MergeSide, ThreeVersions, ThreeWayMerge};
 pub use unified::{DiffSide, unified};

@@ -34,6 +34,7 @@ mod secret;
 mod segment;
 mod staging;
 mod submission;
+mod text_file;
 mod typed_document;
 mod verdict;
 

@@ -242,7 +242,15 @@ fn details(problem: &ProblemBody) -> Vec<String> {
             [] => String::new(),
             environments => format!(" (the flag is killed in {})", environments.join(" and ")),
         };
-        lines.push(format!("{} {}{kill}: {from}, but {to} in the target", conflict.key, conflict.pointer));
+        // The server leaves out long values, and a text is unreadable on one line.
+        let is_text = |value: &Value| value.as_str().is_some_and(|text| text.contains('\n'));
+        let mut quoted = conflict.from.iter().chain(&conflict.to).peekable();
+        let sides = if quoted.peek().is_none() || quoted.any(is_text) {
+            format!("changed on both sides; see `guardian diff {} --from SOURCE --to TARGET`", conflict.key)
+        } else {
+            format!("{from}, but {to} in the target")
+        };
+        lines.push(format!("{} {}{kill}: {sides}", conflict.key, conflict.pointer));
     }
     for refused in problem.refused.iter().flatten() {
         // That is the mode of a layer, which `import --mode` does not set.

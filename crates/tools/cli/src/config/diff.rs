@@ -5,11 +5,12 @@ use super::moment::{EarlierState, document};
 use super::suggest;
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{Format, ListTable, coloured, unified};
+use crate::output::{Format, ListTable, coloured, uncut_texts, unified};
+use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigDifferenceBody, DiffBody};
-use guardian_client::{EnvironmentClient, Method};
+use guardian_client::api::{Code, ConfigDifferenceBody, DiffBody, Document};
+use guardian_client::{Call, EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
@@ -108,6 +109,12 @@ async fn versions(
         None | Some(Format::Table) if diff.text.is_empty() => {
             out.text(&format!("Versions {} and {} are equal.", diff.from_version, diff.to_version))?;
         }
+        None | Some(Format::Table) if diff.text_truncated => {
+            let content = environment.call(Method::GET, &["configs", key, "content"]);
+            let before = diff.from_exists.then(|| content.clone().query("version", diff.from_version));
+            let after = diff.to_exists.then(|| content.query("version", diff.to_version));
+            out.long_text(&coloured(&completed(&diff.text, before, after).await?))?;
+        }
         None | Some(Format::Table) => out.long_text(&coloured(&diff.text))?,
         _ => out.value(&diff, key, String::new)?,
     }
@@ -153,8 +160,20 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
     match out.format() {
         None | Some(Format::Table) if found.is_empty() => out.text(&format!("{from} and {to} are equal."))?,
         None | Some(Format::Table) => {
-            let texts: Vec<&str> = found.iter().map(|config| config.text.as_str()).collect();
-            out.long_text(&coloured(&texts.concat()))?;
+            let project = invocation.project()?;
+            let mut text = String::new();
+            for config in &found {
+                if config.text_truncated {
+                    let path = ["configs", &config.key, "content"];
+                    let content = |name| project.environment(name).call(Method::GET, &path);
+                    let before = config.from.as_ref().map(|_| content(from));
+                    let after = config.to.as_ref().map(|_| content(to));
+                    text += &coloured(&completed(&config.text, before, after).await?);
+                } else {
+                    text += &coloured(&config.text);
+                }
+            }
+            out.long_text(&text)?;
         }
         _ => {
             let name = |config: &ConfigDifferenceBody| config.key.clone();
@@ -165,6 +184,22 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
         return Err(Failure::silent(exit::DIFFERENT));
     }
     Ok(())
+}
+
+/// A diff that the server has cut off: the whole diff if the calls read texts, and otherwise with a warning.
+async fn completed(diff: &str, before: Option<Call>, after: Option<Call>) -> Result<String> {
+    let before = read(before).await?;
+    let after = read(after).await?;
+
+    Ok(match uncut_texts(before.as_ref(), after.as_ref()) {
+        Some(whole) => diff.split_inclusive('\n').take(2).collect::<String>() + &whole,
+        None => format!("{diff}WARNING: the diff ends after 1 MiB; more has changed\n"),
+    })
+}
+
+async fn read(call: Option<Call>) -> Result<Option<Document>> {
+    let Some(call) = call else { return Ok(None) };
+    Ok(Some(Box::pin(sealed_content(call)).await?))
 }
 
 #[cfg(test)]

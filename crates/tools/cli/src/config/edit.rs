@@ -1,23 +1,22 @@
 //! `guardian edit`: changes a document in an editor. If the server refuses the document, the editor opens again and
 //! shows the reasons. Concurrent changes by other users are merged.
 
+use super::edit_format::EditFormat;
 use super::merge::merge;
 use super::update::ConfigUpdate;
 use super::{suggest, written};
 use crate::change::{ReviewArgs, WithRollout};
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{note, pretty};
+use crate::output::note;
 use crate::readers::ChangedConfigs;
 use crate::staging::require_plan;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document};
 use guardian_client::{Call, CallPrecondition, Method};
-use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::writer::yaml;
 use std::io::{ErrorKind, Write as _};
 use std::process::Command;
 use tempfile::NamedTempFile;
@@ -28,7 +27,7 @@ pub struct EditArgs {
     /// Key of the config
     #[arg(add = complete::keys())]
     key: String,
-    /// Edit as JSON. Default: YAML, if YAML can represent the document exactly
+    /// Edit as JSON. Default: a string with a line break as it is, and otherwise YAML, if YAML can represent the document exactly
     #[arg(long)]
     json: bool,
     /// Reason for the change; recorded in the history and the audit
@@ -40,7 +39,7 @@ pub struct EditArgs {
 
 /// A document in the editor.
 struct Draft {
-    syntax: Syntax,
+    format: EditFormat,
     /// The user's text, without the remarks.
     text: String,
     /// Comment lines above the text, such as the reasons for a refusal.
@@ -55,9 +54,9 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
     require_plan(&invocation.project()?, &args.review.rollout).await?;
     let read = || ConfigUpdate::read(&environment, &args.key, None, &args.review);
     let mut base = suggest(&environment, &args.key, read().await).await?;
-    let syntax = if args.json || !yaml::is_exact(&base.config.content) { Syntax::Json } else { Syntax::Yaml };
-    let mut draft =
-        Draft { syntax, text: show(&base.config.content, syntax)?, remarks: Vec::new(), is_merged: false };
+    let format = if args.json { EditFormat::Json } else { EditFormat::of(&args.key, &base.config.content) };
+    let text = format.show(&base.config.content)?.unwrap_or_default();
+    let mut draft = Draft { format, text, remarks: Vec::new(), is_merged: false };
     loop {
         let before = draft.text.clone();
         // After the first round, the text contains the user's work.
@@ -73,7 +72,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Some(_) => Err(draft.abandon()),
             };
         }
-        let content = document::parse(&draft.text, syntax, "the document");
+        let content = draft.format.parse(&draft.text, &base.config.content);
         let failure = match content.and_then(|content| save(&args, &base, content)) {
             Err(failure) => failure,
             Ok(call) => match submit(invocation, &call, &args.review).await {
@@ -112,13 +111,6 @@ async fn submit(invocation: &Invocation, call: &Call, review: &ReviewArgs) -> Re
     Ok(answer.map(|answer| answer.json()).transpose()?)
 }
 
-fn show(document: &Document, syntax: Syntax) -> Result<String> {
-    match syntax {
-        Syntax::Yaml => yaml::from_json(document.as_str()),
-        _ => Ok(pretty(document.as_str(), false) + "\n"),
-    }
-}
-
 /// The call that writes the new document.
 fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Call> {
     let base = &update.config;
@@ -149,40 +141,39 @@ fn difference(old: &Document, new: &Document) -> Result<Document> {
 }
 
 impl Draft {
-    /// The prefix of a remark line.
-    fn mark(&self) -> &'static str {
-        if self.syntax == Syntax::Yaml { "#! " } else { "//! " }
-    }
-
     /// Opens the text with its remarks in the editor, and returns the new text.
     fn open(&self) -> Result<String> {
         let failed = |error| Failure::io("cannot write a temporary file", &error);
-        let extension = if self.syntax == Syntax::Yaml { ".yaml" } else { ".json" };
+        let extension = format!(".{}", self.format.extension());
         let mut file =
-            tempfile::Builder::new().prefix("guardian-").suffix(extension).tempfile().map_err(failed)?;
+            tempfile::Builder::new().prefix("guardian-").suffix(&extension).tempfile().map_err(failed)?;
         // A remark may have several lines.
         for remark in self.remarks.iter().flat_map(|remark| remark.lines()) {
-            writeln!(file, "{}{remark}", self.mark()).map_err(failed)?;
+            writeln!(file, "{}{remark}", self.format.mark()).map_err(failed)?;
         }
         file.write_all(self.text.as_bytes()).map_err(failed)?;
         edit(&file)?;
         let path = file.path().to_owned();
-        let text = document::read(&path).inspect_err(|_| {
+        self.format.read(&path, !self.remarks.is_empty()).inspect_err(|_| {
             file.disable_cleanup(true);
-            note("The file is kept; save it as UTF-8, and use `guardian set KEY @FILE`.");
-        })?;
-        let lines = text.lines().filter(|line| !line.starts_with(self.mark().trim_end()));
-        Ok(lines.flat_map(|line| [line, "\n"]).collect())
+            let option = if matches!(self.format, EditFormat::Text { .. }) { " --string" } else { "" };
+            note(&format!("The file is kept; save it as UTF-8, and use `guardian set KEY @FILE{option}`."));
+        })
     }
 
     /// Merges the newest document of the server into the text.
     fn merge_with_newest(&mut self, base: &ConfigBody, newest: &ConfigBody) -> Result {
-        if self.syntax == Syntax::Yaml && !yaml::is_exact(&newest.content) {
-            let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
-            return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
-        }
-        let old = show(&base.content, self.syntax)?;
-        let new = show(&newest.content, self.syntax)?;
+        let (Some(old), Some(new)) = (self.format.show(&base.content)?, self.format.show(&newest.content)?)
+        else {
+            if self.format == EditFormat::Yaml {
+                let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
+                return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
+            }
+            return Err(Failure::new(
+                exit::CONFLICT,
+                "the config was changed meanwhile, and is no text any more",
+            ));
+        };
         let merged = merge(&old, &self.text, &new);
         self.remarks = vec![format!("The config was changed by {} meanwhile.", newest.meta.updated_by)];
         self.remarks.push(if merged.has_conflicts {
@@ -204,8 +195,9 @@ impl Draft {
 
     /// Saves the text in a file, so that no work is lost.
     fn keep(&self) {
-        let extension = if self.syntax == Syntax::Yaml { ".yaml" } else { ".jsonc" };
-        let file = tempfile::Builder::new().prefix("guardian-edit-").suffix(extension).tempfile();
+        let extension = if self.format == EditFormat::Json { "jsonc" } else { self.format.extension() };
+        let file =
+            tempfile::Builder::new().prefix("guardian-edit-").suffix(&format!(".{extension}")).tempfile();
         let draft =
             file.and_then(|mut file| file.write_all(self.text.as_bytes()).and_then(|()| Ok(file.keep()?)));
         if let Ok((_, path)) = draft {

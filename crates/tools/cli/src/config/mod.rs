@@ -7,6 +7,7 @@ mod copy;
 mod delete;
 mod diff;
 mod edit;
+mod edit_format;
 mod environment_rollback;
 mod events;
 mod get;

@@ -5,7 +5,9 @@ use super::server::{KeyTrace, SchemaPin, ServerConfig};
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect};
+use crate::secret::text_mask::MaskedTexts;
 use crate::secret::{SuspectReport, exposure, is_within, places};
+use crate::text_file::text_of;
 use guardian_client::api::{
     BindingField, Document, ExpectedVersion, LayerModeBody, TransactionOperationBody,
     TransactionOperationKind,
@@ -46,6 +48,13 @@ pub struct PlannedChange {
 
 /// The compact text of a file. A flag gets the server's copies of its segments, as it would when it is written.
 fn refreshed(file: &DocumentFile, before: Option<&ServerConfig>) -> String {
+    // JSON has several spellings of a string, and the file of a text chooses none of them.
+    if let Some(before) =
+        before.filter(|before| file.is_text && text_of(&before.content) == text_of(&file.content))
+    {
+        return compact(before.content.as_str());
+    }
+
     let copies = before.map(|before| flag_rules::segment_copies(&compact(before.content.as_str())));
     flag_rules::with_segment_copies(&compact(file.content.as_str()), &copies.unwrap_or_default())
 }
@@ -151,8 +160,9 @@ impl PlannedChange {
         let after = self.after.as_ref();
         let suspects =
             before.into_iter().chain(after).flat_map(|document| suspect::find(&self.key, document));
-        hidden.extend(suspects.map(|suspect| suspect.pointer));
-        unified_with(before, after, &DiffMask { sealed: self.secrets.clone(), hidden })
+        hidden.extend(suspects.filter(|suspect| suspect.line.is_none()).map(|suspect| suspect.pointer));
+        let texts = MaskedTexts::new(&self.key, before, after);
+        unified_with(before, after, &DiffMask { sealed: self.secrets.clone(), hidden, texts })
     }
 
     /// Lets the diff show all values but secrets, suspects and these.

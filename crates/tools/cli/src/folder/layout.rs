@@ -3,6 +3,7 @@
 use super::files::{DocumentFile, MODES, find, mode_folder};
 use super::manifest::{FILE, Manifest};
 use super::scan::{FolderScan, SkippedEntry, entries, is_present, repeated};
+use super::texts::TextPatterns;
 use crate::output::{inert, note};
 use guardian_client::api::LayerModeBody;
 use guardian_toolkit::failure::Result;
@@ -26,6 +27,14 @@ pub struct DocumentFolder {
     pub mode: LayerModeBody,
     /// The paths of the documents by name.
     pub documents: BTreeMap<String, PathBuf>,
+    pub texts: TextPatterns,
+}
+
+impl DocumentFolder {
+    /// Whether a file at this path is a text.
+    pub fn is_text(&self, path: &Path) -> bool {
+        path.strip_prefix(&self.path).is_ok_and(|name| self.texts.matches(&name.to_string_lossy()))
+    }
 }
 
 impl FolderLayout {
@@ -36,16 +45,18 @@ impl FolderLayout {
             skipped.extend(paths.map(|path| SkippedEntry::new(path, "guardian.yaml does not name it")));
         }
         let mut read = vec![folder.join(FILE)];
-        let mut scan = |path: PathBuf, mode| -> Result<DocumentFolder> {
-            let FolderScan { documents, skipped: others } = find(&path)?;
+        let mut scan = |path: PathBuf, mode, texts: Option<&TextPatterns>| -> Result<DocumentFolder> {
+            let FolderScan { documents, skipped: others } = find(&path, texts)?;
             skipped.extend(others);
             read.push(path.clone());
-            Ok(DocumentFolder { path, mode, documents })
+            Ok(DocumentFolder { path, mode, documents, texts: texts.cloned().unwrap_or_default() })
         };
-        let schemas = scan(folder.join(&manifest.schemas), LayerModeBody::Replace)?;
+        let schemas = scan(folder.join(&manifest.schemas), LayerModeBody::Replace, None)?;
         let mut environments = BTreeMap::new();
         for name in manifest.environments.keys() {
-            let layers = MODES.into_iter().map(|mode| scan(mode_folder(&folder.join(name), mode), mode));
+            let layers = MODES
+                .into_iter()
+                .map(|mode| scan(mode_folder(&folder.join(name), mode), mode, Some(&manifest.texts)));
             environments.insert(name.clone(), layers.collect::<Result<_>>()?);
         }
         skipped.retain(|entry| !read.contains(&entry.path));
@@ -63,7 +74,8 @@ impl FolderLayout {
         let mut files = BTreeMap::new();
         for folder in self.layers(environment) {
             for (key, path) in &folder.documents {
-                if let Some(other) = files.insert(key.clone(), DocumentFile::read(path, folder.mode)?) {
+                let file = DocumentFile::read(path, folder.mode, folder.is_text(path))?;
+                if let Some(other) = files.insert(key.clone(), file) {
                     return Err(repeated(&other.path, path));
                 }
             }

@@ -1,7 +1,8 @@
-//! `guardian.yaml`: the project, its environments and the bindings of its configs.
+//! `guardian.yaml`: the project, its environments, the bindings of its configs, and which files are texts.
 
 use super::comments::write_file;
 use super::scan::{check_link, is_present};
+use super::texts::TextPatterns;
 use crate::output::json_text;
 use guardian_client::ProjectClient;
 use guardian_client::api::BaseField;
@@ -32,6 +33,9 @@ pub struct Manifest {
     /// The longest match wins. Other configs keep their binding.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub bindings: BTreeMap<String, Option<String>>,
+    /// The files that are stored as they are, under their own names.
+    #[serde(default, skip_serializing_if = "TextPatterns::is_empty")]
+    pub texts: TextPatterns,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
@@ -85,6 +89,7 @@ impl Manifest {
             ))
             .advise("name another folder for the schemas, as in `schemas: json-schemas`"));
         }
+        manifest.texts.check(&path)?;
         Ok(Some(manifest))
     }
 

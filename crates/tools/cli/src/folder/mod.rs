@@ -23,12 +23,13 @@ mod schemas;
 mod secrets;
 pub mod server;
 mod submission;
+pub mod texts;
 
 pub use apply::{ApplyArgs, apply};
 pub use change::PlannedChange;
 pub use environments::EnvironmentDifference;
 pub use files::DocumentFile;
-pub use manifest::EnvironmentSettings;
+pub use manifest::{EnvironmentSettings, FILE as MANIFEST_FILE};
 pub use plan::Plan;
 pub use preview::{PlanArgs, plan};
 pub use pull::{PullArgs, pull};

@@ -72,6 +72,12 @@ impl Plan {
                 inert(pattern)
             ));
         }
+        for pattern in manifest.texts.unused(&keys) {
+            note(&format!(
+                "warning: guardian.yaml: `{pattern}` in `texts` matches no file; a pattern is a path inside an \
+                 environment's folder"
+            ));
+        }
         let schemas = schemas::compare(project, &layout.schemas).await?;
         let mut plan = Self::new(schemas);
         for environment in manifest.bases_first() {

@@ -5,11 +5,14 @@ use super::comments::{remove_file, write_file};
 use super::files::new_file;
 use super::layout::DocumentFolder;
 use super::scan::{canonical, is_present};
-use crate::output::{compact, inert, note, pretty};
+use super::texts::declaration;
+use crate::output::{compact, counted, inert, note, pretty};
+use crate::text_file::text_of;
 use clap::ValueEnum;
-use guardian_client::api::Document;
+use guardian_client::api::{Document, LayerModeBody};
 use guardian_toolkit::document::{Syntax, file};
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::replacement::replace;
 use guardian_toolkit::writer::yaml;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -30,6 +33,8 @@ pub struct FolderRewrite {
     /// What each existing file must contain afterwards, by its real path: a path that leads to it, and the compact
     /// document or `None`. Symbolic links can give one file several names.
     results: BTreeMap<PathBuf, (PathBuf, Option<String>)>,
+    /// The keys of undeclared texts that get a new file in JSON or YAML.
+    wrapped_texts: BTreeSet<String>,
 }
 
 #[derive(Debug)]
@@ -37,6 +42,8 @@ struct FileWrite {
     path: PathBuf,
     text: String,
     is_new: bool,
+    /// Whether the file is a text, whose comments are a part of its content.
+    is_text: bool,
 }
 
 impl FolderRewrite {
@@ -48,22 +55,73 @@ impl FolderRewrite {
         document: &Document,
         format: FileFormat,
     ) -> Result {
-        let Some(path) = folder.documents.get(name) else {
+        let text = if folder.mode == LayerModeBody::Hide { Some(String::new()) } else { text_of(document) };
+        if let Some(text) = text.as_ref().filter(|_| folder.texts.matches(name)) {
+            return self.put_text(folder, name, text);
+        }
+
+        let present = folder.documents.get(name);
+        let Some(path) = present.filter(|path| !folder.is_text(path)) else {
+            if let Some(former_text) = present {
+                self.remove(former_text)?;
+            }
+            if text.is_some_and(|text| text.contains('\n')) {
+                self.wrapped_texts.insert(name.to_owned());
+            }
             let is_yaml = matches!(format, FileFormat::Yaml) && yaml::is_exact(document);
-            return self.write(
-                new_file(&folder.path, name, if is_yaml { "yaml" } else { "json" })?,
-                document,
-                true,
-            );
+            return self.create(folder, name, if is_yaml { ".yaml" } else { ".json" }, document);
         };
+
         let wanted = compact(document.as_str());
         let is_same = file(path).is_ok_and(|old| compact(old.as_str()) == wanted);
         if !is_same && Syntax::of(path) == Some(Syntax::Yaml) && !yaml::is_exact(document) {
             self.remove(path)?;
-            return self.write(path.with_extension("json"), document, true);
+            return self.create(folder, name, ".json", document);
         }
         self.settle(path, Some(&wanted))?;
         if is_same { Ok(()) } else { self.write(path.clone(), document, false) }
+    }
+
+    /// Plans that a file has exactly this text. It replaces a file that has the config as JSON or YAML.
+    fn put_text(&mut self, folder: &DocumentFolder, name: &str, text: &str) -> Result {
+        let path = new_file(&folder.path, name, "")?;
+        let present = folder.documents.get(name);
+        let is_new = present != Some(&path);
+
+        if is_new {
+            if is_present(&path)? {
+                return Err(occupied(&path));
+            }
+            if let Some(wrapper) = present {
+                self.remove(wrapper)?;
+            }
+        } else {
+            self.settle(&path, Some(text))?;
+            // A file that hides a config may have a comment.
+            if folder.mode == LayerModeBody::Hide || fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
+                return Ok(());
+            }
+        }
+
+        self.writes.push(FileWrite { path, text: text.to_owned(), is_new, is_text: true });
+        Ok(())
+    }
+
+    /// Plans a new file for a document, unless `apply` would take that file for a text with another key.
+    fn create(
+        &mut self,
+        folder: &DocumentFolder,
+        name: &str,
+        extension: &str,
+        document: &Document,
+    ) -> Result {
+        let path = new_file(&folder.path, name, extension)?;
+        if folder.is_text(&path) {
+            let clash =
+                format!("{name} is no text, but guardian.yaml declares its file {} as one", path.display());
+            return Err(Failure::usage(clash).advise("narrow the pattern in `texts`, or rename the config"));
+        }
+        self.write(path, document, true)
     }
 
     /// Plans to remove a file. Of a symbolic link, only the link is removed.
@@ -86,13 +144,14 @@ impl FolderRewrite {
                 );
             }
         }
-        for FileWrite { path, text, is_new } in &self.writes {
+        for FileWrite { path, text, is_new, is_text } in &self.writes {
             // Two new names are one file if the file system ignores letter case.
             if *is_new && is_present(path)? && fs::read_to_string(path).ok().as_ref() != Some(text) {
                 return Err(occupied(path));
             }
             let folder = path.parent().unwrap_or(Path::new("."));
-            let written = fs::create_dir_all(folder).and_then(|()| write_file(path, text));
+            let write = if *is_text { replace } else { write_file };
+            let written = fs::create_dir_all(folder).and_then(|()| write(path, text));
             written.map_err(|error| Failure::io(format_args!("cannot write {}", path.display()), &error))?;
         }
         // Last, so that a failed write loses no document that moves to another file.
@@ -100,6 +159,14 @@ impl FolderRewrite {
             let failed = |error| Failure::io(format_args!("cannot remove {}", path.display()), &error);
             remove_file(path).map_err(failed)?;
             note(&inert(&format!("Removed {}.", path.display())));
+        }
+        if let Some(name) = self.wrapped_texts.first() {
+            note(&inert(&format!(
+                "note: wrote {} as JSON or YAML. To get a text as a plain file, declare it in guardian.yaml and pull \
+                 again: {}",
+                counted(&self.wrapped_texts.len(), "text"),
+                declaration(name)
+            )));
         }
         Ok((self.writes.len(), self.removals.len()))
     }
@@ -116,7 +183,7 @@ impl FolderRewrite {
                 return Err(refused.advise("edit the file, or remove it to get the document as JSON"));
             }
         };
-        self.writes.push(FileWrite { path, text, is_new });
+        self.writes.push(FileWrite { path, text, is_new, is_text: false });
         Ok(())
     }
 

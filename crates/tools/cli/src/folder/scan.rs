@@ -1,6 +1,8 @@
 //! Walks a folder, and accounts for everything in it: an entry is a document, or is skipped for a reason. An entry that
 //! cannot be examined is an error.
 
+use super::texts::{TextPatterns, declaration, is_key, require_key};
+use guardian_toolkit::document::Syntax;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -14,7 +16,7 @@ const DEPTH_MAX: usize = 128;
 /// The content of a folder and its subfolders.
 #[derive(Debug, Default)]
 pub struct FolderScan {
-    /// The paths of the documents by name. The name of `a/b.json` is `a/b`.
+    /// The paths of the documents by name. The name of `a/b.json` is `a/b`, unless the file is a text.
     pub documents: BTreeMap<String, PathBuf>,
     pub skipped: Vec<SkippedEntry>,
 }
@@ -25,38 +27,42 @@ pub struct SkippedEntry {
     pub path: PathBuf,
     pub is_folder: bool,
     pub reason: &'static str,
+    /// The name under which the manifest could declare the file as a text.
+    text_name: Option<String>,
 }
 
 impl SkippedEntry {
     pub fn new(path: PathBuf, reason: &'static str) -> Self {
-        Self { is_folder: path.is_dir(), path, reason }
+        Self { is_folder: path.is_dir(), path, reason, text_name: None }
     }
 }
 
 impl fmt::Display for SkippedEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let slash = if self.is_folder { "/" } else { "" };
-        write!(f, "skipped {}{slash}: {}", self.path.display(), self.reason)
+        write!(f, "skipped {}{slash}: {}", self.path.display(), self.reason)?;
+        match &self.text_name {
+            Some(name) => {
+                write!(f, "; to apply it as a text, declare it in guardian.yaml: {}", declaration(name))
+            }
+            None => Ok(()),
+        }
     }
 }
 
-/// Finds the files below a folder that `is_document` accepts. A folder that does not exist has none.
-pub fn scan(folder: &Path, is_document: fn(&Path) -> bool) -> Result<FolderScan> {
+/// Finds the texts below a folder, and the documents: JSON, YAML and TOML. Other formats are not uploaded unless they are
+/// declared, because a `.env` or a `.properties` beside the configs often has secrets. A folder that does not exist has
+/// no files. `texts` is `None` for a folder that cannot have any.
+pub fn scan(folder: &Path, texts: Option<&TextPatterns>) -> Result<FolderScan> {
     let mut found = FolderScan::default();
     if is_present(folder)? {
-        found.collect(&canonical(folder)?, folder, "", is_document)?;
+        found.collect(&canonical(folder)?, folder, "", texts)?;
     }
     Ok(found)
 }
 
 impl FolderScan {
-    fn collect(
-        &mut self,
-        root: &Path,
-        folder: &Path,
-        prefix: &str,
-        is_document: fn(&Path) -> bool,
-    ) -> Result {
+    fn collect(&mut self, root: &Path, folder: &Path, prefix: &str, texts: Option<&TextPatterns>) -> Result {
         if prefix.matches('/').count() > DEPTH_MAX {
             return Err(Failure::usage(format!("{} is nested too deeply", folder.display())));
         }
@@ -72,14 +78,30 @@ impl FolderScan {
                 check_link_in(&path, root)?;
             }
             let kind = fs::metadata(&path).map_err(|error| unreadable(&path, &error))?;
-            let stem = name.rsplit_once('.').map(|(stem, _)| stem).filter(|_| is_document(&path));
+            let syntax = Syntax::of(&path);
+            let whole_name = format!("{prefix}{name}");
+            let is_text = !kind.is_dir() && texts.is_some_and(|texts| texts.matches(&whole_name));
+            let stem = if is_text {
+                require_key(&whole_name, &path)?;
+                Some(name)
+            } else {
+                name.rsplit_once('.')
+                    .map(|(stem, _)| stem)
+                    .filter(|_| syntax.is_some_and(Syntax::is_structured))
+            };
+
             // Docker creates an empty folder in the place of a mounted file that is missing.
             if kind.is_dir() && (stem.is_none() || !entries(&path)?.is_empty()) {
-                self.collect(root, &path, &format!("{prefix}{name}/"), is_document)?;
+                self.collect(root, &path, &format!("{whole_name}/"), texts)?;
                 continue;
             }
             match stem {
-                None => self.skipped.push(SkippedEntry::new(path, "its extension is not that of a document")),
+                None => {
+                    let may_be_text =
+                        texts.is_some() && is_key(&whole_name) && !matches!(syntax, Some(Syntax::Env(_)));
+                    let entry = SkippedEntry::new(path, "its extension is not that of a document");
+                    self.skipped.push(SkippedEntry { text_name: may_be_text.then_some(whole_name), ..entry });
+                }
                 Some(_) if !kind.is_file() => {
                     self.skipped.push(SkippedEntry::new(path, "it is not a regular file"));
                 }

@@ -32,7 +32,7 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
     let mut differences = Vec::new();
     for (name, path) in &folder.documents {
         let name = name.clone();
-        let file = DocumentFile::read(path, folder.mode)?;
+        let file = DocumentFile::read(path, folder.mode, false)?;
         let before: Option<SchemaVersionBody> = if existing.contains(&name) {
             Some(project.call(Method::GET, &["schemas", &name]).json().await?)
         } else {

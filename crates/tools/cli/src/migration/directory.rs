@@ -1,8 +1,11 @@
 //! Reads a folder with one file per config.
 
+use super::declared_texts::DeclaredTexts;
 use super::findings::Findings;
 use super::options::MigrationOptions;
 use super::walk::{self, FoundFile};
+use crate::folder::texts::{declaration, require_key};
+use crate::text_file;
 use guardian_client::api::Document;
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
@@ -14,10 +17,17 @@ use std::path::Path;
 pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<Findings> {
     let mut findings = Findings::default();
     let files = walk::files(folder, &|name| walk::has_prefix(name, prefix), &mut findings)?;
+    let declared = DeclaredTexts::of(folder)?;
     let mut paths = BTreeMap::new();
     for file in &files {
         let shown = file.path.display();
         match Syntax::of(&file.path) {
+            _ if declared.is_manifest(&file.name) => findings.skip(shown, "it declares the texts"),
+            _ if declared.contains(&file.name) && !file.is_hidden() => {
+                require_key(file.name[prefix.len()..].trim_start_matches('/'), &file.path)?;
+                findings.texts.insert(file.name.clone());
+                findings.add(file.name.clone(), text_file::document(&file.path)?);
+            }
             Some(Syntax::Env(_)) if !options.dotenv => {
                 findings.skip(shown, ".env files often hold secrets; add --dotenv to import them");
             }
@@ -34,6 +44,15 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
             None if options.text => add_text(file, options, &mut findings)?,
             None => findings.skip(shown, "its type is unknown; add --text to import it as a string"),
         }
+    }
+
+    if let Some((_, path)) = paths.first_key_value().filter(|_| options.text && findings.texts.is_empty()) {
+        let name = path.strip_prefix(folder).unwrap_or(path).to_string_lossy();
+        findings.warn(format_args!(
+            "--text still converts files of known types, such as {name}, which lose their extensions and comments. To \
+             keep one as it is, declare it in a guardian.yaml in the folder: {}",
+            declaration(&name)
+        ));
     }
     Ok(findings)
 }

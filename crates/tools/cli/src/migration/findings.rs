@@ -31,6 +31,8 @@ pub struct Findings {
     pub environments: Vec<String>,
     /// The skipped links that have the name of a document.
     pub unread_links: Vec<String>,
+    /// The names of the files that are declared as texts.
+    pub texts: BTreeSet<String>,
     remarks: BTreeSet<String>,
     /// The names of the binary values for which the user has given no handling.
     binary: Vec<String>,

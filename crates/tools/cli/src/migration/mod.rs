@@ -4,6 +4,7 @@
 
 pub mod ciphers;
 mod consul;
+mod declared_texts;
 mod directory;
 mod etcd;
 mod findings;
@@ -90,7 +91,9 @@ impl Migration {
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
             let suspects = if self.seal { suspect::find(&key, &content) } else { Vec::new() };
             let content = content.with_secrets(suspect::sealable(&suspects));
-            let file = DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace };
+            let is_text = findings.texts.contains(&name);
+            let file =
+                DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace, is_text };
             let documents = match environment {
                 Some(profile) => layers.profiles.entry(profile).or_default(),
                 None => &mut layers.common,

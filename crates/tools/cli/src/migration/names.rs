@@ -1,11 +1,9 @@
 //! Converts names of other systems to config keys.
 
+use crate::folder::texts::KEY_MARKS;
 use crate::output::{inert, note};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
-
-/// Characters of a key besides letters, digits and the slash.
-const MARKS: &str = "._:@+~-";
 
 /// The keys of an import, with the original names.
 #[derive(Debug, Default)]
@@ -47,9 +45,9 @@ fn key(name: &str) -> String {
     let part = |part: &str| {
         let part: String = part
             .chars()
-            .map(|c| if c.is_ascii_alphanumeric() || MARKS.contains(c) { c } else { '-' })
+            .map(|c| if c.is_ascii_alphanumeric() || KEY_MARKS.contains(c) { c } else { '-' })
             .collect();
-        part.trim_matches(|c| MARKS.contains(c)).to_owned()
+        part.trim_matches(|c| KEY_MARKS.contains(c)).to_owned()
     };
     let parts: Vec<String> = name.split('/').map(part).filter(|part| !part.is_empty()).collect();
     parts.join("/")

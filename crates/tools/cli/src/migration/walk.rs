@@ -21,8 +21,11 @@ pub struct FoundFile {
 impl FoundFile {
     /// The name without its extension. `.env` and `.env.local` have none.
     pub fn stem(&self) -> &str {
-        let is_hidden = self.name.rsplit('/').next().is_some_and(|name| name.starts_with('.'));
-        self.name.rsplit_once('.').filter(|_| !is_hidden).map_or(&self.name, |(stem, _)| stem)
+        self.name.rsplit_once('.').filter(|_| !self.is_hidden()).map_or(&self.name, |(stem, _)| stem)
+    }
+
+    pub fn is_hidden(&self) -> bool {
+        self.name.rsplit('/').next().is_some_and(|name| name.starts_with('.'))
     }
 }
 

@@ -23,7 +23,7 @@ pub fn shortened(diff: &str) -> String {
                     shown = format!("+{}", changed_part(new, old));
                 }
             }
-            Some(("-" | "+", _)) => {}
+            Some(("-" | "+" | "\\", _)) => {}
             Some((" ", _)) if is_long => {
                 removed.clear();
                 shown = ends(line);

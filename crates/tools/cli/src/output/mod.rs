@@ -5,6 +5,7 @@ mod detection;
 mod diff;
 mod evidence;
 mod json;
+mod line_diff;
 mod live;
 mod long_lines;
 mod measures;
@@ -14,6 +15,7 @@ mod progress;
 mod review;
 mod rollout;
 mod table;
+mod text_diff;
 
 use console::Term;
 use guardian_client::api::{Document, DryRunBody, EffectBody, ImpactAnswer, ImpactBody};
@@ -24,11 +26,10 @@ use serde::Serialize;
 use std::io::{self, Write as _};
 
 pub use amount::{INSTANCES_SHOWN_MAX, counted, named, span, tally};
-pub use diff::{coloured, unified, unified_with};
+pub use diff::{coloured, inert_with_tabs, readable, uncut_texts, unified, unified_with};
 pub use guardian_toolkit::output::{Format, ago, inert, inert_output, note, parse_time};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
-pub use long_lines::shortened;
 pub use plan::{label_terms, plan_facts, stages_text, unpermitted_line, unstaged_lines, untested_line};
 pub use progress::Progress;
 pub use review::{actor_name, comment_text, impact_lines, request_page, request_status, rollout_page};
@@ -182,10 +183,25 @@ fn effect(effect: &EffectBody) -> String {
         _ => String::new(),
     };
     let EffectBody { action, kind, name, .. } = effect;
-    let text = effect.text.as_deref().unwrap_or_default();
     let kind = kind.replace('_', " ");
-    let gap = diff_gap(effect).unwrap_or_default();
-    format!("would {action} {kind} {name}{version}\n{}{gap}", coloured(text)).trim_end().to_owned()
+    let diff = effect_diff(effect).unwrap_or_default();
+    format!("would {action} {kind} {name}{version}\n{diff}").trim_end().to_owned()
+}
+
+/// The diff of an effect for users, with a warning if it is incomplete; `None` if the server has sent neither.
+fn effect_diff(effect: &EffectBody) -> Option<String> {
+    let EffectBody { action, before, after, .. } = effect;
+    let has_documents = (before.is_some() || action == "create") && (after.is_some() || action == "delete");
+    if effect.truncated == Some(true)
+        && has_documents
+        && let Some(diff) = uncut_texts(before.as_ref(), after.as_ref())
+    {
+        return Some(coloured(&diff));
+    }
+
+    let gap = diff_gap(effect);
+    let diff = effect.text.as_deref().map(coloured).or(gap.map(|_| String::new()))?;
+    Some(diff + gap.unwrap_or_default())
 }
 
 /// What the diff of an effect leaves out, if anything.

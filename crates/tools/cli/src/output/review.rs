@@ -1,6 +1,5 @@
 //! Change requests and the demands of policies as text for users.
 
-use super::diff::coloured;
 use super::plan::{plan_facts, reader_lines, stages_text, unstaged_lines};
 use super::rollout::{RolloutView, stage_text};
 use super::{ago, inert};
@@ -203,15 +202,8 @@ fn page_head(request: &ChangeRequestBody, facts: &[(&str, String)], progress: Op
 fn effect_text(effect: &EffectBody) -> String {
     let EffectBody { action, kind, name, .. } = effect;
     let unbound = if effect.unbound == Some(true) { " (loses its schema)" } else { "" };
-    let gap = super::diff_gap(effect);
-    let diff = match &effect.text {
-        Some(text) => coloured(&inert_lines(text, "")),
-        None if gap.is_none() && (kind == "config" || kind == "schema") => {
-            "(no diff is available)".to_owned()
-        }
-        None => String::new(),
-    };
-    let diff = [diff.trim_end(), gap.unwrap_or_default()].join(if diff.is_empty() { "" } else { "\n" });
+    let missing = if kind == "config" || kind == "schema" { "(no diff is available)" } else { "" };
+    let diff = super::effect_diff(effect).unwrap_or_else(|| missing.to_owned());
     format!("{action} {} {}{unbound}\n{diff}", kind.replace('_', " "), inert(name)).trim_end().to_owned()
 }
 

@@ -1,5 +1,6 @@
 //! Replaces secrets in text for users.
 
+use super::text_mask::MaskedTexts;
 use exact_json::JsonNode;
 use guardian_client::api::{CIPHERTEXT_PREFIX, Document};
 use guardian_toolkit::document::{Leaf, leaves};
@@ -12,20 +13,34 @@ pub struct DiffMask {
     pub sealed: BTreeSet<String>,
     /// Pointers of values that stay plaintext on the server, but do not belong in a log.
     pub hidden: BTreeSet<String>,
+    /// Texts of which only some lines are hidden.
+    pub texts: MaskedTexts,
 }
 
 impl DiffMask {
     /// Replaces the values in both sides of a diff. A changed value still differs afterwards.
-    pub fn apply(&self, before: Option<&mut JsonNode<'_>>, after: Option<&mut JsonNode<'_>>) {
+    pub fn apply<'a>(&'a self, before: Option<&mut JsonNode<'a>>, after: Option<&mut JsonNode<'a>>) {
         self.apply_at("", before, after);
     }
 
-    fn apply_at(&self, pointer: &str, before: Option<&mut JsonNode<'_>>, after: Option<&mut JsonNode<'_>>) {
+    fn apply_at<'a>(
+        &'a self,
+        pointer: &str,
+        mut before: Option<&mut JsonNode<'a>>,
+        mut after: Option<&mut JsonNode<'a>>,
+    ) {
         let is_sealed =
             |node: Option<&JsonNode<'_>>| matches!(node, Some(JsonNode::Scalar(json)) if is_ciphertext(json));
         let was_secret = is_sealed(before.as_deref());
         let is_secret = is_sealed(after.as_deref()) || self.sealed.contains(pointer);
         if !was_secret && !is_secret && !self.hidden.contains(pointer) {
+            if let (Some(node), Some(text)) = (before.as_deref_mut(), self.texts.before.get(pointer)) {
+                *node = JsonNode::Scalar(text);
+            }
+            if let (Some(node), Some(text)) = (after.as_deref_mut(), self.texts.after.get(pointer)) {
+                *node = JsonNode::Scalar(text);
+            }
+
             let mut old = parts(before);
             for (token, new) in parts(after) {
                 self.apply_at(&format!("{pointer}/{token}"), old.remove(&token), Some(new));

@@ -53,8 +53,13 @@ impl<'a> SuspectReport<'a> {
             let words = [&["set", key], options, &["--env", environment]].concat();
             inert(&self.invocation.suggestion_in(self.project, &words))
         };
-        let warn = |Suspect { pointer, reason, .. }: &Suspect| {
-            note(&inert(&format!("warning: {environment}/{key}: {} {}", place(pointer), reason.text())));
+        let warn = |Suspect { pointer, line, reason, .. }: &Suspect| {
+            let place = match line {
+                Some(line) if pointer.is_empty() => format!("line {line}"),
+                Some(line) => format!("line {line} of {pointer}"),
+                None => place(pointer),
+            };
+            note(&inert(&format!("warning: {environment}/{key}: {place} {}", reason.text())));
         };
         let (ciphers, plain): (Vec<_>, Vec<_>) =
             suspects.iter().partition(|suspect| suspect.reason.is_encrypted());

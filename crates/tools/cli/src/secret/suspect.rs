@@ -2,7 +2,7 @@
 
 use super::is_within;
 use super::mask::is_ciphertext;
-use exact_json::{Suspicion, suspicion};
+use exact_json::{CommentSearch, StringSuspicion, Suspicion, examine_string};
 use guardian_client::api::Document;
 use guardian_toolkit::document::{Leaf, PathStep, leaves};
 
@@ -12,24 +12,44 @@ pub struct Suspect {
     pub pointer: String,
     /// The pointer that seals the value: its own, or that of the list around it.
     pub sealable: String,
+    /// The line of a text, from 1; `None` if the whole value is suspected.
+    pub line: Option<usize>,
     pub reason: Suspicion,
 }
 
 /// The suspects of a config. Inside the secrets that the document names, only encrypted values count.
 pub fn find(key: &str, document: &Document) -> Vec<Suspect> {
-    let leaves = leaves(document, true);
     let mut found = Vec::new();
-    for (at, leaf) in leaves.iter().enumerate().filter(|(_, leaf)| !is_ciphertext(&leaf.json)) {
-        let name = pair_name(leaves[..at].last(), leaf);
-        let name = name.as_deref().or_else(|| leaf.names().last()).unwrap_or(key);
-        let Some(reason) = suspicion(name, &leaf.plain()) else { continue };
-        let members = leaf.path.iter().take_while(|step| matches!(step, PathStep::Member(_)));
-        let sealable = Leaf { path: members.cloned().collect(), json: String::new() }.pointer();
-        if reason.is_encrypted() || !document.secrets().iter().any(|secret| is_within(&sealable, secret)) {
-            found.push(Suspect { pointer: leaf.pointer(), sealable, reason });
+    for (name, leaf) in named_leaves(key, document).into_iter().filter(|(_, leaf)| !is_ciphertext(&leaf.json))
+    {
+        let reasons = match examine_string(&name, &leaf.plain(), leaf.path.is_empty(), CommentSearch::Skip) {
+            StringSuspicion::Whole(reason) => vec![(None, reason)],
+            StringSuspicion::Lines(lines) => {
+                lines.iter().map(|line| (Some(line.number), line.reason)).collect()
+            }
+        };
+
+        for (line, reason) in reasons {
+            let members = leaf.path.iter().take_while(|step| matches!(step, PathStep::Member(_)));
+            let sealable = Leaf { path: members.cloned().collect(), json: String::new() }.pointer();
+            if reason.is_encrypted() || !document.secrets().iter().any(|secret| is_within(&sealable, secret))
+            {
+                found.push(Suspect { pointer: leaf.pointer(), sealable, line, reason });
+            }
         }
     }
     found
+}
+
+/// The leaves of a config, with the names that say whether they are passwords.
+pub(super) fn named_leaves(key: &str, document: &Document) -> Vec<(String, Leaf)> {
+    let mut named: Vec<(String, Leaf)> = Vec::new();
+    for leaf in leaves(document, true) {
+        let name = pair_name(named.last().map(|(_, previous)| previous), &leaf);
+        let name = name.unwrap_or_else(|| leaf.names().last().unwrap_or(key).to_owned());
+        named.push((name, leaf));
+    }
+    named
 }
 
 /// The pointers that seal the suspects, other than encrypted values.

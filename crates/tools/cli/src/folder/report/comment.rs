@@ -2,7 +2,7 @@
 //! mention or HTML.
 
 use super::faults::FileFault;
-use crate::output::{inert, shortened};
+use crate::output::{inert, inert_with_tabs, readable};
 
 /// GitHub accepts 65,536 characters. The rest is for the last heading, and for text that a workflow adds.
 const COMMENT_BYTES_MAX: usize = 60_000;
@@ -41,7 +41,7 @@ impl PlanComment {
             LIST_BYTES_MAX,
         );
         let diffs = self.changes.iter().filter(|change| !change.diff.is_empty());
-        let diffs = diffs.map(|change| format!("# {}\n{}", inert(&change.title), shortened(&change.diff)));
+        let diffs = diffs.map(|change| format!("# {}\n{}", inert(&change.title), readable(&change.diff)));
         text += &section("Diffs", "diff", diffs, COMMENT_BYTES_MAX.saturating_sub(text.len()));
         text
     }
@@ -76,7 +76,7 @@ fn block(language: &str, code: &str) -> String {
 
 /// Lines that cannot end a code block: a fence that is indented by four spaces is text.
 fn code(text: &str) -> String {
-    let lines = text.lines().map(inert);
+    let lines = text.lines().map(inert_with_tabs);
     lines
         .map(|line| if line.trim_start().starts_with(FENCE) { format!("    {line}\n") } else { line + "\n" })
         .collect()

@@ -1,7 +1,7 @@
 //! Traces the failure of a plan back to the files and lines that have caused it.
 
 use super::wording::{unexpected_member, without_value};
-use crate::folder::layout::FolderLayout;
+use crate::folder::layout::{DocumentFolder, FolderLayout};
 use crate::folder::manifest::{FILE, Manifest};
 use guardian_client::api::{BaseField, Code, LayerModeBody, ProblemBody, ViolationBody};
 use guardian_toolkit::exit;
@@ -30,7 +30,11 @@ impl FileFault {
         let manifest = Manifest::read(folder).ok().flatten().unwrap_or_default();
         let layout = FolderLayout::scan(folder, &manifest).ok().filter(|_| !manifest.project.is_empty());
         let sources = FaultSources { manifest_path: folder.join(FILE), manifest, layout };
-        let named = sources.documents().find(|path| failure.message().starts_with(&*path.to_string_lossy()));
+        // The name of a text may be the start of another name.
+        let paths = sources.documents().map(|(_, path)| path);
+        let named = paths
+            .filter(|path| failure.message().starts_with(&*path.to_string_lossy()))
+            .max_by_key(|path| path.as_os_str().len());
         let named = named.unwrap_or(&sources.manifest_path);
         let faults = match &failure.problem {
             Some(problem) => sources.violations(problem, named, failure.code == Some(Code::InvalidSchema)),
@@ -58,14 +62,14 @@ struct FaultSources {
 }
 
 impl FaultSources {
-    fn documents(&self) -> impl Iterator<Item = &PathBuf> {
+    fn documents(&self) -> impl Iterator<Item = (&DocumentFolder, &PathBuf)> {
         let folders = self
             .layout
             .iter()
             .flat_map(|layout| once(&layout.schemas).chain(layout.environments.values().flatten()));
         folders
             .filter(|folder| folder.mode != LayerModeBody::Hide)
-            .flat_map(|folder| folder.documents.values())
+            .flat_map(|folder| folder.documents.values().map(move |path| (folder, path)))
     }
 
     /// The first error of every file that cannot be read. The plan itself stops at the first such file.
@@ -82,7 +86,8 @@ impl FaultSources {
             return vec![fault(manifest, error)];
         }
         let parse = |path: &Path| user_files::parse(&read_text(path)?, syntax(path));
-        self.documents().filter_map(|path| Some(fault(path, parse(path).err()?))).collect()
+        let parsed = self.documents().filter(|(folder, path)| !folder.is_text(path));
+        parsed.filter_map(|(_, path)| Some(fault(path, parse(path).err()?))).collect()
     }
 
     /// The violations of a refusal. `named` is the file of the refused step.
