@@ -51,7 +51,7 @@ fn read(folder: &Path, ended: &AtomicBool) -> usize {
         // Resolve the symlink once for both files. The folder that it points to is never modified.
         let Ok(tree) = fs::canonicalize(folder.join("tree")) else { continue };
         let pair = (number(&tree.join("a.json")), number(&tree.join("b.json")));
-        // The agent removes an old folder two changes later, so a slow reader may find no files.
+        // The agent removes old folders, so a slow reader may find no files.
         if let (Some(a), Some(b)) = pair {
             assert_eq!(a, b, "the files of a folder have one revision");
         }
@@ -110,11 +110,15 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
     assert!(reader.join().expect("every file was complete") > 3, "the files changed");
     // The next change removes the temporary files that killed agents left behind.
     write(1001).await;
-    let hidden = || {
+    let unfinished = || {
+        let current = fs::read_link(machine.shell.path("tree")).expect("a link");
+        let number = |name: &str| name.strip_prefix(".guardian.")?.strip_suffix(".tree")?.parse::<u64>().ok();
+        let current = number(&current.to_string_lossy());
         let names = fs::read_dir(machine.shell.path("")).expect("the folder").flatten();
         let names = names.map(|entry| entry.file_name().to_string_lossy().into_owned());
-        names.filter(|name| name.starts_with(".guardian.")).collect::<Vec<_>>()
+        let was_in_place = |name: &str| number(name).is_some() && number(name) <= current;
+        names.filter(|name| name.starts_with(".guardian") && !was_in_place(name)).collect::<Vec<_>>()
     };
-    let clean = within(SOON, async || (hidden().len() <= 2).then_some(())).await;
-    assert!(clean.is_some(), "only the present folder and the one before should remain: {:?}", hidden());
+    let clean = within(SOON, async || unfinished().is_empty().then_some(())).await;
+    assert!(clean.is_some(), "only the present folder and earlier ones should remain: {:?}", unfinished());
 }

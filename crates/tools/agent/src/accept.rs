@@ -37,7 +37,7 @@ impl AcceptanceFiles {
             let attributes = Attributes::parse(None, MODE, None).map_err(Failure::usage)?;
             for environment in plan.environments() {
                 let file = request_file(folder, &plan.project, environment);
-                NewFile::write(&file, cluster_id.as_bytes(), attributes)
+                NewFile::write(&file, cluster_id.as_bytes(), attributes, false)
                     .and_then(NewFile::replace)
                     .map_err(failed)?;
                 files.push(file);

@@ -1,6 +1,7 @@
 //! The board: the shared state of each target (a file, folder or `ConfigMap` that the agent writes). The status
 //! endpoint, the metrics and waiting tasks read it.
 
+use super::reload::ReloadOutcome;
 use guardian_toolkit::follow::{ConfigsByKey, Replica};
 use guardian_toolkit::output::note;
 use serde::{Deserialize, Serialize};
@@ -58,6 +59,20 @@ pub struct TargetStatus {
     /// The change requests whose candidates are in the content.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub change_requests: BTreeSet<u64>,
+    /// What is known about the last reload by this process, unless it has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reload: Option<ReloadEvidence>,
+    /// Why that reload is unconfirmed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reload_reason: Option<String>,
+}
+
+/// Whether an application is known to have taken its content.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReloadEvidence {
+    Confirmed,
+    Unconfirmed,
 }
 
 /// The tracked state of a target.
@@ -132,6 +147,8 @@ impl Board {
                 at: now(),
                 repairs: 0,
                 change_requests: BTreeSet::new(),
+                reload: None,
+                reload_reason: None,
             };
             Entry {
                 status,
@@ -211,10 +228,28 @@ impl Board {
     }
 
     /// Stores the result of a reload of the application that uses these targets.
-    pub fn reloaded(&self, targets: &[usize], failure: Option<&String>) {
-        self.change(targets.iter().map(|target| (*target, failure)), |entry, failure| {
+    pub fn reloaded(&self, targets: &[usize], outcome: &ReloadOutcome) {
+        let (evidence, doubt) = match outcome {
+            ReloadOutcome::Confirmed => (Some(ReloadEvidence::Confirmed), None),
+            ReloadOutcome::Unconfirmed(reason) | ReloadOutcome::NotRunning(reason) => {
+                (Some(ReloadEvidence::Unconfirmed), Some(reason))
+            }
+            ReloadOutcome::Failed(_) | ReloadOutcome::Refused(..) => (None, None),
+        };
+        if let (Some(_), [first, others @ ..]) = (evidence, targets) {
+            let path = self.0.borrow()[*first].status.path.clone();
+            let others =
+                if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+            let result =
+                doubt.map_or_else(|| "confirmed".to_owned(), |doubt| format!("unconfirmed: {doubt}"));
+            note(&format!("{path}{others}: the reload is {result}"));
+        }
+
+        self.change(targets.iter().map(|target| (*target, outcome.failure())), |entry, failure| {
             entry.reload_failure = failure.cloned();
             let status = &mut entry.status;
+            status.reload = evidence;
+            status.reload_reason = doubt.cloned();
             match (status.state, failure) {
                 (TargetState::Applied | TargetState::ReloadFailed, Some(failure)) => {
                     status.state = TargetState::ReloadFailed;

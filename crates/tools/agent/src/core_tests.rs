@@ -188,6 +188,7 @@ fn target(folder: &Path, path: &str, check: &[&str]) -> Arc<AgentTarget> {
         signal: None,
         pid_file: None,
         command,
+        confirms: false,
         timeout_ms: None,
         debounce_ms: None,
         all_or_nothing: false,

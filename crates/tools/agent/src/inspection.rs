@@ -1,7 +1,7 @@
 //! Notices when another process changes or removes a target. The path is polled, because change notifications end when
 //! its folder is deleted, and do not work on network file systems.
 
-use super::disk::Fingerprint;
+use super::disk::{Fingerprint, remove_expired_folders};
 use super::target::AgentTarget;
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +12,8 @@ const PAUSE_MIN: Duration = Duration::from_secs(2);
 const PAUSE_MAX: Duration = Duration::from_mins(1);
 /// The addition to the pause for each file of a large folder.
 const PAUSE_PER_FILE: Duration = Duration::from_millis(1);
+/// The pause between two searches for old folders of a tree.
+const EXPIRY_PAUSE: Duration = Duration::from_mins(1);
 /// After this many differences in a row, the pause grows. An application that rewrites its own file at every reload
 /// would otherwise be reloaded all the time.
 const QUICK_REPAIRS_MAX: u32 = 5;
@@ -24,11 +26,12 @@ pub struct Inspection {
     due: Instant,
     /// The number of inspections in a row that found a difference.
     differences: u32,
+    expiry_due: Instant,
 }
 
 impl Default for Inspection {
     fn default() -> Self {
-        Self { expected: None, due: Instant::now() + PAUSE_MIN, differences: 0 }
+        Self { expected: None, due: Instant::now() + PAUSE_MIN, differences: 0, expiry_due: Instant::now() }
     }
 }
 
@@ -44,10 +47,17 @@ impl Inspection {
         spawn_blocking(compare).await.unwrap_or_default()
     }
 
-    /// Waits until the target differs. The wait can be cancelled without delaying the next inspection.
+    /// Waits until the target differs. The wait can be cancelled without delaying the next inspection. Meanwhile,
+    /// the old folders of a tree are removed when their time is over.
     pub async fn difference(&mut self, target: &Arc<AgentTarget>) {
         loop {
             sleep_until(self.due).await;
+            if target.is_tree() && self.expiry_due <= Instant::now() {
+                self.expiry_due = Instant::now() + EXPIRY_PAUSE;
+                let path = target.path.clone();
+                let _ = spawn_blocking(move || remove_expired_folders(&path)).await;
+            }
+
             let differs = self.differs(target).await;
             self.differences = if differs { self.differences.saturating_add(1) } else { 0 };
             let factor = 2_u32.saturating_pow(self.differences.saturating_sub(QUICK_REPAIRS_MAX));

@@ -7,6 +7,7 @@ use super::reload::Reload;
 use super::settings::TargetSettings;
 use super::template::Template;
 use super::tree;
+use guardian_client::api::Document;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::secrets::{first_withheld, not_stored};
 use guardian_toolkit::follow::{ConfigsByKey, Pattern};
@@ -41,9 +42,13 @@ pub struct AgentTarget {
     pub attributes: Attributes,
     /// The command that must accept new content.
     pub check: Option<CommandLine>,
+    /// Whether the check runs with the new content at the path.
+    pub checks_in_place: bool,
     /// The reload after a change.
     pub reload: Option<Reload>,
     source: Source,
+    /// Whether the settings name the format.
+    has_format: bool,
 }
 
 #[derive(Debug)]
@@ -100,6 +105,9 @@ impl AgentTarget {
                     .to_owned());
             }
         };
+        if settings.check_in_place && settings.check.is_empty() {
+            return Err("`check_in_place` needs a `check`".to_owned());
+        }
         let limit = Duration::from_millis(settings.check_timeout_ms.unwrap_or(CHECK_TIMEOUT_MS));
         Ok(Self {
             environment: settings.environment,
@@ -108,7 +116,9 @@ impl AgentTarget {
             attributes: Attributes::parse(settings.mode.as_deref(), MODE, settings.owner.as_deref())?,
             check: Some(CommandLine { words: settings.check, limit }).filter(|check| !check.words.is_empty()),
             reload: settings.reload.map(|reload| Reload::new(reload, folder)).transpose()?,
+            checks_in_place: settings.check_in_place,
             source,
+            has_format: format.is_some(),
             path,
         })
     }
@@ -134,6 +144,27 @@ impl AgentTarget {
             }
             Source::Template(template) => template.render(configs).map(PathContent::File),
         }
+    }
+
+    /// The key of a text with several lines that is written as one quoted string, although no setting asks for that.
+    /// Configs that are the same in `present` are left out.
+    pub fn quoted_text<'a>(
+        &self,
+        configs: &'a ConfigsByKey,
+        present: Option<&ConfigsByKey>,
+    ) -> Option<&'a str> {
+        if self.has_format || self.has_template() {
+            return None;
+        }
+        let is_text = |document: &Document| document.parse::<String>().is_ok_and(|text| text.contains('\n'));
+        let mut new =
+            configs.iter().filter(|(key, config)| present.and_then(|all| all.get(*key)) != Some(config));
+        new.find(|(_, config)| is_text(&config.content)).map(|(key, _)| key.as_str())
+    }
+
+    /// Whether a check runs while the old content is still at the path.
+    pub fn checks_elsewhere(&self) -> bool {
+        self.check.is_some() && !self.checks_in_place
     }
 
     /// Fails if one of the targets would replace a file that the agent reads.

@@ -3,6 +3,9 @@
 #[cfg(target_os = "linux")]
 pub(crate) mod linux;
 mod portable;
+mod running;
+
+pub use running::RunningProcess;
 
 use portable::KnownProcesses;
 use rustix::process::{WaitId, WaitIdOptions, WaitIdStatus, waitid};

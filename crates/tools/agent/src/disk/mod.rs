@@ -4,20 +4,27 @@ mod attributes;
 mod file;
 mod fingerprint;
 mod link;
+mod mirror;
 mod tree;
+mod undo;
 
 pub use attributes::Attributes;
 pub use file::NewFile;
 pub use fingerprint::Fingerprint;
 pub use link::follow as follow_links;
-pub use tree::NewTree;
+pub use tree::{NewTree, remove_expired_folders};
+pub use undo::UndoRecord;
 
 use operating_system::files::is_mount_point;
+use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
+
+/// The start of the names that [`hidden`] makes.
+const HIDDEN_PREFIX: &str = ".guardian-";
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum PathContent {
@@ -52,12 +59,19 @@ impl PathContent {
         }
     }
 
-    /// Writes the content to a temporary path.
-    pub fn stage(&self, path: &Path, attributes: Attributes) -> io::Result<StagedContent> {
+    /// Writes the content to a temporary path. With `needs_neighbours`, relative paths in a file lead to the same files
+    /// as from `path`.
+    pub fn stage(
+        &self,
+        path: &Path,
+        attributes: Attributes,
+        needs_neighbours: bool,
+    ) -> io::Result<StagedContent> {
         let staged = match self {
             Self::Nothing => link::regular_file(path).map(StagedContent::Nothing),
             Self::File(content) => {
-                NewFile::write(&link::regular_file(path)?, content, attributes).map(StagedContent::File)
+                NewFile::write(&link::regular_file(path)?, content, attributes, needs_neighbours)
+                    .map(StagedContent::File)
             }
             Self::Tree(files) => NewTree::write(path, files, attributes).map(StagedContent::Tree),
         };
@@ -92,6 +106,34 @@ impl StagedContent {
 
     /// Replaces the old content. After an error, the old content is still there.
     pub fn replace(self) -> io::Result<()> {
+        let link = matches!(self, Self::Tree(_)).then(|| self.target().to_owned());
+        self.swap()?;
+        if let Some(link) = link {
+            tree::retire_previous(&link);
+        }
+        Ok(())
+    }
+
+    /// As [`Self::replace`], but keeps the way back until the record is discarded.
+    pub fn replace_on_trial(self) -> io::Result<UndoRecord> {
+        let record = UndoRecord::of(self.target());
+        if let Err(error) = record.write().and_then(|()| self.swap()) {
+            // If this fails too, the next write tries again.
+            let _ = record.restore();
+            return Err(error);
+        }
+        Ok(record)
+    }
+
+    fn target(&self) -> &Path {
+        match self {
+            Self::Nothing(path) => path,
+            Self::File(file) => file.target(),
+            Self::Tree(tree) => tree.link(),
+        }
+    }
+
+    fn swap(self) -> io::Result<()> {
         let is_tree = matches!(self, Self::Tree(_));
         let replaced = match self {
             Self::Nothing(path) => absent(fs::remove_file(path)),
@@ -125,6 +167,12 @@ pub fn beside(path: &Path, number: Option<u64>) -> PathBuf {
     path.with_file_name(name)
 }
 
+/// A hidden path in the same folder as `path`, which no pattern for its name or its extension matches.
+fn hidden(path: &Path, purpose: &str) -> PathBuf {
+    let hash = Sha256::digest(path.file_name().unwrap_or_default().as_encoded_bytes());
+    path.with_file_name(format!("{HIDDEN_PREFIX}{purpose}-{}", hex::encode(&hash[..8])))
+}
+
 /// Treats the removal of a missing file as a success.
 fn absent(removed: io::Result<()>) -> io::Result<()> {
     match removed {
@@ -149,14 +197,14 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_replaced_as_a_whole_and_the_one_before_remains() {
+    fn a_folder_is_replaced_as_a_whole_and_those_before_remain() {
         let home = tempfile::tempdir().expect("a folder");
         let path = home.path().join("conf");
         for names in [&["a", "b/c"][..], &["b/c"], &["b"], &[]] {
             let content = files(names);
             assert!(!content.is_at(&path, attributes("0640")), "{names:?}");
             let before = fs::canonicalize(&path);
-            let staged = content.stage(&path, attributes("0640")).expect("it can be written");
+            let staged = content.stage(&path, attributes("0640"), false).expect("it can be written");
             staged.replace().expect("it can be replaced");
             assert!(content.is_at(&path, attributes("0640")), "{names:?}");
             let with_other_mode = content.is_at(&path, attributes("0600"));
@@ -167,7 +215,54 @@ mod tests {
             );
         }
         let remaining = fs::read_dir(home.path()).expect("the folder").count();
-        assert_eq!(remaining, 3, "the link, its folder, and the one before");
+        assert_eq!(remaining, 5, "the link, its folder, and the three before");
+    }
+
+    #[test]
+    fn old_folders_are_bounded_by_age_and_by_number() {
+        let home = tempfile::tempdir().expect("a folder");
+        let path = home.path().join("conf");
+        let change = || files(&[]).stage(&path, attributes("0640"), false).and_then(StagedContent::replace);
+        let folders = || fs::read_dir(home.path()).expect("the folder").count() - 1;
+        let age = |number| {
+            let folder = fs::File::open(beside(&path, Some(number))).expect("the folder exists");
+            folder.set_modified(std::time::SystemTime::UNIX_EPOCH).expect("the time can be set");
+        };
+
+        // The time of a folder begins when it is replaced.
+        change().expect("it can be replaced");
+        age(1);
+        change().and_then(|()| change()).expect("it can be replaced");
+        assert_eq!(folders(), 3);
+        (1..=3).for_each(age);
+        remove_expired_folders(&path);
+        assert_eq!(folders(), 2, "the previous folder stays until the next change");
+
+        (0..70).try_for_each(|_| change()).expect("it can be replaced");
+        assert_eq!(folders(), 65);
+    }
+
+    #[test]
+    fn a_new_file_is_out_of_sight_but_has_its_neighbours() {
+        let home = tempfile::tempdir().expect("a folder");
+        let path = |name: &str| home.path().join(name);
+        fs::create_dir_all(path("etc/sd")).expect("a folder");
+        for name in ["far", "etc/near", "etc/sd/b.json", "etc/sd/a.json"] {
+            fs::write(path(name), name).expect("the file is writable");
+        }
+        let content = PathContent::File(b"include ../../far".to_vec());
+        let staged = content.stage(&path("etc/sd/a.json"), attributes("0640"), true).expect("it is written");
+        let names = || fs::read_dir(path("etc/sd")).expect("the folder").flatten().map(|entry| entry.path());
+        assert_eq!(names().filter(|name| name.extension().is_some()).count(), 2, "`*.json` does not find it");
+
+        let read =
+            |name| fs::read_to_string(staged.path().expect("a path").with_file_name(name)).expect(name);
+        let texts = ["a.json", "b.json", "../near", "../sd/b.json", "../../far"].map(read);
+        assert_eq!(texts, ["include ../../far", "etc/sd/b.json", "etc/near", "etc/sd/b.json", "far"]);
+
+        staged.replace().expect("it can be replaced");
+        assert!(content.is_at(&path("etc/sd/a.json"), attributes("0640")));
+        assert_eq!(names().count(), 2, "nothing remains");
     }
 
     #[test]
@@ -175,7 +270,7 @@ mod tests {
         let home = tempfile::tempdir().expect("a folder");
         let path = home.path().join("conf");
         let stage =
-            |names: &[&str]| files(names).stage(&path, attributes("0640")).expect("it can be written");
+            |names: &[&str]| files(names).stage(&path, attributes("0640"), false).expect("it can be written");
         let inodes = || ["a", "b/c"].map(|name| fs::metadata(path.join(name)).expect("it exists").ino());
         stage(&["a", "b/c"]).replace().expect("it can be replaced");
         let first = inodes();
@@ -199,7 +294,7 @@ mod tests {
     fn the_owner_of_read_only_files_can_replace_their_folder() {
         let home = tempfile::tempdir().expect("a folder");
         let path = home.path().join("conf");
-        let staged = files(&["a", "b/c"]).stage(&path, attributes("0440")).expect("it can be written");
+        let staged = files(&["a", "b/c"]).stage(&path, attributes("0440"), false).expect("it can be written");
         staged.replace().expect("it can be replaced");
         let mode =
             |name: &str| fs::metadata(path.join(name)).expect("it exists").permissions().mode() & 0o777;
@@ -213,11 +308,15 @@ mod tests {
         let content = files(&["a"]);
         fs::create_dir(&path).expect("a folder can be created");
         fs::write(path.join("own"), "mine").expect("the file is writable");
-        let refused = content.stage(&path, attributes("0640")).expect_err("the folder is in use");
+        let refused = content.stage(&path, attributes("0640"), false).expect_err("the folder is in use");
         assert!(refused.to_string().contains("did not write"), "{refused}");
         assert_eq!(fs::read_dir(home.path()).expect("the folder").count(), 1, "nothing remains");
         fs::remove_file(path.join("own")).expect("the file exists");
-        content.stage(&path, attributes("0640")).expect("the folder is empty").replace().expect("replaced");
+        content
+            .stage(&path, attributes("0640"), false)
+            .expect("the folder is empty")
+            .replace()
+            .expect("replaced");
         assert!(content.is_at(&path, attributes("0640")));
     }
 }

@@ -7,13 +7,20 @@ use std::fs;
 use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// How long a folder stays after it was replaced. PHP remembers for two minutes where a link leads.
+const OLD_FOLDER_TIME: Duration = Duration::from_mins(5);
+const OLD_FOLDERS_MAX: u64 = 64;
+/// The file that appears in a replaced folder for a moment.
+const NOTICE: &str = ".guardian-replaced";
 
 /// A new folder next to the link that will point to it.
 #[derive(Debug)]
 pub struct NewTree {
     folder: PathBuf,
     link: PathBuf,
-    /// The folder to which the link points now. It stays until the next change, because processes may be reading it.
+    /// The folder to which the link points now.
     old: Option<PathBuf>,
     replaced: bool,
 }
@@ -86,23 +93,6 @@ impl NewTree {
         symlink(self.folder.file_name().unwrap_or_default(), &link)?;
         fs::rename(&link, &self.link)?;
         self.replaced = true;
-        // If this fails, the next change removes the leftovers.
-        let _ = self.remove_older();
-        Ok(())
-    }
-
-    /// Removes all folders except the current and the previous one.
-    fn remove_older(&self) -> io::Result<()> {
-        let parent =
-            self.link.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let in_use = [Some(&self.folder), self.old.as_ref()]
-            .map(|folder| folder.and_then(|folder| folder.file_name()));
-        for entry in fs::read_dir(parent)? {
-            let path = entry?.path();
-            if number(&path, &self.link).is_some() && !in_use.contains(&path.file_name()) {
-                fs::remove_dir_all(path)?;
-            }
-        }
         Ok(())
     }
 }
@@ -114,6 +104,56 @@ impl Drop for NewTree {
             let _ = fs::remove_dir_all(&self.folder);
         }
     }
+}
+
+/// Must be called once the link of a tree has its new folder for good. Does nothing for a file.
+pub fn retire_previous(link: &Path) {
+    if let Some(current) = linked_folder(link).and_then(|folder| number(&folder, link)) {
+        notify_watchers(&beside(link, Some(current.saturating_sub(1))));
+        remove_expired_folders(link);
+    }
+}
+
+/// Causes an event in a replaced folder and those below it, because a watch stays with the folder that the link led to.
+/// This also sets the time of the folder, from which its age is counted.
+fn notify_watchers(folder: &Path) {
+    let notice = folder.join(NOTICE);
+    // The new content is in place, so a failure here must not reject it.
+    let _ = fs::File::create_new(&notice).and_then(|_| fs::remove_file(&notice));
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            notify_watchers(&entry.path());
+        }
+    }
+}
+
+/// Removes the old folders of a tree that no reader should need any more. The previous one stays until the next change.
+pub fn remove_expired_folders(link: &Path) {
+    let Some(current) = linked_folder(link).and_then(|folder| number(&folder, link)) else { return };
+    let is_old = |folder: &Path| {
+        // If the clock was set back, the time may be in the future.
+        let time = fs::metadata(folder).and_then(|found| found.modified());
+        time.is_ok_and(|time| time.elapsed().unwrap_or_else(|error| error.duration()) > OLD_FOLDER_TIME)
+    };
+
+    for entry in fs::read_dir(link.with_file_name(".")).into_iter().flatten().flatten() {
+        let folder = entry.path();
+        let is_expired = match number(&folder, link).map(|number| current.checked_sub(number)) {
+            None | Some(Some(0 | 1)) => false,
+            Some(Some(changes)) => changes > OLD_FOLDERS_MAX || is_old(&folder),
+            // A higher number is being written, or is from before the link was removed.
+            Some(None) => is_old(&folder),
+        };
+        if is_expired {
+            // If this fails, the next search finds the leftovers.
+            let _ = fs::remove_dir_all(folder);
+        }
+    }
+}
+
+/// The folder of the agent to which the link points, if it is such a link.
+pub fn linked_folder(link: &Path) -> Option<PathBuf> {
+    present(link).ok()?
 }
 
 /// The folder that the agent's symbolic link at `path` points to; `None` if `path` is missing or an empty folder. Fails

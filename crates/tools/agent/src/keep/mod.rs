@@ -9,6 +9,7 @@ use super::processes::{Processes, conceal_secrets};
 use super::reload::Reloader;
 use super::replacement::{TargetWrite, WriteFailure, write_all};
 use super::target::AgentTarget;
+use super::trial::undo_interrupted;
 use futures_util::FutureExt as _;
 use futures_util::future::select_all;
 use guardian_toolkit::follow::secrets::{first_withheld, not_stored};
@@ -76,6 +77,12 @@ struct BlockingTarget {
 impl Keeper {
     /// Keeps the targets up to date until the replica's channel closes.
     pub async fn run(mut self) {
+        // This comes before the first wait, so that no pending reload finds unchecked content.
+        for kept in &self.targets {
+            if let Err(reason) = undo_interrupted(&kept.target) {
+                note(&format!("{}: {reason}", kept.target.path.display()));
+            }
+        }
         self.recover().await;
         self.restore().await;
         let mut pause = RETRY_MIN;
