@@ -12,6 +12,7 @@ test_both_forms! {
     a_signal_during_the_cleanup_before_a_restart_ends_the_run,
     what_a_command_leaves_behind_is_stopped_unless_the_user_objects,
     a_stop_timeout_also_limits_a_command_that_ignores_term,
+    a_stop_signal_replaces_term_for_the_command_alone,
     a_watch_stops_the_tree_of_its_running_command_only,
 }
 
@@ -125,6 +126,27 @@ async fn a_stop_timeout_also_limits_a_command_that_ignores_term(form: Form) {
     wrote(&shell, "ready", "\n").await;
     run.signal("TERM");
     assert_eq!(run.end().await.code(), Some(128 + 9));
+}
+
+async fn a_stop_signal_replaces_term_for_the_command_alone(form: Form) {
+    let shell = form.shell().await;
+    let traps = "for name in TERM USR1; do trap \"echo $1 $name >> log; exit\" $name; done";
+    let worker = "if [ $1 = master ]; then sh app.sh worker & fi";
+    shell.write("app.sh", format!("{traps}\n{worker}\necho $$ > $1.$WEB; {IDLE}"));
+    let line = "exec $G run --key web --restart --stop-signal USR1 -- sh app.sh master";
+    let mut run = Supervisor::start(&shell, line);
+    let is_started = async |value: &str| {
+        id_in(&shell, &format!("master.{value}")).await;
+        id_in(&shell, &format!("worker.{value}")).await;
+    };
+
+    is_started("1").await;
+    shell.run(&["set", "web", "2"]).ok();
+    is_started("2").await;
+    run.signal("TERM");
+    run.end().await;
+    let log = fs::read_to_string(shell.path("log")).expect("the log");
+    assert_eq!(log, "master USR1\nworker TERM\n".repeat(2));
 }
 
 async fn a_watch_stops_the_tree_of_its_running_command_only(form: Form) {

@@ -44,6 +44,8 @@ pub struct Child {
     tree: ProcessTree,
     terminal: Option<ControllingTerminal>,
     options: CommandOptions,
+    /// The signal that the command gets instead of TERM.
+    stop_signal: Option<Signal>,
     /// The status of the command, once it has exited.
     status: Option<WaitStatus>,
     /// The signals that arrived and would have ended this process.
@@ -65,11 +67,17 @@ impl Child {
             tree,
             terminal,
             options,
+            stop_signal: None,
             status: None,
             fatal: Vec::new(),
             suspension: None,
             deadline: None,
         })
+    }
+
+    /// Sets the signal that asks the command to exit. Only the command gets it, because it could kill its workers.
+    pub fn stopped_by(self, stop_signal: Option<Signal>) -> Self {
+        Self { stop_signal, ..self }
     }
 
     pub fn start_beside(&mut self, launch: Launch<'_>) -> Result<SideCommand> {
@@ -108,7 +116,8 @@ impl Child {
         self.tree.signal_command(signal);
     }
 
-    /// Ends the whole tree: with TERM, and with KILL after the stop timeout. Fails if processes survive even that.
+    /// Ends the whole tree: with the stop signal and TERM, and with KILL after the stop timeout. Fails if processes
+    /// survive even that.
     pub async fn stop(&mut self, signals: &mut ProcessSignals) -> Result {
         let was_interrupted = self.received(&[Signal::INT]).is_some()
             && self.status.map(code) == Some(exit_status(Signal::INT));
@@ -120,6 +129,10 @@ impl Child {
             self.status.is_some() && self.received(&[Signal::TERM, Signal::INT, Signal::QUIT]).is_none();
         let begin = Instant::now() + if drains { DRAIN_TIME } else { grace };
         let deadline = self.deadline.unwrap_or(begin + self.options.patience());
+
+        if let Some(signal) = self.stop_signal {
+            self.tree.ask_command(signal);
+        }
 
         let mut killed_at = None;
         while let members @ [_, ..] = &self.tree.members()[..] {
@@ -174,7 +187,9 @@ impl Child {
         if signal == Signal::TERM && self.options.limits_shutdown() {
             self.deadline.get_or_insert(Instant::now() + self.options.patience());
         }
-        if !self.has_reached_command(received) {
+        if let Some(stop_signal) = self.stop_signal.filter(|_| signal == Signal::TERM) {
+            self.tree.ask_command(stop_signal);
+        } else if !self.has_reached_command(received) {
             if FOR_ALL.contains(&signal) {
                 self.tree.signal_all(signal);
             } else {

@@ -140,6 +140,15 @@ impl ProcessTree {
         }
     }
 
+    /// Asks the command alone to exit, unless it was asked before. [`Self::terminate`] then spares its children.
+    pub fn ask_command(&mut self, signal: Signal) {
+        let command = self.members().into_iter().find(|member| Some(member.id) == self.command);
+        if let Some(command) = command.filter(|command| !self.was_asked(command.id)) {
+            send(command.id, signal);
+            self.note_asked(command);
+        }
+    }
+
     /// Sends a signal to every process, once.
     pub fn signal_all(&mut self, signal: Signal) {
         let members = self.members();
