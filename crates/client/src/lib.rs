@@ -102,7 +102,7 @@ pub use instance::GuardianProvider;
 pub use instance::{
     ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding,
     InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,
-    InstanceStatus, LiveConfig, LiveSnapshot, SecretMask, WorkLayer, WorkService,
+    InstanceStatus, LiveConfig, LiveSnapshot, ObservedRequest, SecretMask, WorkLayer, WorkService,
 };
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;

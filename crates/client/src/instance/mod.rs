@@ -16,6 +16,7 @@ mod live;
 mod lock;
 mod log;
 mod mask;
+mod observed;
 mod options;
 mod recovery;
 mod reporter;
@@ -49,6 +50,7 @@ pub use live::{
     ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
 };
 pub use mask::SecretMask;
+pub use observed::ObservedRequest;
 pub use options::InstanceOptions;
 pub use reporter::InstanceReporter;
 pub use signals::InstanceSignals;

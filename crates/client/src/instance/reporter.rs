@@ -13,6 +13,7 @@ use crate::error::Error;
 use crate::patience::patient;
 use crate::watch::{ReportAllowance, Selection};
 use guardian_api::{HealthStateBody, InstanceReportBody};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
@@ -75,6 +76,11 @@ impl InstanceReporter {
     /// function must not use the reporter.
     pub fn condition<T>(&self, change: impl FnOnce(&mut InstanceCondition) -> T) -> T {
         self.amend(|order| change(&mut order.condition))
+    }
+
+    /// Reports the keys of the running candidates that the application does not use. A rollout calls them untested.
+    pub fn report_unused(&self, keys: BTreeSet<String>) {
+        self.amend(|order| Arc::make_mut(&mut order.usage).unused = keys);
     }
 
     /// See [`InstanceSignals::observe`].

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 /// The number of signals that a report may have, beside the built-in ones.
 pub(super) const SIGNALS_MAX: usize = 8;
-const SLOW_SIGNAL: &str = "http_slow";
+pub(super) const SLOW_SIGNAL: &str = "http_slow";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their
 /// counts, and work on any thread.
@@ -78,9 +78,13 @@ impl InstanceSignals {
     /// A name has the form of a label's name, such as `http`. Invalid names, and those after the eighth, are ignored
     /// with one notice.
     pub fn observe(&self, name: &str, ok: bool) {
+        self.observe_many(name, ok, 1);
+    }
+
+    pub(super) fn observe_many(&self, name: &str, ok: bool, events: u64) {
         if let Some(counter) = self.counter(name) {
             let count = if ok { &counter.good } else { &counter.bad };
-            count.fetch_add(1, Ordering::Relaxed);
+            count.fetch_add(events, Ordering::Relaxed);
         } else if !self.0.has_warned.swap(true, Ordering::Relaxed) {
             self.0.options.notify(&format!(
                 "the signal {name:?} is ignored: an instance has at most {SIGNALS_MAX} signals, named like labels"

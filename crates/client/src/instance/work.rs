@@ -15,6 +15,9 @@ pub(super) struct WorkTally {
     counts: WorkBody,
     /// By the order of their starts.
     open: BTreeMap<u64, OpenWork>,
+    /// The work that is open in another process, and already counts as started.
+    observed_open: u64,
+    observed_oldest: Duration,
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -42,6 +45,17 @@ struct OpenWork {
     slow_after: Option<Duration>,
 }
 
+impl WorkOutcome {
+    pub(super) fn of_status(status: u16) -> Self {
+        match status {
+            ..400 => Self::Good,
+            429 => Self::Throttled,
+            400..500 => Self::ClientError,
+            500.. => Self::Failed,
+        }
+    }
+}
+
 impl WorkTally {
     /// Returns the number for [`Self::end`].
     pub(super) fn begin(&mut self, slow_after: Option<Duration>) -> u64 {
@@ -57,18 +71,42 @@ impl WorkTally {
         let took = work.began.elapsed();
         let is_in_time = work.slow_after.map(|limit| took <= limit);
 
+        self.finish(outcome, Some(took));
+        is_in_time.filter(|is_in_time| outcome != WorkOutcome::Abandoned || !is_in_time)
+    }
+
+    /// Counts work that has ended in another process.
+    pub(super) fn end_observed(&mut self, outcome: WorkOutcome, took: Option<Duration>) {
+        self.is_used = true;
+        match self.observed_open.checked_sub(1) {
+            Some(left) => self.observed_open = left,
+            None => self.counts.started += 1,
+        }
+        self.finish(outcome, took);
+    }
+
+    /// Takes the work that is open in another process. Work that has gone without an end was abandoned.
+    pub(super) fn set_observed_open(&mut self, open: u64, oldest: Duration) {
+        self.is_used = true;
+        self.counts.started = self.counts.started.saturating_add(open.saturating_sub(self.observed_open));
+        self.observed_open = open;
+        self.observed_oldest = oldest;
+    }
+
+    fn finish(&mut self, outcome: WorkOutcome, took: Option<Duration>) {
         match outcome {
             WorkOutcome::Good => {
-                let bucket = DURATION_BOUNDS_MS.partition_point(|ms| Duration::from_millis(*ms) < took);
-                self.counts.durations[bucket] += 1;
+                if let Some(took) = took {
+                    let bucket = DURATION_BOUNDS_MS.partition_point(|ms| Duration::from_millis(*ms) < took);
+                    self.counts.durations[bucket] += 1;
+                }
             }
             WorkOutcome::ClientError => self.counts.client_errors += 1,
             WorkOutcome::Throttled => self.counts.throttled += 1,
             WorkOutcome::Failed => self.counts.failed += 1,
-            WorkOutcome::Abandoned => return is_in_time.filter(|is_in_time| !is_in_time),
+            WorkOutcome::Abandoned => return,
         }
         self.counts.finished += 1;
-        is_in_time
     }
 
     /// Counts the failure of a response that has started.
@@ -93,8 +131,8 @@ impl WorkTally {
 
     pub(super) fn counts(&self) -> Option<WorkBody> {
         let mut counts = self.is_used.then(|| self.counts.clone())?;
-        counts.oldest_open_ms =
-            self.open.values().next().map_or(0, |work| milliseconds(work.began.elapsed()));
+        let oldest = self.open.values().next().map(|work| work.began.elapsed()).unwrap_or_default();
+        counts.oldest_open_ms = milliseconds(oldest.max(self.observed_oldest));
         Some(counts)
     }
 }

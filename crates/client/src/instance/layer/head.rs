@@ -106,8 +106,11 @@ impl CallEnd {
 }
 
 fn is_probe(headers: &HeaderMap) -> bool {
-    let Some(agent) = headers.get(USER_AGENT) else { return false };
-    PROBES.iter().any(|probe| agent.as_bytes().starts_with(probe.as_bytes()))
+    headers.get(USER_AGENT).is_some_and(|agent| is_probe_agent(agent.as_bytes()))
+}
+
+pub(crate) fn is_probe_agent(user_agent: &[u8]) -> bool {
+    PROBES.iter().any(|probe| user_agent.starts_with(probe.as_bytes()))
 }
 
 /// gRPC-Web is left out, because its trailers are in the body, where no `OK` would be seen.

@@ -11,7 +11,7 @@ use futures_util::future::BoxFuture;
 use head::{CallEnd, CountedHead};
 use http::{Request, Response};
 use http_body::{Body, Frame, SizeHint};
-use request::{CountedRequest, SIGNAL};
+use request::CountedRequest;
 use std::future::poll_fn;
 use std::mem;
 use std::pin::{Pin, pin};
@@ -19,7 +19,10 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use tower::{Layer, Service};
 
-const SLOW_AFTER: Duration = Duration::from_secs(1);
+pub(super) use head::is_probe_agent;
+
+pub(super) const SIGNAL: &str = "http";
+pub(super) const SLOW_AFTER: Duration = Duration::from_secs(1);
 
 /// Counts requests as work, by route, and in the signals `http` and `http_slow`. A status from 500 on, an error and a
 /// panic are failures, also in the body. A `grpc-status` counts like an HTTP status. Make it the outermost layer, so

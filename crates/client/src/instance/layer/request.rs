@@ -1,13 +1,12 @@
 //! Follows a request from its arrival to the end of its response, and then counts its result.
 
+use super::SIGNAL;
 use super::head::{CallEnd, CountedHead};
 use crate::instance::evaluations::CallEvaluations;
 use crate::instance::routes::FAILED;
 use crate::instance::signals::InstanceSignals;
 use crate::instance::work::WorkOutcome;
 use http::{HeaderMap, StatusCode};
-
-pub(super) const SIGNAL: &str = "http";
 
 /// Counts its result when it is dropped. A panic is a failure.
 #[derive(Debug)]
@@ -34,10 +33,7 @@ impl CountedRequest {
         let start = grpc_end.unwrap_or(CallEnd::Status(status));
         let outcome = match start {
             CallEnd::NoResult => WorkOutcome::Abandoned,
-            CallEnd::Status(..400) => WorkOutcome::Good,
-            CallEnd::Status(429) => WorkOutcome::Throttled,
-            CallEnd::Status(400..500) => WorkOutcome::ClientError,
-            CallEnd::Status(500..) => WorkOutcome::Failed,
+            CallEnd::Status(status) => WorkOutcome::of_status(status),
         };
 
         let awaits_trailers = self.head.is_grpc && status == 200 && grpc_end.is_none();

@@ -21,6 +21,7 @@ pub(crate) enum CallTarget<'a> {
     Probe { path: &'a str },
     Grpc { path: &'a str },
     Job { name: &'a str },
+    Backend { name: &'a str },
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]

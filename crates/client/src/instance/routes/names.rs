@@ -37,6 +37,10 @@ impl<'a> NameParts<'a> {
         Self([if name.is_empty() { "job" } else { "job " }, name, "", "", ""])
     }
 
+    pub(super) fn of_backend(name: &'a str) -> Self {
+        Self(["backend ", name, "", "", ""])
+    }
+
     pub(super) fn text(self) -> String {
         short_line(&self.0.concat(), NAME_BYTES_MAX)
     }

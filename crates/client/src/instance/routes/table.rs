@@ -41,7 +41,7 @@ impl RouteTable {
         }
 
         // A scanner's 404s would drown the other requests.
-        let is_request = matches!(call.target, CallTarget::Request { .. } | CallTarget::Grpc { .. });
+        let is_request = !matches!(call.target, CallTarget::Probe { .. } | CallTarget::Job { .. });
         if is_request && (route_past.is_some() || call.status != NOT_FOUND) {
             let all = self.all_requests.get_or_insert_with(|| RouteEntry::new("*".to_owned(), now));
             count(all, &mut self.variants, call.flags, route_past, result);
@@ -112,6 +112,7 @@ impl RouteTable {
             }
             CallTarget::Grpc { path } => Some(NameParts::of_grpc(path).key()),
             CallTarget::Job { name } => self.admit(NameParts::of_job(name), result.at),
+            CallTarget::Backend { name } => self.admit(NameParts::of_backend(name), result.at),
         }
     }
 
