@@ -1,6 +1,7 @@
 //! `guardian agent` as a real process: files, the local API, and every kind of fault between Guardian, the agent and the
 //! disk.
 
+mod access_logs;
 mod candidates;
 mod certificates;
 mod config_maps;
@@ -18,8 +19,10 @@ mod outages;
 mod paths;
 mod pods;
 mod rejections;
+mod reloads;
 mod restores;
 mod secrets;
 mod settings;
 mod supervised;
 mod vitals;
+mod workloads;

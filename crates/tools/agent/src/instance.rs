@@ -1,9 +1,10 @@
 //! The agent as an instance: decides when the targets get a change and whether it works, and reports.
 
 use super::board::{Board, Entry, TargetState};
+use super::config_map::JudgedConfigMaps;
 use super::contracts::AgentContract;
 use super::processes::{CommandLine, Processes, conceal_secrets};
-use super::reload::{Reload, Reloader};
+use super::reload::{Reload, ReloadOutcome, Reloader};
 use super::settings::{HealthSettings, InstanceSettings};
 use super::target::AgentTarget;
 use futures_util::FutureExt as _;
@@ -12,9 +13,10 @@ use guardian_client::InstanceOptions;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::{HealthStep, Participant, Replica, blamed_keys, instance_options};
 use guardian_toolkit::process::HealthUrl;
+use guardian_toolkit::program::{ProgramWork, WorkSource};
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -34,10 +36,11 @@ const RELOAD_PAUSE: Duration = Duration::from_millis(20);
 pub struct InstancePlan {
     pub options: InstanceOptions,
     pub contracts: Vec<AgentContract>,
+    pub work: Option<ProgramWork>,
     health: Option<AgentHealth>,
     health_timeout: Duration,
     /// How long `health` may fail after a change.
-    health_start: Option<Duration>,
+    pub health_start: Option<Duration>,
 }
 
 #[derive(Clone, Debug)]
@@ -57,6 +60,8 @@ impl InstancePlan {
             health,
             health_timeout_ms,
             health_start_ms,
+            access_log,
+            metrics,
         } = settings;
         if service.is_some_and(|service| labels.insert("service".to_owned(), service).is_some()) {
             return Err(Failure::usage("[instance]: `service` is also among the `labels`"));
@@ -78,13 +83,37 @@ impl InstancePlan {
             Some(HealthSettings::Command(words)) if !words.is_empty() => Some(AgentHealth::Command(words)),
             _ => None,
         };
+        let source = work_source(access_log.map(|path| folder.join(path)), metrics, health.as_ref())?;
         Ok(Self {
             options,
+            work: source.map(ProgramWork::new),
             contracts: contracts.collect::<Result<_>>()?,
             health,
             health_timeout: Duration::from_millis(health_timeout_ms.unwrap_or(HEALTH_TIMEOUT_MS)),
             health_start: health_start_ms.map(Duration::from_millis),
         })
+    }
+}
+
+fn work_source(
+    access_log: Option<PathBuf>,
+    metrics: Option<String>,
+    health: Option<&AgentHealth>,
+) -> Result<Option<WorkSource>> {
+    let health = match health {
+        Some(AgentHealth::Url(url)) => Some(url),
+        Some(AgentHealth::Command(_)) | None => None,
+    };
+    match (access_log, metrics) {
+        (Some(_), Some(_)) => {
+            Err(Failure::usage("[instance]: `access_log` and `metrics` would count each request twice")
+                .advise("keep one of them"))
+        }
+        (Some(path), None) => Ok(Some(WorkSource::access_log(&path, health))),
+        (None, Some(url)) => WorkSource::metrics(&url, health)
+            .map(Some)
+            .map_err(|reason| Failure::usage(format!("[instance]: `metrics`: {reason}"))),
+        (None, None) => Ok(None),
     }
 }
 
@@ -99,6 +128,7 @@ pub struct CandidateJudge {
     pub targets: Vec<(usize, Arc<AgentTarget>)>,
     /// The reloaders of these targets.
     pub reloaders: Vec<Arc<Reloader>>,
+    pub config_maps: JudgedConfigMaps,
     pub board: Arc<Board>,
     pub processes: Arc<dyn Processes>,
 }
@@ -107,10 +137,15 @@ impl CandidateJudge {
     /// Never returns.
     pub async fn run(mut self) {
         self.participant.reporter().condition(|condition| {
-            condition.has_check = self.plan.health.is_some();
-            condition.reloads_by_restart = self.targets.iter().any(|(_, target)| restarts(target));
+            let has_workloads = self.config_maps.has_workloads();
+            condition.has_check = has_workloads || self.plan.health.is_some();
+            condition.reloads_by_restart =
+                has_workloads || self.targets.iter().any(|(_, target)| restarts(target));
             condition.starting(self.plan.health_start.unwrap_or(FIRST_START_LIMIT));
         });
+        if let Some(work) = self.plan.work.clone() {
+            self.participant.count_work(work, Duration::ZERO);
+        }
         let mut entries = self.board.subscribe();
         loop {
             let is_handled = self.is_handled(&entries.borrow_and_update());
@@ -123,7 +158,7 @@ impl CandidateJudge {
             }
             let next = self.replica.borrow_and_update().clone();
             let is_new = next.generation() != self.participant.taken().generation();
-            let must_ask = is_new && self.changes_target(&next, restarts);
+            let must_ask = is_new && self.causes_restart(&next);
             let turn = must_ask.then(|| self.participant.restart_turn(&next));
             // The senders exist as long as this judge does.
             tokio::select! {
@@ -145,12 +180,36 @@ impl CandidateJudge {
         if differs && (!start.is_zero() || self.changes_target(&next, |target| target.reload.is_some())) {
             self.participant.starting(start);
         }
+        if documents_differ(self.participant.taken(), &next, |key| self.config_maps.reads(key)) {
+            self.participant.starting(start);
+        }
         let is_change = differs && self.participant.taken().is_confirmed();
         if is_change && self.plan.health.is_some() && !self.changes_target(&next, restarts) {
             self.participant.check_again(READ_TIME);
         }
         self.participant.take(next.clone(), differs).await;
         self.released.send_replace(next);
+    }
+
+    /// Compares the result of a health check with the last reloads. Returns whether one of them found no application
+    /// although it is healthy, and is repeated.
+    fn repeats_reload(&self, is_healthy: bool) -> bool {
+        let mut repeats = false;
+        for reloader in self.reloaders.iter().filter(|_| self.plan.health.is_some()) {
+            if !is_healthy {
+                reloader.allow_absence();
+                continue;
+            }
+            let Some(has_started) = reloader.confirm_start() else { continue };
+            if has_started {
+                let is_own =
+                    |target: &AgentTarget| target.reload.as_ref().is_some_and(|own| reloader.does(own));
+                let own = self.targets.iter().filter(|(_, target)| is_own(target));
+                self.board.reloaded(&own.map(|(at, _)| *at).collect::<Vec<_>>(), &ReloadOutcome::Confirmed);
+            }
+            repeats |= !has_started;
+        }
+        repeats
     }
 
     /// Begins a health check, or records its result.
@@ -164,8 +223,17 @@ impl CandidateJudge {
                 }
                 None => ready(Ok(())).boxed(),
             }),
-            HealthStep::Ended { .. } if self.is_reloading() => self.participant.check_again(Duration::ZERO),
-            HealthStep::Ended { began, result } => self.participant.conclude(began, result),
+            HealthStep::Ended { ref result, .. }
+                if self.is_reloading() || self.repeats_reload(result.is_ok()) =>
+            {
+                self.participant.check_again(Duration::ZERO);
+            }
+            HealthStep::Ended { began, result } => {
+                let untried = self.replica.borrow().untried();
+                let patterns = self.targets.iter().flat_map(|(_, target)| &target.patterns);
+                let is_in_file = |key: &str| patterns.clone().any(|pattern| pattern.matches(key));
+                self.config_maps.conclude(&mut self.participant, began, result, &untried, is_in_file);
+            }
         }
     }
 
@@ -187,11 +255,18 @@ impl CandidateJudge {
 
     fn is_handled(&self, entries: &[Entry]) -> bool {
         let taken = self.participant.taken();
-        taken.is_confirmed() && self.targets.iter().all(|(at, _)| entries[*at].has_handled(taken))
+        taken.is_confirmed()
+            && self.config_maps.have_handled(taken, entries)
+            && self.targets.iter().all(|(at, _)| entries[*at].has_handled(taken))
     }
 
     fn is_reloading(&self) -> bool {
         !self.reloaders.iter().all(|reloader| reloader.is_settled())
+    }
+
+    fn causes_restart(&self, next: &Replica) -> bool {
+        self.changes_target(next, restarts)
+            || documents_differ(self.participant.taken(), next, |key| self.config_maps.restarts_for(key))
     }
 
     /// Whether `next` has other documents for a target of this kind.
@@ -216,8 +291,8 @@ impl CandidateJudge {
 
     /// The stable configs that a target or its application does not have, each with the reason.
     fn rejected_keys(&self, replica: &Replica, entries: &[Entry]) -> BTreeMap<String, String> {
-        let mut rejected = BTreeMap::new();
-        let Some(stable) = replica.stable() else { return rejected };
+        let Some(stable) = replica.stable() else { return BTreeMap::new() };
+        let mut rejected = self.config_maps.rejected_keys(stable, entries);
         for (at, target) in &self.targets {
             let entry = &entries[*at];
             if entry.status.state == TargetState::Pending {

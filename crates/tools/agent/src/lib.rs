@@ -2,6 +2,7 @@
 //! no node can be reached, it uses the last known good state.
 
 mod accept;
+mod advice;
 mod api;
 mod board;
 mod command;
@@ -28,6 +29,7 @@ mod template;
 #[cfg(test)]
 mod test_configs;
 mod tree;
+mod trial;
 mod upstream;
 
 pub use command::AgentCommand;
@@ -106,7 +108,7 @@ struct Agent {
     origin: Origin,
     /// The client with which the environments are followed.
     client: watch::Sender<Client>,
-    /// The tasks of the local API, and those that register contracts.
+    /// The tasks of the local API, and those that register contracts and count work.
     _servers: JoinSet<()>,
 }
 
@@ -226,8 +228,13 @@ impl Agent {
         })?;
         let followed = core.followed.clone();
         let board = core.board.clone();
-        let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed });
+        let work = plan.instance.as_ref().and_then(|instance| instance.work.clone());
         let mut servers = JoinSet::new();
+        if let Some(work) = work.clone() {
+            servers.spawn(work.run());
+        }
+        let source =
+            Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed, work });
         servers.spawn(real.end_withholding(core.board.clone(), core.reloaders.clone()));
         for listener in listeners {
             servers.spawn(api::serve(listener, source.clone()));
@@ -354,6 +361,7 @@ mod tests {
         check("[[file]]\npath = 'a/..'\nkey = 'a'", "`path` must end with a file name");
         check("[[file]]\npath = 'a.json'\nkey = 'a'\nmode = '0999'", "`0999` is not a mode");
         check("[[file]]\npath = 'a.json'\nkey = 'a'\nowner = 'nobody-of-this-name'", "there is no user");
+        check("[[tree]]\npath = 'a'\nprefix = 'a'\ncheck_in_place = true", "needs a `check`");
         let reload = "[[file]]\npath = 'a.json'\nkey = 'a'\nreload = { signal = 'HUP' }";
         check(reload, "`reload` needs either `signal` and `pid_file`, or `command`");
     }

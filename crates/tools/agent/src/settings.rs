@@ -30,7 +30,7 @@ pub struct AgentSettings {
     pub api: Option<ApiSettings>,
     /// Makes the agent report to the fleet and take part in rollouts.
     pub instance: Option<InstanceSettings>,
-    /// Replaces the API key with short-lived tokens. Implies `instance`.
+    /// Replaces the API key with short-lived tokens. Implies `instance`, unless there is a `configmap`.
     pub enrolment: Option<EnrolmentSettings>,
     /// Configs that are written to files.
     #[serde(default, rename = "file")]
@@ -124,8 +124,13 @@ pub struct InstanceSettings {
     /// The time limit of `health`. Default: `instance::HEALTH_TIMEOUT_MS`.
     pub health_timeout_ms: Option<u64>,
     /// How long `health` may fail before its first success with new content. Set it if `reload` returns before the
-    /// application is ready. Default: 0, but a minute after the start of the agent.
+    /// application is ready. It is also the time in which the workloads of a `ConfigMap` must roll out. Default: 0, but
+    /// a minute after the start of the agent, and eight minutes for workloads.
     pub health_start_ms: Option<u64>,
+    /// The access log from which the agent [counts the application's requests](agent.md#counting-requests).
+    pub access_log: Option<PathBuf>,
+    /// The URL of the application's metrics, from which the agent counts its requests instead.
+    pub metrics: Option<String>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -221,6 +226,10 @@ pub struct TargetSettings {
     pub check: Vec<String>,
     /// The time limit of `check`. Default: `target::CHECK_TIMEOUT_MS`.
     pub check_timeout_ms: Option<u64>,
+    /// Whether `check` runs with the new content at `path`, before the reload. A failure puts the old content back. Set
+    /// it if the check reads files by their absolute paths.
+    #[serde(default)]
+    pub check_in_place: bool,
     /// The reload of the application after a change.
     pub reload: Option<ReloadSettings>,
 }
@@ -231,14 +240,18 @@ pub struct TargetSettings {
 pub struct ReloadSettings {
     /// A signal, such as `HUP`.
     pub signal: Option<String>,
-    /// The file with the id of the process that receives the signal.
+    /// The file with the id of the process that receives the signal. With a command, the process to watch for evidence.
     pub pid_file: Option<PathBuf>,
     /// A command instead of a signal, such as `["systemctl", "reload", "nginx"]`.
     #[serde(default)]
     pub command: Vec<String>,
-    /// The time limit of the command. Default: `reload::TIMEOUT_MS`.
+    /// Whether the command fails whenever the application does not take the new content, so that its success confirms
+    /// the reload.
+    #[serde(default)]
+    pub confirms: bool,
+    /// The time limit of the command, and of the wait for new workers. Default: `reload::action::TIMEOUT_MS`.
     pub timeout_ms: Option<u64>,
-    /// The shortest time between two reloads. Default: `reload::DEBOUNCE_MS`.
+    /// The shortest time between two reloads. Default: `reload::action::DEBOUNCE_MS`.
     pub debounce_ms: Option<u64>,
     /// Whether all targets with this reload keep their old content while one of them cannot get the new content.
     #[serde(default)]

@@ -1,9 +1,12 @@
-//! `guardian check-config` for the settings of an agent. It writes nothing, and contacts no server.
+//! `guardian check-config` for the settings of an agent. It writes nothing, and contacts no node.
 
 use crate::AgentSetup;
+use crate::advice;
 use clap::Command;
 use guardian_toolkit::context::{Options, with_options};
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::output::inert;
+use guardian_toolkit::output::note;
 use std::path::Path;
 use user_files::Syntax;
 
@@ -33,5 +36,14 @@ pub fn check_agent_file(path: &Path, overrides: &[(String, String)]) -> Result<S
         .map_err(|error| Failure::usage(error.to_string()))?;
     let AgentSetup { origin, plan, .. } = AgentSetup::read(&options, path)?;
     origin.client()?;
-    Ok(format!("{}: valid settings for an agent of project {}", path.display(), plan.project))
+    plan.targets.iter().flat_map(|target| advice::remarks(target)).for_each(|remark| note(&remark));
+    let mut summary = format!("{}: valid settings for an agent of project {}", path.display(), plan.project);
+    if let Some(work) = plan.instance.as_ref().and_then(|instance| instance.work.as_ref()) {
+        // A source without a format is no error: the application may not run yet, or run on another machine.
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|error| Failure::io("cannot start", &error))?;
+        summary.push('\n');
+        summary.push_str(&inert(&runtime.block_on(work.source().describe())));
+    }
+    Ok(summary)
 }

@@ -1,5 +1,5 @@
 //! What the command line and the agent share: contexts, failures and exit statuses, following configs, writers of
-//! formats, and child processes. It has no command of its own, and knows nothing of the server.
+//! formats, child processes, and their work. It has no command of its own, and knows nothing of the server.
 
 pub mod advice;
 pub mod context;
@@ -10,6 +10,7 @@ pub mod follow;
 pub mod given_time;
 pub mod output;
 pub mod process;
+pub mod program;
 pub mod replacement;
 pub mod runtime;
 pub mod suggest;

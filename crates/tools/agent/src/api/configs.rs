@@ -192,6 +192,7 @@ mod tests {
             board: Arc::new(Board::new(std::iter::empty())),
             max_stale: None,
             is_sealed: false,
+            work: None,
         };
         let headers: HeaderMap = known.map(|tag| (IF_NONE_MATCH, tag)).into_iter().collect();
         let path = "/api/v1/projects/p/environments/e/configs/web";

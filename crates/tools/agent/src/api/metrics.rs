@@ -2,7 +2,7 @@
 
 use super::Source;
 use super::status::{EnvironmentStatus, Status};
-use crate::board::TargetState;
+use crate::board::{ReloadEvidence, TargetState};
 use operating_system::metrics::process_collector;
 use prometheus::core::Collector;
 use prometheus::{GaugeVec, IntCounterVec, Opts, Registry, TextEncoder};
@@ -17,6 +17,8 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
     };
     let state = gauge("target_state", "1 for the current state of a target", &["path", "state"])?;
     let revision = gauge("target_revision", "Revision of the content of a target", &["path"])?;
+    let help = "1 if nothing shows that the application took the last reload of a target";
+    let unconfirmed = gauge("target_reload_unconfirmed", help, &["path"])?;
     let help = "Repairs of a target that another process had changed or removed";
     let repairs = IntCounterVec::new(Opts::new("guardian_agent_target_repairs_total", help), &["path"])?;
     registry.register(Box::new(repairs.clone()))?;
@@ -27,6 +29,8 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
                 .with_label_values(&[target.path.as_str(), possible.name()])
                 .set(f64::from(u8::from(possible == target.state)));
         }
+        let is_unconfirmed = target.reload == Some(ReloadEvidence::Unconfirmed);
+        unconfirmed.with_label_values(&[&target.path]).set(f64::from(u8::from(is_unconfirmed)));
         revision.with_label_values(&[&target.path]).set(number(target.revision));
     }
     let known = gauge("environment_revision", "Revision of the configs of an environment", &["environment"])?;
@@ -45,6 +49,25 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
         if let Some(ms) = stale_for_ms {
             age.with_label_values(&[name]).set(number(*ms) / 1000.0);
         }
+    }
+    let help = "Requests of the application that were counted from its access log or its metrics";
+    let requests = IntCounterVec::new(Opts::new("guardian_agent_work_requests_total", help), &["source"])?;
+    let help = "Lines of the access log or the metrics that have no known format";
+    let unreadable =
+        IntCounterVec::new(Opts::new("guardian_agent_work_unreadable_lines_total", help), &["source"])?;
+    let help = "Bytes of the access log that were passed over because it grew too fast";
+    let skipped =
+        IntCounterVec::new(Opts::new("guardian_agent_work_skipped_bytes_total", help), &["source"])?;
+    let silence =
+        gauge("work_silent_seconds", "Seconds since the last readable line or good scrape", &["source"])?;
+    if let Some(work) = &status.work {
+        requests.with_label_values(&[&work.source]).inc_by(work.requests);
+        unreadable.with_label_values(&[&work.source]).inc_by(work.unreadable_lines);
+        skipped.with_label_values(&[&work.source]).inc_by(work.skipped_bytes);
+        silence.with_label_values(&[&work.source]).set(number(work.silent_for_ms) / 1000.0);
+    }
+    for counter in [requests, unreadable, skipped] {
+        registry.register(Box::new(counter))?;
     }
     registry.register(process_collector()?)?;
     TextEncoder::new().encode_to_string(&registry.gather())

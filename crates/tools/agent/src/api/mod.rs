@@ -15,6 +15,7 @@ use super::core::FollowedEnvironment;
 use access::ListenerAccess;
 use answer::{AgentResponse, Refusal};
 use guardian_toolkit::follow::{Replica, ReplicaState};
+use guardian_toolkit::program::ProgramWork;
 use hyper::{Method, Request};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,6 +36,8 @@ pub struct Source {
     pub max_stale: Option<Duration>,
     /// Whether the secret values in the configs are ciphertext.
     pub is_sealed: bool,
+    /// Present if the agent counts the requests of its application.
+    pub work: Option<ProgramWork>,
 }
 
 impl Source {

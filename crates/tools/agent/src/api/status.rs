@@ -7,6 +7,7 @@ use guardian_client::api::Code;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Failure;
 use guardian_toolkit::follow::Replica;
+use guardian_toolkit::program::{ProgramWork, WorkStatus};
 use hyper::StatusCode;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -17,6 +18,9 @@ pub struct Status {
     pub environments: Vec<EnvironmentStatus>,
     /// The files, folders and `ConfigMap`s that the agent writes.
     pub targets: Vec<TargetStatus>,
+    /// The access log or the metrics from which the agent counts requests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<WorkStatus>,
 }
 
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
@@ -57,6 +61,7 @@ impl Status {
             project: source.project.clone(),
             environments: environments.collect(),
             targets: targets(source),
+            work: source.work.as_ref().map(ProgramWork::status),
         }
     }
 }

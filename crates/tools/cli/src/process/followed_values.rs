@@ -10,6 +10,7 @@ use guardian_toolkit::follow::{
     ClusterAcceptance, ClusterUpstream, ConfigsByKey, Follower, Participant, Pattern, Replica, ReplicaState,
     StateFolder, Upstream as _, log_outages, log_retention, selection,
 };
+use guardian_toolkit::program::ProgramWork;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +21,8 @@ use tokio::time::sleep;
 /// How often the copy's modification time is updated if the configs do not change. That time records when a server last
 /// confirmed the configs.
 const CONFIRM: Duration = Duration::from_secs(30);
+/// Without `--health`, nothing says when a command has started. Its log or its metrics may be silent this much longer.
+const UNCHECKED_START_TIME: Duration = Duration::from_mins(1);
 
 /// The configs of a command. Dropping this ends the updates.
 #[derive(Debug)]
@@ -40,6 +43,7 @@ impl FollowedValues {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
         let instance = args.instance()?;
+        let work = args.work_source()?.map(ProgramWork::new);
         let environment = invocation.environment()?;
         let name = environment.name().to_owned();
         let file = format!("values.{}.{}", environment.project(), environment.name());
@@ -58,9 +62,14 @@ impl FollowedValues {
         let proven = watch::Sender::new(earlier.clone().filter(|_| instance.is_some()));
         let (replica, mut receiver) = watch::channel(replica);
         let upstream = ClusterUpstream { environment, selection: selection(&patterns)?, instance };
-        let participant =
+        let mut participant =
             upstream.reporter()?.map(|reporter| Participant::new(replica.clone(), Arc::new(reporter)));
         let mut tasks = JoinSet::new();
+        if let Some((participant, work)) = participant.as_mut().zip(work) {
+            let start_time = if args.health.is_some() { Duration::ZERO } else { UNCHECKED_START_TIME };
+            participant.count_work(work.clone(), start_time);
+            tasks.spawn(work.run());
+        }
         let acceptance = Arc::new(ClusterAcceptance::of(args.accept_cluster.clone()));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica, acceptance }.run());
         let answered = receiver.wait_for(Replica::is_answered).await;

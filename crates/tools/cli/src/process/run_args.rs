@@ -11,6 +11,7 @@ use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, first_withheld, has_se
 use guardian_toolkit::follow::{ReplicaState, instance_options};
 use guardian_toolkit::process::Variables;
 use guardian_toolkit::process::signals::parse;
+use guardian_toolkit::program::WorkSource;
 use rustix::process::Signal;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -20,7 +21,7 @@ const HOST_NAME: &str = "%H";
 
 /// `guardian run`.
 #[derive(Args, Clone, Debug)]
-#[command(group = ArgGroup::new("fleet").args(["instance", "service", "health"]).multiple(true))]
+#[command(group = ArgGroup::new("fleet").args(["instance", "service", "health", "access_log", "metrics"]).multiple(true))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct RunArgs {
     /// Config whose values become environment variables. May be repeated
@@ -48,8 +49,14 @@ pub struct RunArgs {
     /// URL or shell command that says whether the command is ready. It is checked every second. Implies --instance
     #[arg(long, value_name = "URL|COMMAND", value_parser = RunHealth::parse, conflicts_with = "signal")]
     pub(super) health: Option<RunHealth>,
+    /// Access log from which the command's requests are counted for rollouts. Implies --instance
+    #[arg(long, value_name = "PATH", conflicts_with_all = ["signal", "metrics"])]
+    access_log: Option<PathBuf>,
+    /// URL of the command's metrics, from which its requests are counted instead. Implies --instance
+    #[arg(long, value_name = "URL", conflicts_with = "signal")]
+    metrics: Option<String>,
     /// Run the command once, on stable configs. It takes no part in rollouts, even with --instance
-    #[arg(long, conflicts_with_all = ["restart", "signal", "health"])]
+    #[arg(long, conflicts_with_all = ["restart", "signal", "health", "access_log", "metrics"])]
     job: bool,
     /// Label of the instance. May be repeated
     #[arg(long = "label", value_name = "NAME=VALUE", value_parser = label, requires = "fleet")]
@@ -57,6 +64,10 @@ pub struct RunArgs {
     /// Shortest time between two restarts or signals, in milliseconds. The first change is not delayed
     #[arg(long, value_name = "MS", default_value_t = 200)]
     pub(super) debounce: u64,
+    /// Signal that stops the command instead of TERM, such as QUIT for nginx. The other processes get TERM when the
+    /// command has exited
+    #[arg(long, value_name = "SIGNAL", value_parser = parse)]
+    pub(super) stop_signal: Option<Signal>,
     #[command(flatten)]
     pub(super) options: CommandOptions,
     /// Folder for the last known good values. The command then starts even if no node can be reached
@@ -84,7 +95,22 @@ impl RunArgs {
     }
 
     fn is_instance(&self) -> bool {
-        !self.job && (self.instance.is_some() || self.service.is_some() || self.health.is_some())
+        let counts_work = self.access_log.is_some() || self.metrics.is_some();
+        !self.job
+            && (self.instance.is_some() || self.service.is_some() || self.health.is_some() || counts_work)
+    }
+
+    /// Where the requests of the command are counted.
+    pub(super) fn work_source(&self) -> Result<Option<WorkSource>> {
+        let health = match &self.health {
+            Some(RunHealth::Url(url)) => Some(url.as_ref()),
+            Some(RunHealth::Command(_)) | None => None,
+        };
+        if let Some(path) = &self.access_log {
+            return Ok(Some(WorkSource::access_log(path, health)));
+        }
+        let metrics = self.metrics.as_ref().map(|url| WorkSource::metrics(url, health));
+        metrics.transpose().map_err(|reason| Failure::usage(format!("--metrics: {reason}")))
     }
 
     pub(super) fn instance(&self) -> Result<Option<InstanceOptions>> {

@@ -4,6 +4,7 @@
 use super::{ConfigsByKey, Replica};
 use crate::failure::{Failure, Result};
 use crate::output::note;
+use crate::program::{ProgramWork, SilenceWatch};
 use futures_util::future::BoxFuture;
 use guardian_client::{HealthFinding, InstanceOptions, InstanceReporter, InstanceStatus};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,8 @@ pub struct Participant {
     confirmed: ConfigsByKey,
     outcome: TakenOutcome,
     check: HealthPhase,
+    /// Present if the work of the application is counted.
+    silence: Option<SilenceWatch>,
 }
 
 /// What the health checks need from the caller.
@@ -73,7 +76,14 @@ impl Participant {
             confirmed: ConfigsByKey::new(),
             outcome: TakenOutcome::Unknown,
             check: HealthPhase::Suspended,
+            silence: None,
         }
+    }
+
+    /// Reports this work, and rejects a candidate with which its source falls silent. The application may still be
+    /// starting for `start_time` after a successful health check.
+    pub fn count_work(&mut self, work: ProgramWork, start_time: Duration) {
+        self.silence = Some(SilenceWatch::new(work, self.reporter.signals(), start_time));
     }
 
     pub fn reporter(&self) -> &Arc<InstanceReporter> {
@@ -108,6 +118,12 @@ impl Participant {
                 condition.take_stable_change();
             }
         });
+        if let Some(silence) = &mut self.silence {
+            let running = next.running();
+            let new = if differs { &running - &self.taken.running() } else { BTreeSet::new() };
+            silence.take(&running, &new);
+            self.reporter.signals().note_change(differs, &running, &self.taken.promoted_in(&next));
+        }
         if differs {
             self.outcome = TakenOutcome::Unknown;
         }
@@ -167,6 +183,9 @@ impl Participant {
         self.outcome = TakenOutcome::Healthy;
         self.reporter.condition(|condition| condition.passed(began, &self.taken.running()));
         Replica::accept(&self.replica, &self.taken.running());
+        if let Some((suspects, reason)) = self.silence.as_mut().and_then(SilenceWatch::judge) {
+            self.reject(&suspects, &reason);
+        }
     }
 
     /// Reports that the application starts or reloads, and that its checks may fail for `limit`.

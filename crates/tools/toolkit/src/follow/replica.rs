@@ -104,6 +104,12 @@ impl Replica {
         running
     }
 
+    /// The running requests whose documents are stable in `next`.
+    pub(super) fn promoted_in(&self, next: &Self) -> BTreeSet<u64> {
+        let Some((offer, stable)) = self.offer.as_ref().zip(next.stable()) else { return BTreeSet::new() };
+        self.running().into_iter().filter(|id| is_stable(&offer.candidates, *id, stable)).collect()
+    }
+
     /// The running requests that have no verdict yet.
     pub fn untried(&self) -> BTreeSet<u64> {
         self.running().into_iter().filter(|id| !self.verdicts.contains_key(id)).collect()
@@ -282,15 +288,18 @@ impl Replica {
     }
 }
 
-/// How a rollout has ended. The stream does not say it, but the state that ends a candidate has its documents if it passed.
-fn outcome(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> &'static str {
-    let is_stable = candidates.configs(request).all(|(key, candidate)| {
+fn is_stable(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> bool {
+    candidates.configs(request).all(|(key, candidate)| {
         let present = stable.configs.get(key).filter(|_| !stable.retained.contains_key(key));
         candidate.map(|config| &config.content) == present.map(|config| &config.content)
-    });
+    })
+}
+
+/// How a rollout has ended. The stream does not say it, but the state that ends a candidate has its documents if it passed.
+fn outcome(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> &'static str {
     if candidates.error(request).is_some() {
         "the stable configs apply, with the change if it passed"
-    } else if is_stable {
+    } else if is_stable(candidates, request, stable) {
         "the change is now stable"
     } else {
         "the change was aborted or taken from this instance, and the stable configs apply"

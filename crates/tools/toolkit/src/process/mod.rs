@@ -6,5 +6,6 @@ pub mod output;
 pub mod signals;
 mod variables;
 
-pub use health_url::HealthUrl;
+pub use health_url::{HealthUrl, OwnProbes};
+pub(crate) use health_url::{cause, direct_client};
 pub use variables::Variables;
