@@ -76,6 +76,11 @@ class Agent:
         if kind:
             print(f"-- {self.log.name}\n{self.log.read_text(encoding='utf-8')[-3000:]}", flush=True)
 
+    def stop(self) -> None:
+        """Lets the agent leave the fleet."""
+        self.process.terminate()
+        self.process.wait(EVENTUALLY)
+
     def once(self, status):
         """Runs the agent with --once. Returns its log."""
         done = subprocess.run([*self.command, "--once"], capture_output=True, text=True, timeout=EVENTUALLY,

@@ -13,6 +13,7 @@ from pathlib import Path
 from agents import EVENTUALLY, NAMESPACE, PROJECT, Node, agent_of_pod, agent_outside, kubectl
 from cluster import ACCOUNT, STRICT, Cluster, Failure, output, step, within
 from hosts import SimulatedHosts
+from workloads import SECURITY, check_workloads
 
 PAGE = Path("docs/configmaps.md")
 CORE = f"/api/v1/namespaces/{NAMESPACE}"
@@ -44,7 +45,8 @@ class ConfigMapCheck:
     def run(self):
         self.prepare()
         for check in (self.documented, self.restarts, self.argo, self.other_managers, self.content, self.credentials,
-                      self.frozen_api_server, self.two_agents, self.rollout, self.empty_prefix_and_outage):
+                      self.frozen_api_server, self.two_agents, self.rollout, self.instance,
+                      self.empty_prefix_and_outage):
             step(check.__doc__)
             check()
 
@@ -53,18 +55,17 @@ class ConfigMapCheck:
         os.umask(0o022)
         self.node.start()
         self.node.call("POST", "/api/v1/projects", {"name": PROJECT})
-        key = self.node.call("POST", "api-keys", {"name": "agent", "permissions": ["config:document:read"]})["key"]
+        permissions = ["config:document:read", "fleet:instance:report"]
+        key = self.node.call("POST", "api-keys", {"name": "agent", "permissions": permissions})["key"]
         self.cluster.write(self.work / "key", key)
         self.call("POST", "/api/v1/namespaces", {"metadata": {"name": NAMESPACE, "labels": STRICT}})
         within(EVENTUALLY, "the namespace is ready", lambda: self.call("GET", f"{CORE}/serviceaccounts/default"))
         for workload in WORKLOADS:
             kind, name = workload.split("/")
-            security = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]},
-                        "seccompProfile": {"type": "RuntimeDefault"}}
             self.call("POST", f"{APPS}/{kind}s", {"metadata": {"name": name}, "spec": {
                 "selector": {"matchLabels": {"app": name}},
                 "template": {"metadata": {"labels": {"app": name}}, "spec": {
-                    "containers": [{"name": name, "image": name, "securityContext": security}]}}}})
+                    "containers": [{"name": name, "image": name, "securityContext": SECURITY}]}}}})
         self.call("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "outside"}})
         self.cluster.write(self.work / "token", kubectl("create", "token", "outside"))
         self.grant("", ["configmaps"], ["get", "create", "patch"],
@@ -90,6 +91,10 @@ class ConfigMapCheck:
             agent.reaches("web", "unauthorized", "401")
             (ACCOUNT / "token").write_text(kubectl("create", "token", "guardian-agent"), encoding="ascii")
             agent.reaches("web", "applied")
+            within(EVENTUALLY, "the agent is a healthy instance", lambda: [
+                instance["health"]["state"]
+                for instance in self.node.call("GET", "environments/default/instances")["items"]] == ["ok"])
+            agent.stop()
         expect("the generations", self.generations(["deployment/web"]), [3])
         for verb, what in (("create", "configmaps"), ("patch", "configmaps/guardian-agent"), ("list", "configmaps"),
                            ("delete", "configmaps/web"), ("patch", "deployments/api"), ("get", "secrets")):
@@ -270,6 +275,10 @@ class ConfigMapCheck:
             expect("the data", self.data("rollout"), {"a": "stable", "b": "later"})
             fleet = self.node.call("GET", "environments/default/instances")
             expect("the fleet", (fleet["items"], fleet["silent_watchers"] > 0), ([], True))
+
+    def instance(self) -> None:
+        """with [instance], the workloads test a change"""
+        check_workloads(self)
 
     def empty_prefix_and_outage(self):
         """neither an empty prefix nor an outage of Guardian empties a ConfigMap"""

@@ -5,6 +5,7 @@ import time
 from datetime import datetime, timezone
 
 from cluster import Failure, Refused
+from programs import IMAGE, container_status
 
 NAMES = ["host-1", "host-2", "host-3"]
 PATCH = "application/strategic-merge-patch+json"
@@ -56,6 +57,14 @@ class SimulatedHosts(threading.Thread):
         self.cluster.call("POST", LEASES, {"metadata": {"name": name}, "spec": {
             "holderIdentity": name, "leaseDurationSeconds": 40, "renewTime": now()}})
 
+    def run_program(self, path: str, pod: dict) -> None:
+        """Reports what the program of `programs.py` does in a pod."""
+        container = container_status(self.cluster, pod)
+        if container:
+            status = {"phase": "Running", "conditions": [condition("Ready", container["ready"])],
+                      "containerStatuses": [container]}
+            self.cluster.call("PATCH", f"{path}/status", {"status": status}, "application/merge-patch+json")
+
     def report(self, pod):
         """Advances a pod to its next state. Returns whether it is a ready pod of a StatefulSet."""
         name, spec, status = pod["metadata"]["name"], pod["spec"], pod["status"]
@@ -68,6 +77,9 @@ class SimulatedHosts(threading.Thread):
                 return False
             if spec["restartPolicy"] != "Always":
                 self.cluster.call("PATCH", f"{path}/status", {"status": {"phase": "Succeeded"}}, PATCH)
+                return False
+            if spec["containers"][0]["image"] == IMAGE:
+                self.run_program(path, pod)
                 return False
             ready = name not in self.unready
             if ("Ready", str(ready)) not in [(one["type"], one["status"]) for one in status.get("conditions", [])]:

@@ -13,11 +13,11 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use testkit::until;
 use tokio::net::TcpListener;
 
-const TARGET: &str = "configmap/shop/web";
+pub const TARGET: &str = "configmap/shop/web";
 const DIGEST: &str = "/spec/template/metadata/annotations/web.configmap.guardian~1digest";
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Fault {
+pub enum Fault {
     Silent,
     Overloaded,
     /// A proxy answers with a page of its own.
@@ -27,20 +27,51 @@ enum Fault {
 
 /// The objects of a small API server. A patch replaces the object.
 #[derive(Debug)]
-struct Objects {
-    config_map: Value,
+pub struct Objects {
+    pub config_map: Value,
     deployment: Value,
-    restarts: u32,
+    pub restarts: u32,
     bearer: &'static str,
-    fault: Option<Fault>,
+    pub fault: Option<Fault>,
+    pub replicas: u32,
+    /// The generation at which the controller of the deployment has stopped.
+    pub observed: Option<u32>,
+    /// The data of the `ConfigMap` with which the pods crash.
+    pub crashes_with: Value,
+}
+
+impl Objects {
+    /// Does the work of the deployment's controller.
+    fn roll_out(&mut self) {
+        let available = if self.config_map["data"] == self.crashes_with { 0 } else { self.replicas };
+        self.deployment["metadata"]["generation"] = json!(self.restarts);
+        self.deployment["spec"]["replicas"] = json!(self.replicas);
+        self.deployment["status"] = json!({
+            "observedGeneration": self.observed.unwrap_or(self.restarts),
+            "replicas": self.replicas,
+            "updatedReplicas": self.replicas,
+            "availableReplicas": available,
+        });
+    }
+
+    /// The agent asks for pods only while some are not available.
+    fn crashed_pods(&self) -> Value {
+        let annotations = &self.deployment["spec"]["template"]["metadata"]["annotations"];
+        let container = json!({"restartCount": 3, "state": {"terminated": {"exitCode": 1}}});
+        let pod = json!({
+            "metadata": {"name": "web-1", "annotations": annotations},
+            "status": {"containerStatuses": [container]},
+        });
+        json!({"metadata": {"resourceVersion": "1"}, "items": [pod]})
+    }
 }
 
 #[derive(Clone, Debug)]
-struct ApiServer(Arc<Mutex<Objects>>);
+pub struct ApiServer(Arc<Mutex<Objects>>);
 
 impl ApiServer {
     /// A server, and a machine whose agent writes the config `web/a` to it and to a file.
-    async fn start(fault: Fault, timeout_ms: u64) -> (Self, Machine) {
+    pub async fn start(fault: Fault, timeout_ms: u64) -> (Self, Machine) {
         let deployment = json!({"metadata": {"resourceVersion": "1"}});
         let objects = Objects {
             config_map: Value::Null,
@@ -48,6 +79,9 @@ impl ApiServer {
             restarts: 0,
             bearer: "Bearer first",
             fault: Some(fault),
+            replicas: 1,
+            observed: None,
+            crashes_with: json!({}),
         };
         let server = Self(Arc::new(Mutex::new(objects)));
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -66,11 +100,11 @@ impl ApiServer {
         (server, machine)
     }
 
-    fn objects(&self) -> MutexGuard<'_, Objects> {
+    pub fn objects(&self) -> MutexGuard<'_, Objects> {
         self.0.lock().expect("no panic")
     }
 
-    async fn has(&self, text: &str) {
+    pub async fn has(&self, text: &str) {
         let has = async || (self.objects().config_map["data"] == json!({"a.json": text})).then_some(());
         until("the ConfigMap is current", SOON, has).await;
     }
@@ -85,6 +119,9 @@ async fn answer(
 ) -> Response {
     let refusal =
         |status: StatusCode, message: &str| (status, Json(json!({"message": message}))).into_response();
+    if uri.path() == "/api/v1/namespaces/shop/pods" {
+        return Json(server.objects().crashed_pods()).into_response();
+    }
     let is_deployment = uri.path() == "/apis/apps/v1/namespaces/shop/deployments/web";
     assert!(is_deployment || uri.path() == "/api/v1/namespaces/shop/configmaps/web", "{uri}");
     let fault = server.objects().fault;
@@ -100,6 +137,7 @@ async fn answer(
         return refusal(StatusCode::UNAUTHORIZED, "expired");
     }
     objects.restarts += u32::from(is_deployment && method == Method::PATCH);
+    objects.roll_out();
     let object = if is_deployment { &mut objects.deployment } else { &mut objects.config_map };
     if method == Method::PATCH {
         *object = serde_json::from_str(&body).expect("JSON");

@@ -5,7 +5,7 @@ use crate::config_maps::FIELD_MANAGER;
 use crate::{Error, Result};
 use reqwest::Method;
 use reqwest::header::CONTENT_TYPE;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::fmt;
 
 const APPS: &str = "apis/apps/v1";
@@ -22,7 +22,7 @@ const NAME_BYTES_MAX: usize = 253;
 /// A `Deployment`, `StatefulSet` or `DaemonSet`, or a `Rollout` of Argo.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct KubernetesWorkload {
-    kind: &'static str,
+    pub(crate) kind: &'static str,
     group: &'static str,
     name: String,
 }
@@ -53,8 +53,7 @@ impl ServiceAccount {
     pub async fn annotate_pods(&self, workload: &KubernetesWorkload, key: &str, value: &str) -> Result<bool> {
         let KubernetesWorkload { kind, group, name } = workload;
         let path = format!("{kind}s/{name}");
-        let found = answer(self.request(Method::GET, group, &path).send().await?, kind, name).await?;
-        let spec = &stored_object(found, kind, name)?["spec"];
+        let spec = &self.workload(workload).await?["spec"];
         // Argo takes a rollout that has both a reference and a template for invalid.
         if spec["workloadRef"].is_object() {
             return Err(Error::Failed(format!(
@@ -68,6 +67,12 @@ impl ServiceAccount {
         let request = self.request(Method::PATCH, group, &format!("{path}?fieldManager={FIELD_MANAGER}"));
         let request = request.header(CONTENT_TYPE, "application/merge-patch+json").body(body.to_string());
         stored_object(answer(request.send().await?, kind, name).await?, kind, name).map(|_| true)
+    }
+
+    pub(crate) async fn workload(&self, workload: &KubernetesWorkload) -> Result<Value> {
+        let KubernetesWorkload { kind, group, name } = workload;
+        let response = self.request(Method::GET, group, &format!("{kind}s/{name}")).send().await?;
+        stored_object(answer(response, kind, name).await?, kind, name)
     }
 }
 

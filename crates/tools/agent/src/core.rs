@@ -2,7 +2,7 @@
 
 use super::accept::request_file;
 use super::board::Board;
-use super::config_map::{ConfigMapKeeper, ConfigMapTarget};
+use super::config_map::{ConfigMapKeeper, ConfigMapTarget, JudgedConfigMaps};
 use super::instance::{CandidateJudge, InstancePlan};
 use super::keep::{Keeper, KeptTarget};
 use super::last_known_good::{LastKnownGood, Saver};
@@ -228,19 +228,25 @@ impl RunningAgent {
             self.tasks.spawn(keeper.run());
         }
         let mut indices: Vec<usize> = targets.iter().map(|(index, _)| *index).collect();
+        let mut judged = JudgedConfigMaps::default();
         for (index, target) in config_maps {
             indices.push(index);
             let keeper = ConfigMapKeeper {
                 target,
                 index,
                 project: plan.project.clone(),
-                replica: receiver.clone(),
+                replica: released.subscribe(),
                 board: self.board.clone(),
                 processes: processes.clone(),
                 refresh: self.refresh.subscribe(),
                 accept_step: plan.accept_step.clone(),
                 folder: folder.clone(),
+                verdicts: replica.clone(),
+                delivery: watch::Sender::default(),
             };
+            if let Some((instance, _)) = &reporting {
+                self.tasks.spawn(judged.add(&keeper, instance.health_start));
+            }
             self.tasks.spawn(keeper.run());
         }
         if let Some((plan, reporter)) = reporting {
@@ -251,6 +257,7 @@ impl RunningAgent {
                 replica: receiver.clone(),
                 released,
                 targets: targets.clone(),
+                config_maps: judged,
                 reloaders,
                 board: self.board.clone(),
                 processes: processes.clone(),

@@ -12,7 +12,7 @@ use std::path::Path;
 const FOLDER: &str = "enrolment";
 
 /// Gives `origin` the credential that the settings describe, and makes an agent with such a credential an instance,
-/// unless it writes only `ConfigMap`s. Paths are relative to `home`.
+/// unless it writes `ConfigMap`s: they get candidates only with `[instance]`. Paths are relative to `home`.
 pub fn adopt(settings: &mut AgentSettings, origin: &mut Origin, home: &Path, state: &Path) -> Result {
     let Some(own) = &settings.enrolment else { return Ok(()) };
     if settings.context.as_ref().is_some_and(|context| context.api_key_file.is_some()) {
@@ -21,10 +21,14 @@ pub fn adopt(settings: &mut AgentSettings, origin: &mut Origin, home: &Path, sta
         );
     }
     let mut unreported = InstanceSettings::default();
-    let instance = if settings.has_only_config_maps() {
+    let instance = if settings.instance.is_some() || settings.config_maps.is_empty() {
+        settings.instance.get_or_insert_default()
+    } else if settings.has_only_config_maps() {
         &mut unreported
     } else {
-        settings.instance.get_or_insert_default()
+        let reason = "[enrolment] makes this agent an instance, so its [[configmap]] would get candidates";
+        let advice = "add [instance], or give the [[configmap]] its own settings file and repeat --config";
+        return Err(Failure::usage(reason).advise(advice));
     };
     let credential = match (&own.join_token_file, &own.trust_rule, &own.token_file) {
         (Some(file), None, None) => {

@@ -5,6 +5,7 @@ use adapter_kubernetes::StoredConfigMap;
 use guardian_toolkit::follow::ConfigsByKey;
 use guardian_toolkit::follow::secrets::has_secrets;
 use guardian_toolkit::process::Variables;
+use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,7 +36,7 @@ pub enum KeyLayout {
 }
 
 /// The keys of the agent in a `ConfigMap`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct ConfigMapContent {
     pub data: Arc<BTreeMap<String, String>>,
     /// The SHA-256 of `data`, in hexadecimal digits.
@@ -85,6 +86,13 @@ impl ConfigMapContent {
         let entries = listed_keys(stored).map(|key| Some((key.to_owned(), stored.data.get(key)?.clone())));
         let content = Self::new(entries.collect::<Option<_>>()?, stored.annotations.get(REVISION)?.clone());
         (stored.annotations.get(DIGEST) == Some(&content.digest)).then_some(content)
+    }
+
+    /// The entries of a `ConfigMap` that a write of this content would replace or remove.
+    pub fn replaced_in(&self, stored: &StoredConfigMap) -> Self {
+        let keys = listed_keys(stored).chain(self.data.keys().map(String::as_str));
+        let entries = keys.filter_map(|key| Some((key.to_owned(), stored.data.get(key)?.clone())));
+        Self::new(entries.collect(), String::new())
     }
 
     fn new(data: BTreeMap<String, String>, revision: String) -> Self {

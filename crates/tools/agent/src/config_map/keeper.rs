@@ -2,11 +2,13 @@
 //! task, so a slow API server delays no other target.
 
 use super::content::ConfigMapContent;
+use super::fallback::ConfigMapFallback;
 use super::target::ConfigMapTarget;
 use super::writer::{ConfigMapPass, ConfigMapProblem, ConfigMapWriter};
 use crate::board::{Board, CandidateUse, TargetState, UpdateOutcome};
 use crate::processes::{CommandLine, Processes};
 use guardian_toolkit::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,8 +39,25 @@ pub struct ConfigMapKeeper {
     pub refresh: watch::Receiver<()>,
     /// How to accept a cluster; see [`ReplicaState::retained_among`].
     pub accept_step: String,
-    /// The folder in which the check finds new content.
+    /// The folder for the fallback, and in which the check finds new content.
     pub folder: Arc<StateFolder>,
+    /// The replica through which candidates are rejected.
+    pub verdicts: watch::Sender<Replica>,
+    /// Is set before the board learns of an update.
+    pub delivery: watch::Sender<ConfigMapDelivery>,
+}
+
+/// What the workloads should run, and what is in the way.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct ConfigMapDelivery {
+    /// The digest of the content; `None` if there is none.
+    pub digest: Option<String>,
+    /// The change requests whose candidates are in it.
+    pub candidates: BTreeSet<u64>,
+    /// Why the `ConfigMap` is not known to have it yet.
+    pub delay: Option<String>,
+    /// Why the newest configs cannot reach the pods.
+    pub refusal: Option<String>,
 }
 
 /// The work on one set of configs.
@@ -46,8 +65,12 @@ pub struct ConfigMapKeeper {
 struct ConfigMapUpdate {
     /// `None` while the environment is unknown.
     configs: Option<Arc<ConfigsByKey>>,
+    /// The change requests whose candidates are in the configs.
+    candidates: BTreeSet<u64>,
     /// The content, once it is rendered and checked.
     content: Option<ConfigMapContent>,
+    /// Whether the content has candidates, and has been in the `ConfigMap`.
+    holds_candidate: bool,
     last: ConfigMapPass,
     /// The numbers of the latest passes in a row that failed, and that changed something in Kubernetes.
     failures: u32,
@@ -61,28 +84,37 @@ impl ConfigMapKeeper {
             return;
         }
         let mut writer = ConfigMapWriter::new(self.target.clone(), &self.project);
+        let mut fallback = ConfigMapFallback::recover(self.folder.clone(), &self.target);
         let mut update = ConfigMapUpdate::default();
         let mut due = Instant::now();
         let mut next_update = Instant::now();
         loop {
             let replica = self.replica.borrow_and_update().clone();
-            let state = replica.stable().map(Arc::as_ref);
+            let state = replica.state.as_deref();
             let configs = state.map(|state| state.select(&[self.target.pattern()]));
-            if configs.as_ref() != update.configs.as_deref() {
+            let candidates = replica.running_for(|key| key.starts_with(&self.target.prefix));
+            if configs.as_ref() != update.configs.as_deref() || candidates != update.candidates {
                 if Instant::now() < next_update {
                     sleep_until(next_update).await;
                     continue;
                 }
-                update = ConfigMapUpdate { configs: configs.map(Arc::new), ..ConfigMapUpdate::default() };
+                update = ConfigMapUpdate {
+                    configs: configs.map(Arc::new),
+                    candidates,
+                    ..ConfigMapUpdate::default()
+                };
                 due = Instant::now();
                 next_update = Instant::now() + UPDATE_PAUSE;
             }
             if Instant::now() >= due {
-                self.compare(&mut writer, &mut update, state).await;
+                self.compare(&mut writer, &mut fallback, &mut update, state).await;
+                self.publish(&writer, &update);
                 due = Instant::now() + update.pause(self.target.poll);
             }
             let outcome = self.outcome(&replica, &update);
-            self.board.set(iter::once((self.index, (outcome, CandidateUse::default()))));
+            let written = fallback.written().clone();
+            let candidates = CandidateUse { handled: replica.running(), written, fallback: None };
+            self.board.set(iter::once((self.index, (outcome, candidates))));
             tokio::select! {
                 changed = self.replica.changed() => if changed.is_err() { return },
                 Ok(()) = self.refresh.changed() => due = Instant::now(),
@@ -94,6 +126,7 @@ impl ConfigMapKeeper {
     async fn compare(
         &self,
         writer: &mut ConfigMapWriter,
+        fallback: &mut ConfigMapFallback,
         update: &mut ConfigMapUpdate,
         state: Option<&ReplicaState>,
     ) {
@@ -101,21 +134,39 @@ impl ConfigMapKeeper {
         let configs = update.configs.clone().filter(|configs| !configs.is_empty() || self.target.allow_empty);
         if let Some((state, configs)) = state.zip(configs) {
             if update.content.is_none() {
-                match self.prepare(configs).await {
+                match self.prepare(configs, fallback).await {
                     Ok(content) => update.content = Some(content),
-                    Err(reason) => {
-                        rejection = Some(ConfigMapProblem { state: TargetState::Rejected, reason });
-                    }
+                    Err(reason) => rejection = Some(ConfigMapProblem::refusal(reason)),
                 }
             }
-            if let Some(content) = &mut update.content {
+            // A written candidate keeps its revision, which is also that of the fallback.
+            if let Some(content) = update.content.as_mut().filter(|_| !update.holds_candidate) {
                 content.revision = format!("{}:{}", state.origin.cluster_id, state.revision);
+                if !update.candidates.is_empty() {
+                    rejection = fallback.store(writer, content, &update.candidates).await.err();
+                }
             }
         }
-        let mut pass = writer.pass(update.content.as_ref()).await;
+
+        writer.holds_candidate = update.holds_candidate;
+        let mut pass = writer.pass(update.content.as_ref().filter(|_| rejection.is_none())).await;
         if let Some(rejection) = rejection {
             pass.problems.insert(0, rejection);
         }
+        if pass.is_current {
+            update.holds_candidate = !update.candidates.is_empty();
+            fallback.settle(&update.candidates);
+        } else if let Some(content) = fallback.due(&update.candidates) {
+            // Whatever is wrong with the newest configs, a candidate that has ended must not stay.
+            let back = writer.pass(Some(content)).await;
+            pass.is_written |= back.is_written;
+            pass.problems.extend(back.problems);
+            if back.is_current {
+                fallback.settle(&BTreeSet::new());
+            }
+        }
+        pass.problems.dedup_by(|one, other| one.reason == other.reason);
+
         if pass.is_repair {
             self.board.repaired(self.index);
         } else if pass.is_written && !update.last.is_written {
@@ -127,8 +178,33 @@ impl ConfigMapKeeper {
         update.last = pass;
     }
 
+    /// Tells the judge of an instance how the last pass has ended, and rejects candidates that cannot reach the pods.
+    fn publish(&self, writer: &ConfigMapWriter, update: &ConfigMapUpdate) {
+        let reason = |is_temporary: bool| {
+            let problem = update.last.problems.iter().find(|problem| problem.is_temporary == is_temporary);
+            problem.map(|problem| problem.reason.clone())
+        };
+        let refusal = reason(false);
+        if let Some(reason) = &refusal {
+            // A candidate that was applied is not to blame if a later stable change is refused.
+            let untried = &update.candidates & &self.verdicts.borrow().untried();
+            let suspects = if update.holds_candidate { &update.candidates } else { &untried };
+            Replica::reject(&self.verdicts, suspects, &format!("{}: {reason}", self.target.path()));
+        }
+
+        let delay = reason(true).filter(|_| !update.last.is_current);
+        let delayed = update.content.as_ref().filter(|_| delay.is_some()).map(|content| &content.digest);
+        let digest = delayed.or(writer.digest()).cloned();
+        let candidates = update.candidates.clone();
+        self.delivery.send_replace(ConfigMapDelivery { digest, candidates, delay, refusal });
+    }
+
     /// Renders configs, and runs the check on a folder with a file for each key.
-    async fn prepare(&self, configs: Arc<ConfigsByKey>) -> Result<ConfigMapContent, String> {
+    async fn prepare(
+        &self,
+        configs: Arc<ConfigsByKey>,
+        fallback: &ConfigMapFallback,
+    ) -> Result<ConfigMapContent, String> {
         let folder = self.folder.path().join(format!("check.{}", self.index));
         let target = self.target.clone();
         let own_folder = folder.clone();
@@ -143,14 +219,18 @@ impl ConfigMapKeeper {
         let Some(check) = &self.target.check else { return Ok(content) };
         let words =
             check.words.iter().map(|word| word.replace("{path}", &folder.to_string_lossy())).collect();
-        let verdict = self.processes.run(CommandLine { words, limit: check.limit }).await;
+        let verdict = if fallback.vouches_for(&content) {
+            Ok(())
+        } else {
+            self.processes.run(CommandLine { words, limit: check.limit }).await
+        };
         // The next check removes what is left.
         let _ = spawn_blocking(move || fs::remove_dir_all(folder)).await;
         verdict.map(|()| content).map_err(|reason| format!("the check failed: {reason}"))
     }
 
     fn outcome(&self, replica: &Replica, update: &ConfigMapUpdate) -> UpdateOutcome {
-        let known = replica.stable().zip(update.configs.clone());
+        let known = replica.state.as_ref().zip(update.configs.clone());
         let waiting = match &known {
             None => {
                 Some(replica.trouble.as_ref().map_or("no node has answered", |own| own.message()).to_owned())
@@ -160,7 +240,7 @@ impl ConfigMapKeeper {
             }
             Some((state, configs)) => state.retained_among(configs, &self.accept_step),
         };
-        let waiting = waiting.map(|reason| ConfigMapProblem { state: TargetState::Pending, reason });
+        let waiting = waiting.map(ConfigMapProblem::pending);
         let problems: Vec<_> = update.last.problems.iter().chain(&waiting).collect();
         let reasons: Vec<&str> = problems.iter().map(|problem| problem.reason.as_str()).collect();
         let applied = known.filter(|_| update.last.is_current);

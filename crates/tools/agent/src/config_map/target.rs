@@ -45,13 +45,6 @@ impl ConfigMapTarget {
         if settings.config_maps.is_empty() {
             return Ok(targets);
         }
-        if settings.instance.is_some() {
-            let reason =
-                "an agent with a [[configmap]] cannot be an instance: all pods would get a candidate at once";
-            let advice =
-                "give the [[configmap]] its own settings file without [instance], and repeat --config";
-            return Err(Failure::usage(reason).advise(advice));
-        }
         let (access, poll) = connect(&settings.kubernetes, folder)
             .map_err(|reason| Failure::usage(format!("[kubernetes]: {reason}")))?;
         for own in &settings.config_maps {
@@ -195,7 +188,6 @@ mod tests {
         check(LOCAL, &format!("{long}\nrestart = ['deployment/web']"), "at most 234 characters");
         check(LOCAL, &format!("{WEB}\nvariables = true\nformat = 'env'"), "cannot be combined");
         check(LOCAL, &format!("{WEB}\n[[configmap]]\n{WEB}"), "configmap/shop/web is named twice");
-        check(LOCAL, &format!("{WEB}\n[instance]"), "cannot be an instance");
     }
 
     #[test]

@@ -17,6 +17,18 @@ const ATTEMPTS_MAX: u32 = 3;
 pub struct ConfigMapProblem {
     pub state: TargetState,
     pub reason: String,
+    /// Whether it may pass by itself, such as an outage of the API server.
+    pub is_temporary: bool,
+}
+
+impl ConfigMapProblem {
+    pub fn refusal(reason: String) -> Self {
+        Self { state: TargetState::Rejected, reason, is_temporary: false }
+    }
+
+    pub fn pending(reason: String) -> Self {
+        Self { state: TargetState::Pending, reason, is_temporary: true }
+    }
 }
 
 /// The result of a comparison with Kubernetes.
@@ -41,6 +53,8 @@ pub struct ConfigMapWriter {
     source: String,
     /// The last content that was written, or found unchanged in the `ConfigMap`.
     accepted: Option<ConfigMapContent>,
+    /// Whether the wanted content has candidates, and was written before.
+    pub holds_candidate: bool,
 }
 
 /// Why a write did not happen.
@@ -52,7 +66,26 @@ enum WriteObstacle {
 
 impl ConfigMapWriter {
     pub fn new(target: Arc<ConfigMapTarget>, project: &str) -> Self {
-        Self { access: target.access.clone(), source: target.source(project), accepted: None, target }
+        let access = target.access.clone();
+        Self { access, source: target.source(project), accepted: None, holds_candidate: false, target }
+    }
+
+    /// The digest of the last accepted content.
+    pub fn digest(&self) -> Option<&String> {
+        self.accepted.as_ref().map(|content| &content.digest)
+    }
+
+    /// The content that would undo a write of `wanted`.
+    pub async fn replaced_by(
+        &mut self,
+        wanted: &ConfigMapContent,
+    ) -> Result<ConfigMapContent, ConfigMapProblem> {
+        if let Some(accepted) = &self.accepted {
+            return Ok(accepted.clone());
+        }
+        let api = self.access.account(&self.target.namespace).map_err(|error| problem(&error))?;
+        let stored = api.config_map(&self.target.name).await.map_err(|error| problem(&error))?;
+        Ok(wanted.replaced_in(&stored.unwrap_or_default()))
     }
 
     /// Gives the `ConfigMap` the wanted content, or else the last accepted one. Then restarts the workloads that do
@@ -133,16 +166,19 @@ impl ConfigMapWriter {
         if *source != self.source {
             let reason =
                 format!("another agent has taken it over, for {source:?}; stop one, and restart the other");
-            return self
-                .accepted
-                .is_some()
-                .then_some(ConfigMapProblem { state: TargetState::Rejected, reason });
+            return self.accepted.is_some().then_some(ConfigMapProblem::refusal(reason));
+        }
+        // An agent outside the cohort cannot tell a running candidate from one that a dead agent has left behind. So it
+        // writes the stable content, and the candidate gives way.
+        if self.holds_candidate && ConfigMapContent::stored_in(stored, &self.source).is_some() {
+            let reason = "another agent has replaced the candidate; run only one agent for a ConfigMap";
+            return Some(ConfigMapProblem::refusal(reason.to_owned()));
         }
         let later = content.later_revision_in(stored)?;
         let reason = format!(
             "it has the later revision {later}; if the cluster has lost that revision, remove the annotation {REVISION}"
         );
-        Some(ConfigMapProblem { state: TargetState::Pending, reason })
+        Some(ConfigMapProblem::pending(reason))
     }
 
     /// Whether every key with another value is one of the agent that was edited. An edit makes its client the owner of
@@ -168,8 +204,13 @@ impl ConfigMapWriter {
                     note(&format!("{}: restarting {workload}", self.target.path()));
                 }
                 Err(error) => {
-                    let reason = format!("{workload} cannot be restarted: {}", problem(&error).reason);
-                    pass.problems.push(ConfigMapProblem { state: TargetState::ReloadFailed, reason });
+                    let cause = problem(&error);
+                    let reason = format!("{workload} cannot be restarted: {}", cause.reason);
+                    pass.problems.push(ConfigMapProblem {
+                        state: TargetState::ReloadFailed,
+                        reason,
+                        ..cause
+                    });
                 }
             }
         }
@@ -182,5 +223,10 @@ fn problem(error: &Error) -> ConfigMapProblem {
         Error::Refused { status: 401 | 403, .. } => TargetState::Unauthorized,
         _ => TargetState::Rejected,
     };
-    ConfigMapProblem { state, reason: format!("Kubernetes: {}{advice}", error.with_causes()) }
+    let is_temporary = match error {
+        Error::Refused { status: 409, .. } => !error.is_field_conflict(),
+        Error::Refused { status, .. } => matches!(status, 408 | 429 | 500..),
+        Error::Request(_) | Error::Failed(_) => true,
+    };
+    ConfigMapProblem { state, reason: format!("Kubernetes: {}{advice}", error.with_causes()), is_temporary }
 }
