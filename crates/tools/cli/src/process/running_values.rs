@@ -149,6 +149,7 @@ impl<'a> RunningValues<'a> {
                 output: None,
                 options: self.args.options,
             });
+            let started = started.map(|child| child.stopped_by(self.args.stop_signal));
             let Some(participant) = &mut self.participant else { return started };
             match started {
                 Ok(mut child) => {
