@@ -1,4 +1,4 @@
-"""Rolls harmful and harmless changes out to applications on real frameworks, and judges by what their callers saw.
+"""Rolls harmful and harmless changes out to applications and proxies, and judges by what their callers saw.
 
 It installs and builds what the chosen cases need. GUARDIAN_BIN=FILE uses that server instead of building one.
 Results and logs are in target/drill.
@@ -16,14 +16,14 @@ import tempfile
 import time
 from pathlib import Path
 
-from drills import harmless, harms, plain_changes, small_harmless, small_harms
+from drills import harmless, harms, plain_changes, proxies, small_harmless, small_harms
 from harness.checks import Failure
 from rig.case import Attempt, Case, latest_attempts
 from rig.server import DevServer, Operator
 from rig.service import Service
 
 # The longest come first.
-CASES = small_harmless.CASES + small_harms.CASES + harmless.CASES + harms.CASES + plain_changes.CASES
+CASES = small_harmless.CASES + proxies.CASES + small_harms.CASES + harmless.CASES + harms.CASES + plain_changes.CASES
 OUT = Path("target/drill").resolve()
 RESULTS = OUT / "results.jsonl"
 
@@ -66,8 +66,8 @@ async def play(cases: list[Case], server: DevServer, jobs: int) -> None:
 def build(cases: list[Case]) -> Path:
     """Returns the server's program."""
     program = os.environ.get("GUARDIAN_BIN")
-    commands = [] if program else [["scripts/build"]]
-    commands += [[f"scripts/sdk/{it}", "drill"] for it in sorted({case.framework.language for case in cases})]
+    commands: list[tuple[str, ...]] = [] if program else [("scripts/build",)]
+    commands += sorted({case.framework.build_command() for case in cases})
     for command in commands:
         print("drill:", *command, flush=True)
         if subprocess.run(command).returncode != 0:
@@ -82,7 +82,7 @@ def matches(case: Case, pattern: str) -> bool:
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/drill", description=__doc__)
     parser.add_argument("patterns", nargs="*", default=["*"], metavar="CASE",
-                        help="a name, a pattern such as '*-hang', or a language; by default all cases")
+                        help="a name, a pattern such as '*-hang', a language, or 'proxy'; by default all cases")
     parser.add_argument("--list", action="store_true", help="print the cases with their last results, and run none")
     parser.add_argument("--resume", action="store_true", help="leave out the cases whose last attempt passed")
     parser.add_argument("--jobs", type=int, default=24, help="how many cases run at once (default: %(default)s)")

@@ -9,7 +9,7 @@ from rig.frameworks import DATASETTE, FASTAPI_SHOP, FLASK_SHOP, GRPC, RECYCLED_F
 from rig.peers import Firewall, WebhookReceiver
 from rig.processes import until
 from rig.service import FLAG, Service
-from rig.small_fleet import SmallFleet, Verdict
+from rig.small_fleet import SmallFleet, Verdict, follow
 
 RUN = r" [\d,]+ times in a row with the change\. Before, [\d,]+ of [\d,]+ calls"
 
@@ -80,7 +80,7 @@ async def failing_variant(service: Service) -> str:
     await fleet.configure()
     await service.operator.run("flag", "set", FLAG, "--on", "--default=off")
     await fleet.start(FAILING_VARIANT.pods)
-    return await FAILING_VARIANT.is_named(fleet, await fleet.follow("flag", "set", FLAG, "--split=on=5"))
+    return await FAILING_VARIANT.is_named(fleet, await follow(service.operator, "flag", "set", FLAG, "--split=on=5"))
 
 
 async def cut_off(service: Service) -> str:

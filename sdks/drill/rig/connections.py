@@ -17,8 +17,9 @@ class Response:
 
 
 class ConnectionPool:
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, patience_s: float = PATIENCE_S) -> None:
         self._port = port
+        self._patience_s = patience_s
         self._idle: list[Connection] = []
 
     def close(self) -> None:
@@ -29,7 +30,7 @@ class ConnectionPool:
         """`request` is a method and a path."""
         head = f"{request} HTTP/1.1\r\nHost: shop\r\nUser-Agent: {agent}\r\nUser: {user}\r\nContent-Length: 0\r\n\r\n"
         try:
-            async with asyncio.timeout(PATIENCE_S):
+            async with asyncio.timeout(self._patience_s):
                 while self._idle:
                     try:
                         return await self._exchange(self._idle.pop(), head)

@@ -13,6 +13,9 @@ class Framework:
     workers: int = 1
     recycles_workers: bool = False
 
+    def build_command(self) -> tuple[str, ...]:
+        return (f"scripts/sdk/{self.language}", "drill")
+
     def command(self, port: int = 0) -> list[str]:
         return [str(PROGRAMS / self.language / "drill"), *self.arguments.format(port=port).split()]
 

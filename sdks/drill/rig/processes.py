@@ -21,6 +21,12 @@ def reserved_port() -> Iterator[int]:
         yield holder.getsockname()[1]
 
 
+def is_listening(port: int) -> bool:
+    with socket.socket() as client:
+        client.settimeout(1)
+        return client.connect_ex(("127.0.0.1", port)) == 0
+
+
 @contextlib.asynccontextmanager
 async def running(command: list[str], variables: dict[str, str],
                   log: Path) -> AsyncIterator[asyncio.subprocess.Process]:

@@ -14,6 +14,7 @@ from .connections import NO_RESPONSE, PATIENCE_S, ConnectionPool, Response
 from .pages import Page, pages_of
 from .pod import PROBE_FAILURES, PROBE_PERIOD_S, Pod
 from .processes import until
+from .server import Operator
 from .service import LIMITS, NEW, OLD, Service
 
 CALLS_PER_SECOND = 2
@@ -68,6 +69,25 @@ def is_judged(change: dict[str, Any]) -> bool:
     return bool(change["state"] == "rolling" or change.get("guard", {}).get("state") == "watching")
 
 
+async def follow(operator: Operator, *arguments: str) -> Verdict:
+    """Runs a command without a plan of its own, and waits for the end of its rollout and its guard."""
+    began = time.monotonic()
+    # The command asks twice a second while it waits, which is too much for all cases at once.
+    start = await operator.attempt(*arguments, "--wait", "--wait-timeout=1s")
+    if not (found := re.search(r"Rolling out change request (\d+)", start.output)):
+        raise Failure(f"no rollout has started: {start.output}")
+    number = found[1]
+
+    while is_judged(change := await operator.get(f"changes/{number}?brief=true")):
+        if time.monotonic() - began > ENDS_WITHIN_S:
+            raise Failure(f"the change has no verdict after {ENDS_WITHIN_S} s: {change['rollout']['detail']}")
+        await asyncio.sleep(POLL_PAUSE_S)
+    seconds = time.monotonic() - began
+
+    await operator.run("change", "show", number)
+    return Verdict(change, (await operator.attempt("rollout", "wait", number)).output, seconds)
+
+
 class SmallFleet:
     """Each pod has callers that come at random times, and a readiness probe that can take it from them."""
 
@@ -106,25 +126,8 @@ class SmallFleet:
             raise Failure(f"calls have failed before the change: {self.harms()}")
 
     async def change(self, action: str, *options: str) -> Verdict:
-        return await self.follow("set", LIMITS, json.dumps({"label": NEW, "action": action}), *options)
-
-    async def follow(self, *arguments: str) -> Verdict:
-        """Runs a command without a plan of its own, and waits for the end of its rollout and its guard."""
-        operator, began = self.service.operator, time.monotonic()
-        # The command asks twice a second while it waits, which is too much for all cases at once.
-        start = await operator.attempt(*arguments, "--wait", "--wait-timeout=1s")
-        if not (found := re.search(r"Rolling out change request (\d+)", start.output)):
-            raise Failure(f"no rollout has started: {start.output}")
-        number = found[1]
-
-        while is_judged(change := await operator.get(f"changes/{number}?brief=true")):
-            if time.monotonic() - began > ENDS_WITHIN_S:
-                raise Failure(f"the change has no verdict after {ENDS_WITHIN_S} s: {change['rollout']['detail']}")
-            await asyncio.sleep(POLL_PAUSE_S)
-        seconds = time.monotonic() - began
-
-        await operator.run("change", "show", number)
-        return Verdict(change, (await operator.attempt("rollout", "wait", number)).output, seconds)
+        document = json.dumps({"label": NEW, "action": action})
+        return await follow(self.service.operator, "set", LIMITS, document, *options)
 
     async def changed_pods(self, count: int = 1) -> list[Pod]:
         """Waits until so many pods answer with the new label."""
