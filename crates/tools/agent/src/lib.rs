@@ -235,7 +235,7 @@ impl Agent {
         }
         let source =
             Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed, work });
-        servers.spawn(real.end_withholding(core.board.clone(), core.reloaders.clone()));
+        servers.spawn(real.end_withholding(reload::all_reloaded(core.board.clone(), core.reloaders.clone())));
         for listener in listeners {
             servers.spawn(api::serve(listener, source.clone()));
         }

@@ -1,7 +1,5 @@
 //! Runs commands and sends signals for the agent. Tests of the core use a fake implementation.
 
-use super::board::{Board, TargetState};
-use super::reload::Reloader;
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, FusedFuture as _, join};
 use guardian_client::SecretMask;
@@ -24,10 +22,8 @@ use std::time::Duration;
 use std::{io, thread};
 use tokio::process::{ChildStderr, ChildStdout, Command};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
-/// Interval at which an agent that withholds output looks at its reloads.
-const RELOAD_PAUSE: Duration = Duration::from_millis(100);
 /// The marker file of an agent that has had secret values. They may still be in its targets after a restart.
 const SECRETS_MARK: &str = "had-secrets";
 
@@ -89,20 +85,9 @@ impl RealProcesses {
     }
 
     /// Quotes output again once all applications have content whose secret values this process knows.
-    pub async fn end_withholding(self: Arc<Self>, board: Arc<Board>, reloaders: Vec<Arc<Reloader>>) {
-        let mut entries = board.subscribe();
-        loop {
-            // The wait cannot fail, because `board` has the sender.
-            drop(
-                entries
-                    .wait_for(|all| all.iter().all(|entry| entry.status.state == TargetState::Applied))
-                    .await,
-            );
-            if reloaders.iter().all(|reloader| reloader.is_settled()) {
-                return self.filter.withholds.store(false, Ordering::SeqCst);
-            }
-            sleep(RELOAD_PAUSE).await;
-        }
+    pub async fn end_withholding(self: Arc<Self>, all_reloaded: impl Future<Output = ()>) {
+        all_reloaded.await;
+        self.filter.withholds.store(false, Ordering::SeqCst);
     }
 }
 
@@ -236,7 +221,7 @@ fn discard(pipe: OwnedFd) {
 mod tests {
     use super::*;
     use std::fs;
-    use tokio::time::Instant;
+    use tokio::time::{Instant, sleep};
 
     async fn check(script: &str, expected: Result<(), &str>) {
         let words = ["sh", "-c", script].map(str::to_owned).to_vec();

@@ -6,7 +6,7 @@ mod workers;
 
 pub use action::{Reload, ReloadOutcome};
 
-use super::board::Board;
+use super::board::{Board, TargetState};
 use super::processes::Processes;
 use guardian_toolkit::follow::{Replica, StateFolder};
 use pid_file::{NamedProcess, PidFileReader};
@@ -15,7 +15,7 @@ use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 use tokio::sync::{Notify, Semaphore, SemaphorePermit, watch};
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 /// A reload waits at most this long for all targets of the application to process a revision. The wait is limited
 /// because a target's check command may hang.
@@ -25,6 +25,8 @@ const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_mins(1);
 /// The pause between two looks at the PID file, which let the agent know the process before the clock is set.
 const PID_FILE_PAUSE: Duration = Duration::from_secs(30);
+/// The pause between two looks at reloads that are awaited.
+const RELOAD_PAUSE: Duration = Duration::from_millis(100);
 /// The start of a process may be given as this much earlier than it was.
 const START_TOLERANCE: Duration = Duration::from_secs(1);
 
@@ -269,5 +271,20 @@ async fn all_handled(board: &Board, targets: &[(usize, watch::Receiver<Replica>)
         if is_done || entries.changed().await.is_err() {
             return;
         }
+    }
+}
+
+/// Waits until every target is applied, and no reload is pending.
+pub async fn all_reloaded(board: Arc<Board>, reloaders: Vec<Arc<Reloader>>) {
+    let mut entries = board.subscribe();
+    loop {
+        // The wait cannot fail, because `board` has the sender.
+        drop(
+            entries.wait_for(|all| all.iter().all(|entry| entry.status.state == TargetState::Applied)).await,
+        );
+        if reloaders.iter().all(|reloader| reloader.is_settled()) {
+            return;
+        }
+        sleep(RELOAD_PAUSE).await;
     }
 }
