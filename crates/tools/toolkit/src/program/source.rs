@@ -1,6 +1,6 @@
 //! The access log or the metrics of a program, behind one way to read them.
 
-use super::access_log::{self, AccessLog};
+use super::access_log::{self, AccessLogReader};
 use super::metrics::MetricsSource;
 use super::reading::WorkReading;
 use crate::process::HealthUrl;
@@ -19,11 +19,11 @@ const SCRAPED_REQUESTS_MAX: u64 = 10_000_000;
 
 /// Where a program says what it has served.
 #[derive(Debug)]
-pub struct WorkSource(SourceKind);
+pub struct WorkSource(WorkReader);
 
 #[derive(Debug)]
-enum SourceKind {
-    AccessLog { path: PathBuf, log: Arc<Mutex<AccessLog>> },
+enum WorkReader {
+    Log { path: PathBuf, log: Arc<Mutex<AccessLogReader>> },
     Metrics { address: String, metrics: Box<Mutex<MetricsSource>>, health: Option<HealthUrl> },
 }
 
@@ -44,15 +44,15 @@ impl WorkSource {
     /// The requests of `health` are left out.
     pub fn access_log(path: &Path, health: Option<&HealthUrl>) -> Self {
         let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-        let log = AccessLog::new(path.clone(), health.map(|health| health.probes().url));
-        Self(SourceKind::AccessLog { path, log: Arc::new(Mutex::new(log)) })
+        let log = AccessLogReader::new(path.clone(), health.map(|health| health.probes().url));
+        Self(WorkReader::Log { path, log: Arc::new(Mutex::new(log)) })
     }
 
     /// The requests of `health` are left out. Fails if the URL is invalid.
     pub fn metrics(url: &str, health: Option<&HealthUrl>) -> Result<Self, String> {
         let metrics = MetricsSource::parse(url)?;
         let address = metrics.address();
-        Ok(Self(SourceKind::Metrics {
+        Ok(Self(WorkReader::Metrics {
             address,
             metrics: Box::new(Mutex::new(metrics)),
             health: health.cloned(),
@@ -62,10 +62,8 @@ impl WorkSource {
     /// Reads the source once, and says which format it has, or why none was found.
     pub async fn describe(&self) -> String {
         let found = match &self.0 {
-            SourceKind::AccessLog { path, .. } => {
-                access_log::describe(path).map_err(|error| error.to_string())
-            }
-            SourceKind::Metrics { metrics, .. } => {
+            WorkReader::Log { path, .. } => access_log::describe(path).map_err(|error| error.to_string()),
+            WorkReader::Metrics { metrics, .. } => {
                 let reading = metrics.lock().await.read(None).await;
                 reading.map(|reading| {
                     format!("found the metrics of {}", reading.format.unwrap_or("no known program"))
@@ -76,14 +74,14 @@ impl WorkSource {
     }
 
     pub(super) fn is_log(&self) -> bool {
-        matches!(self.0, SourceKind::AccessLog { .. })
+        matches!(self.0, WorkReader::Log { .. })
     }
 
     /// The path, or the URL without its secret parts.
     pub(super) fn location(&self) -> String {
         match &self.0 {
-            SourceKind::AccessLog { path, .. } => path.display().to_string(),
-            SourceKind::Metrics { address, .. } => address.clone(),
+            WorkReader::Log { path, .. } => path.display().to_string(),
+            WorkReader::Metrics { address, .. } => address.clone(),
         }
     }
 
@@ -94,11 +92,11 @@ impl WorkSource {
     /// Counts the work since the last call in each of `signals`.
     pub(super) async fn read(&self, signals: Vec<InstanceSignals>) -> SourceNews {
         let counted = match &self.0 {
-            SourceKind::AccessLog { log, .. } => {
+            WorkReader::Log { log, .. } => {
                 let mut log = log.clone().lock_owned().await;
                 spawn_blocking(move || count_lines(&mut log, &signals)).await
             }
-            SourceKind::Metrics { metrics, health, .. } => {
+            WorkReader::Metrics { metrics, health, .. } => {
                 match metrics.lock().await.read(health.as_ref()).await {
                     Ok(reading) => spawn_blocking(move || count_reading(&reading, &signals)).await,
                     Err(cause) => return SourceNews::failed(cause),
@@ -123,7 +121,7 @@ impl SourceNews {
     }
 }
 
-fn count_lines(log: &mut AccessLog, signals: &[InstanceSignals]) -> SourceNews {
+fn count_lines(log: &mut AccessLogReader, signals: &[InstanceSignals]) -> SourceNews {
     let news = log.read(|request| signals.iter().for_each(|signals| signals.count_request(request)));
     // Reports have work only once the log is known to function. A wrong path must not look like an idle program.
     for signals in signals.iter().filter(|_| news.format.is_some()) {

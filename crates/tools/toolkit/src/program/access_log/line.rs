@@ -19,7 +19,7 @@ const USER_AGENT_FIELDS: &[&str] =
     &["/request/headers/User-Agent/0", "/http_user_agent", "/user_agent", "/request_User-Agent"];
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) enum LogFormat {
+pub(super) enum LineFormat {
     Common,
     Combined,
     Json,
@@ -28,7 +28,7 @@ pub(super) enum LogFormat {
 /// A request that has ended.
 #[derive(Debug, Eq, PartialEq)]
 pub(super) struct LogLine<'a> {
-    pub(super) format: LogFormat,
+    pub(super) format: LineFormat,
     /// `None` if the caller left before the response.
     pub(super) status: Option<u16>,
     pub(super) method: Cow<'a, str>,
@@ -57,12 +57,12 @@ impl<'a> LogLine<'a> {
     /// The format, as users read it.
     pub(super) fn format_name(&self) -> &'static str {
         match (self.format, self.duration.is_some()) {
-            (LogFormat::Common, false) => "the common format without durations",
-            (LogFormat::Common, true) => "the common format with durations",
-            (LogFormat::Combined, false) => "the combined format without durations",
-            (LogFormat::Combined, true) => "the combined format with durations",
-            (LogFormat::Json, false) => "JSON lines without durations",
-            (LogFormat::Json, true) => "JSON lines with durations",
+            (LineFormat::Common, false) => "the common format without durations",
+            (LineFormat::Common, true) => "the common format with durations",
+            (LineFormat::Combined, false) => "the combined format without durations",
+            (LineFormat::Combined, true) => "the combined format with durations",
+            (LineFormat::Json, false) => "JSON lines without durations",
+            (LineFormat::Json, true) => "JSON lines with durations",
         }
     }
 
@@ -78,7 +78,7 @@ impl<'a> LogLine<'a> {
         let referrer = fields.next_if(|field| field.is_quoted);
         let user_agent = referrer.and_then(|_| fields.next_if(|field| field.is_quoted));
         Some(Self {
-            format: if user_agent.is_some() { LogFormat::Combined } else { LogFormat::Common },
+            format: if user_agent.is_some() { LineFormat::Combined } else { LineFormat::Common },
             status: answered(status),
             method: method.into(),
             target: target.into(),
@@ -109,7 +109,7 @@ impl<'a> LogLine<'a> {
         let is_empty_response =
             is_caddy && status == 0 && duration.is_some_and(|took| took < EMPTY_RESPONSE_TIME);
         Some(Self {
-            format: LogFormat::Json,
+            format: LineFormat::Json,
             status: if is_empty_response { Some(200) } else { answered(status) },
             method: method.unwrap_or_default().to_owned().into(),
             target: target.unwrap_or_default().to_owned().into(),

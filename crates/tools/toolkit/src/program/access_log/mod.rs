@@ -19,13 +19,13 @@ const OWN_USER_AGENT: &str = "guardian-health/";
 const SAMPLE_BYTES: u64 = 256 * 1024;
 
 #[derive(Debug)]
-pub(super) struct AccessLog {
+pub(super) struct AccessLogReader {
     tail: LogTail,
     /// The URL of the health check.
     probe: Option<Url>,
 }
 
-impl AccessLog {
+impl AccessLogReader {
     pub(super) fn new(path: PathBuf, probe: Option<Url>) -> Self {
         Self { tail: LogTail::new(path), probe }
     }
@@ -73,7 +73,7 @@ pub(super) fn describe(path: &Path) -> io::Result<String> {
     })?;
 
     Ok(match format {
-        None if lines == 0 => "found no format, because it has no complete line at its end".to_owned(),
+        None if path.metadata()?.len() == 0 => "found no format, because it is empty".to_owned(),
         None => "found no known format; expected the common or the combined format, or JSON lines".to_owned(),
         Some(format) if unreadable == 0 => format!("found {format}"),
         Some(format) => format!("found {format}, but cannot read {unreadable} of its last {lines} lines"),

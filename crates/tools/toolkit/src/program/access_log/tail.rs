@@ -29,14 +29,14 @@ pub(super) enum TailItem<'a> {
 #[derive(Debug)]
 pub(super) struct LogTail {
     path: PathBuf,
-    current: Option<OpenLog>,
-    renamed: Option<OpenLog>,
+    current: Option<FollowedFile>,
+    renamed: Option<FollowedFile>,
     /// Whether a file that is opened now was written after this reader began.
     expects_new_file: bool,
 }
 
 #[derive(Debug)]
-struct OpenLog {
+struct FollowedFile {
     file: File,
     /// The device and the inode.
     identity: (u64, u64),
@@ -74,14 +74,14 @@ impl LogTail {
         let found = fs::metadata(&self.path).inspect_err(|error| {
             self.expects_new_file |= error.kind() == ErrorKind::NotFound;
         })?;
-        let is_found = |log: &OpenLog| log.identity == (found.dev(), found.ino());
+        let is_found = |log: &FollowedFile| log.identity == (found.dev(), found.ino());
         if self.current.as_ref().is_some_and(is_found) {
             return Ok(());
         }
 
         let mut next = match self.renamed.take_if(|log| is_found(log)) {
             Some(returned) => returned,
-            None => OpenLog::open(&self.path)?,
+            None => FollowedFile::open(&self.path)?,
         };
         if !self.expects_new_file {
             next.jump_to(found.len())?;
@@ -91,7 +91,7 @@ impl LogTail {
         // After two rotations in a row, the program may still write to the first file.
         let earlier = self.current.replace(next).filter(|log| log.position > 0 || self.renamed.is_none());
         if let Some(log) = earlier {
-            self.renamed = Some(OpenLog { active_at: Instant::now(), ..log });
+            self.renamed = Some(FollowedFile { active_at: Instant::now(), ..log });
         }
         Ok(())
     }
@@ -99,12 +99,12 @@ impl LogTail {
 
 /// Passes on the complete lines among the last bytes of a file.
 pub(super) fn read_end(path: &Path, bytes: u64, mut take: impl FnMut(TailItem<'_>)) -> io::Result<()> {
-    let mut log = OpenLog::open(path)?;
+    let mut log = FollowedFile::open(path)?;
     log.jump_to(log.file.metadata()?.len().saturating_sub(bytes))?;
     log.read(&mut take)
 }
 
-impl OpenLog {
+impl FollowedFile {
     fn open(path: &Path) -> io::Result<Self> {
         // Opening a pipe would block, or take lines from its real reader.
         if !fs::metadata(path)?.is_file() {

@@ -8,7 +8,7 @@ use std::fs;
 fn read(text: &str) -> (Vec<String>, SourceNews) {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("access.log");
-    let mut log = AccessLog::new(path.clone(), Url::parse("http://localhost/empty").ok());
+    let mut log = AccessLogReader::new(path.clone(), Url::parse("http://localhost/empty").ok());
     assert!(log.read(|_| {}).failure.is_some());
     fs::write(&path, text).expect("the folder is writable");
 
@@ -100,7 +100,7 @@ fn the_format_is_that_of_the_end_and_no_line_is_quoted() {
         describe(file.path()).expect("the file is readable")
     };
     let common = include_str!("samples/nginx-common.txt");
-    assert_eq!(described(""), "found no format, because it has no complete line at its end");
+    assert_eq!(described(""), "found no format, because it is empty");
     assert_eq!(
         described(&format!("{common}secret\n")),
         "found the common format without durations, but cannot read 1 of its last 6 lines"
