@@ -5,7 +5,7 @@ use super::server::{KeyTrace, SchemaPin, ServerConfig};
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect};
-use crate::secret::text_mask::MaskedTexts;
+use crate::secret::text_mask::masked_texts;
 use crate::secret::{SuspectReport, exposure, is_within, places};
 use crate::text_file::text_of;
 use guardian_client::api::{
@@ -161,7 +161,7 @@ impl PlannedChange {
         let suspects =
             before.into_iter().chain(after).flat_map(|document| suspect::find(&self.key, document));
         hidden.extend(suspects.filter(|suspect| suspect.line.is_none()).map(|suspect| suspect.pointer));
-        let texts = MaskedTexts::new(&self.key, before, after);
+        let texts = masked_texts(&self.key, before, after);
         unified_with(before, after, &DiffMask { sealed: self.secrets.clone(), hidden, texts })
     }
 

@@ -1,6 +1,5 @@
 //! Replaces secrets in text for users.
 
-use super::text_mask::MaskedTexts;
 use exact_json::JsonNode;
 use guardian_client::api::{CIPHERTEXT_PREFIX, Document};
 use guardian_toolkit::document::{Leaf, leaves};
@@ -15,6 +14,13 @@ pub struct DiffMask {
     pub hidden: BTreeSet<String>,
     /// Texts of which only some lines are hidden.
     pub texts: MaskedTexts,
+}
+
+/// What a diff shows in place of the texts with passwords: JSON strings, by pointer.
+#[derive(Clone, Debug, Default)]
+pub struct MaskedTexts {
+    pub before: BTreeMap<String, String>,
+    pub after: BTreeMap<String, String>,
 }
 
 impl DiffMask {

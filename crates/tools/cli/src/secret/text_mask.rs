@@ -1,47 +1,38 @@
 //! Hides the passwords in the lines of texts, so that a preview can show the other lines.
 
-use super::mask::is_ciphertext;
+use super::mask::{MaskedTexts, is_ciphertext};
 use super::suspect::named_leaves;
 use exact_json::{CommentSearch, StringSuspicion, SuspectLine, examine_string};
 use guardian_client::api::Document;
 use serde_json::Value;
 use std::collections::{BTreeMap, VecDeque};
 
-/// What a diff shows in place of the texts with passwords: JSON strings, by pointer.
-#[derive(Clone, Debug, Default)]
-pub struct MaskedTexts {
-    pub before: BTreeMap<String, String>,
-    pub after: BTreeMap<String, String>,
-}
-
 /// The passwords of an earlier text in their order, by the start of their lines.
 type EarlierPasswords = BTreeMap<String, VecDeque<String>>;
 
-impl MaskedTexts {
-    /// Masks two versions of a config. A line whose password has changed still differs afterwards.
-    pub fn new(key: &str, before: Option<&Document>, after: Option<&Document>) -> Self {
-        let mut masked = Self::default();
-        let mut earlier = BTreeMap::<String, EarlierPasswords>::new();
+/// Masks two versions of a config. A line whose password has changed still differs afterwards.
+pub fn masked_texts(key: &str, before: Option<&Document>, after: Option<&Document>) -> MaskedTexts {
+    let mut masked = MaskedTexts::default();
+    let mut earlier = BTreeMap::<String, EarlierPasswords>::new();
 
-        each_text(key, before, |pointer, text, lines| {
-            let passwords = earlier.entry(pointer.clone()).or_default();
-            let shown = without_passwords(text, lines, |line| {
-                passwords.entry(line.lead.to_owned()).or_default().push_back(line.value.to_owned());
-                "(hidden)"
-            });
-            masked.before.insert(pointer, shown);
+    each_text(key, before, |pointer, text, lines| {
+        let passwords = earlier.entry(pointer.clone()).or_default();
+        let shown = without_passwords(text, lines, |line| {
+            passwords.entry(line.lead.to_owned()).or_default().push_back(line.value.to_owned());
+            "(hidden)"
         });
+        masked.before.insert(pointer, shown);
+    });
 
-        each_text(key, after, |pointer, text, lines| {
-            let mut passwords = earlier.remove(&pointer).unwrap_or_default();
-            let shown = without_passwords(text, lines, |line| {
-                let old = passwords.get_mut(line.lead).and_then(VecDeque::pop_front);
-                if old.is_some_and(|old| old != line.value) { "(hidden, changed)" } else { "(hidden)" }
-            });
-            masked.after.insert(pointer, shown);
+    each_text(key, after, |pointer, text, lines| {
+        let mut passwords = earlier.remove(&pointer).unwrap_or_default();
+        let shown = without_passwords(text, lines, |line| {
+            let old = passwords.get_mut(line.lead).and_then(VecDeque::pop_front);
+            if old.is_some_and(|old| old != line.value) { "(hidden, changed)" } else { "(hidden)" }
         });
-        masked
-    }
+        masked.after.insert(pointer, shown);
+    });
+    masked
 }
 
 /// Calls `each` with the pointer, the text and the suspect lines of every text that has some. Comments count too,
@@ -89,7 +80,7 @@ mod tests {
             let text = format!("# password = old\npassword = {first}\nport 1\npassword = {second}\n{key}\n");
             Document::from_value(&[text]).expect("JSON")
         };
-        let masked = MaskedTexts::new("a", Some(&text("one", "two")), Some(&text("one", "one")));
+        let masked = masked_texts("a", Some(&text("one", "two")), Some(&text("one", "one")));
 
         let shown = |second: &str| {
             let lines = format!("# password = (hidden)\npassword = (hidden)\nport 1\npassword = {second}\n");
