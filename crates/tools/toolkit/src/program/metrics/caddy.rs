@@ -4,16 +4,17 @@
 //! ends in only one of the handlers that answer, so those are added up. Any other handler counts in their place if it has
 //! seen more, as one does that refuses requests itself.
 
+use super::context::{IncludedRequests, ScrapeContext};
 use super::durations::HistogramGrowth;
 use super::growth::ScrapeContinuity;
 use super::open::{RunningResponses, SLOW_AFTER, WaitingRequests};
-use super::scrape::MetricsScrape;
-use super::tally::{IncludedRequests, ScrapeContext};
+use super::scrape::{MetricsScrape, WantedMetrics};
 use crate::program::reading::{ResultGroup, WorkReading};
 use std::collections::BTreeMap;
 use std::mem::take;
 use std::time::Duration;
 
+pub(super) const WANTED: WantedMetrics = WantedMetrics { prefix: PREFIX, counters: COUNTERS, gauges: GAUGES };
 pub(super) const PREFIX: &str = "caddy_";
 pub(super) const IN_FLIGHT: &str = "caddy_http_requests_in_flight";
 const ERRORS: &str = "caddy_http_request_errors_total";
@@ -24,7 +25,7 @@ const LAST_RELOAD: &str = "caddy_config_last_reload_successful";
 const RESPONSES: &str = "caddy_http_response_duration_seconds";
 /// The time until a request ends, also without a response.
 const REQUESTS: &str = "caddy_http_request_duration_seconds";
-pub(super) const COUNTERS: &[&str] = &[
+const COUNTERS: &[&str] = &[
     ERRORS,
     ADMIN_REQUESTS,
     "caddy_http_response_duration_seconds_bucket",
@@ -33,7 +34,7 @@ pub(super) const COUNTERS: &[&str] = &[
     "caddy_http_request_duration_seconds_bucket",
     "caddy_http_request_duration_seconds_count",
 ];
-pub(super) const GAUGES: &[&str] = &[IN_FLIGHT, LAST_RELOAD];
+const GAUGES: &[&str] = &[IN_FLIGHT, LAST_RELOAD];
 
 const ANSWERING: [&str; 6] =
     ["error", "file_server", "metrics", "reverse_proxy", "static_response", "subroute"];

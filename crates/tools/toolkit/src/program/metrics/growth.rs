@@ -1,8 +1,7 @@
 //! Works out what each counter has gained since the last scrape. A sum of counters would run backwards whenever one of
 //! them is reset or vanishes, so each series is compared with itself.
 
-use super::haproxy;
-use super::scrape::{MetricsScrape, PROCESS_START, SERIES_MAX};
+use super::scrape::{HAPROXY_START, MetricsScrape, PROCESS_START, SERIES_MAX};
 use std::collections::HashMap;
 
 /// Go derives the start of its process from the time of the boot, which wavers.
@@ -56,7 +55,7 @@ impl CounterMemory {
 
     /// Only the start time shows a new process whose counters have already passed those of the old one.
     fn compare_process(&mut self, scrape: &MetricsScrape) -> ScrapeContinuity {
-        let exact = scrape.named(haproxy::START).next().map(|series| series.value);
+        let exact = scrape.named(HAPROXY_START).next().map(|series| series.value);
         let tolerance = if exact.is_some() { 0.0 } else { START_TOLERANCE_SECONDS };
         let start = exact.or_else(|| scrape.named(PROCESS_START).next().map(|series| series.value));
         let later_by = start.zip(self.process_start).map_or(0.0, |(new, old)| new - old);

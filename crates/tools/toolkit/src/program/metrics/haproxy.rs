@@ -3,17 +3,17 @@
 //! A frontend counts every response, and a backend repeats those that passed through it. The rest are the frontends' own,
 //! such as refusals and redirects, and have no route.
 
+use super::context::{IncludedRequests, ScrapeContext};
 use super::growth::ScrapeContinuity;
 use super::open::{RunningResponses, WaitingRequests};
-use super::scrape::{MetricsScrape, ScrapedSeries};
-use super::tally::{IncludedRequests, ScrapeContext};
+use super::scrape::{MetricsScrape, ScrapedSeries, WantedMetrics};
 use crate::program::reading::{ResultGroup, WorkReading};
 use std::collections::BTreeMap;
 use std::mem::take;
 use std::time::Duration;
 
+pub(super) const WANTED: WantedMetrics = WantedMetrics { prefix: PREFIX, counters: COUNTERS, gauges: GAUGES };
 pub(super) const PREFIX: &str = "haproxy_";
-pub(super) const START: &str = "haproxy_process_start_time_seconds";
 pub(super) const FRONTEND_RESPONSES: &str = "haproxy_frontend_http_responses_total";
 const FRONTEND_REQUESTS: &str = "haproxy_frontend_http_requests_total";
 const INTERCEPTED: &str = "haproxy_frontend_intercepted_requests_total";
@@ -23,9 +23,9 @@ const BACKEND_RESPONSES: &str = "haproxy_backend_http_responses_total";
 const SERVER_RESPONSES: &str = "haproxy_server_http_responses_total";
 /// The gauge of a frontend is of no use, because it includes idle connections.
 const BACKEND_OPEN: &str = "haproxy_backend_current_sessions";
-pub(super) const COUNTERS: &[&str] = &[FRONTEND_RESPONSES, BACKEND_RESPONSES, SERVER_RESPONSES];
+const COUNTERS: &[&str] = &[FRONTEND_RESPONSES, BACKEND_RESPONSES, SERVER_RESPONSES];
 /// Of the last two, only the totals are needed.
-pub(super) const GAUGES: &[&str] = &[START, BACKEND_OPEN, FRONTEND_REQUESTS, INTERCEPTED];
+const GAUGES: &[&str] = &[BACKEND_OPEN, FRONTEND_REQUESTS, INTERCEPTED];
 
 /// The values of the label `code`, with their statuses. An upgrade, which is `1xx`, has no result.
 const CLASSES: [(&str, Option<u16>); 5] =

@@ -1,21 +1,22 @@
 //! Reads the metrics of Micrometer, as Spring Boot names them. They have statuses, routes and durations.
 
+use super::context::{IncludedRequests, ScrapeContext};
 use super::durations::HistogramGrowth;
 use super::open::WaitingRequests;
-use super::scrape::{MetricsScrape, ScrapedSeries};
-use super::tally::{IncludedRequests, ScrapeContext};
+use super::scrape::{MetricsScrape, ScrapedSeries, WantedMetrics};
 use crate::program::reading::{ResultGroup, WorkReading};
 use reqwest::Url;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+pub(super) const WANTED: WantedMetrics = WantedMetrics { prefix: PREFIX, counters: COUNTERS, gauges: GAUGES };
 pub(super) const PREFIX: &str = "jvm_";
 const REQUESTS: &str = "http_server_requests_seconds_count";
-pub(super) const COUNTERS: &[&str] =
+const COUNTERS: &[&str] =
     &[REQUESTS, "http_server_requests_seconds_sum", "http_server_requests_seconds_bucket"];
 const OLDEST_OPEN: &str = "http_server_requests_active_seconds_max";
 /// After the first, the names that different versions have for the number of open requests.
-pub(super) const GAUGES: &[&str] = &[
+const GAUGES: &[&str] = &[
     OLDEST_OPEN,
     "http_server_requests_active_seconds_active_count",
     "http_server_requests_active_seconds_count",

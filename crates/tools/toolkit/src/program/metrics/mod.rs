@@ -2,6 +2,7 @@
 //! Micrometer, and nothing of reports.
 
 mod caddy;
+mod context;
 mod durations;
 mod growth;
 mod haproxy;
@@ -14,7 +15,7 @@ mod tally;
 mod tests;
 
 use self::scrape::{MetricsScrape, ScrapeParser};
-use self::tally::MetricsTally;
+use self::tally::{MetricsTally, WANTED};
 use super::reading::WorkReading;
 use crate::process::{HealthUrl, cause, direct_client};
 use reqwest::header::ACCEPT;
@@ -60,7 +61,7 @@ impl MetricsSource {
             return Err(format!("the URL answered with {}", response.status()));
         }
 
-        let mut parser = ScrapeParser::default();
+        let mut parser = ScrapeParser::new(WANTED);
         while let Some(chunk) = response.chunk().await.map_err(failure)? {
             parser.push(&chunk)?;
         }

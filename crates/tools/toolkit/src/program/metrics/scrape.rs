@@ -1,6 +1,5 @@
 //! Parses a scrape while it arrives, and keeps only the series that count requests.
 
-use super::{caddy, haproxy, micrometer};
 use prometheus_parse::{Scrape, Value};
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -16,12 +15,19 @@ pub(super) const SERIES_MAX: usize = 50_000;
 const VALUE_MAX: f64 = 1e14;
 /// The start of the process, as the libraries of Go and Java name it.
 pub(super) const PROCESS_START: &str = "process_start_time_seconds";
+pub(super) const HAPROXY_START: &str = "haproxy_process_start_time_seconds";
 
 /// The labels that are kept. The others only tell series apart.
 const LABELS: [&str; 9] = ["code", "handler", "le", "method", "path", "proxy", "server", "status", "uri"];
-const COUNTERS: [&[&str]; 3] = [haproxy::COUNTERS, caddy::COUNTERS, micrometer::COUNTERS];
-const GAUGES: [&[&str]; 4] = [haproxy::GAUGES, caddy::GAUGES, micrometer::GAUGES, &[PROCESS_START]];
-const PREFIXES: [&str; 3] = [haproxy::PREFIX, caddy::PREFIX, micrometer::PREFIX];
+
+/// The metrics that the reader of one format needs.
+#[derive(Debug)]
+pub(super) struct WantedMetrics {
+    /// Shows the program even if it has none of these metrics.
+    pub(super) prefix: &'static str,
+    pub(super) counters: &'static [&'static str],
+    pub(super) gauges: &'static [&'static str],
+}
 
 #[derive(Debug, Default)]
 pub(super) struct MetricsScrape {
@@ -45,8 +51,9 @@ pub(super) struct ScrapedSeries {
     labels: Vec<(&'static str, String)>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct ScrapeParser {
+    wanted: &'static [WantedMetrics],
     scrape: MetricsScrape,
     /// The start of a line whose end has not arrived.
     line: Vec<u8>,
@@ -79,7 +86,7 @@ impl ScrapedSeries {
         whole(self.growth)
     }
 
-    fn parse(name: &'static str, line: &[u8]) -> Option<Self> {
+    fn parse(name: &'static str, is_counter: bool, line: &[u8]) -> Option<Self> {
         // Without the comment that gives its type, each line is a sample of its own, also in a histogram.
         let line = String::from_utf8(line.to_vec()).ok()?;
         let sample = Scrape::parse(once(Ok(line))).ok()?.samples.pop()?;
@@ -92,18 +99,15 @@ impl ScrapedSeries {
         (name, sample.labels.to_string()).hash(&mut hasher);
         let labels =
             LABELS.into_iter().filter_map(|label| Some((label, sample.labels.get(label)?.to_owned())));
-        Some(Self {
-            name,
-            id: hasher.finish(),
-            is_counter: find(&COUNTERS, name.as_bytes()).is_some(),
-            value,
-            growth: 0.0,
-            labels: labels.collect(),
-        })
+        Some(Self { name, id: hasher.finish(), is_counter, value, growth: 0.0, labels: labels.collect() })
     }
 }
 
 impl ScrapeParser {
+    pub(super) fn new(wanted: &'static [WantedMetrics]) -> Self {
+        Self { wanted, scrape: MetricsScrape::default(), line: Vec::new(), bytes: 0 }
+    }
+
     /// Takes the next part of the body. Fails if the scrape is too large.
     pub(super) fn push(&mut self, chunk: &[u8]) -> Result<(), String> {
         self.bytes += chunk.len();
@@ -133,18 +137,21 @@ impl ScrapeParser {
     fn end_line(&mut self) {
         let line = take(&mut self.line);
         let name = line.split(|byte| matches!(byte, b'{' | b' ' | b'\t')).next().unwrap_or_default();
-        self.scrape.prefixes.extend(PREFIXES.into_iter().find(|prefix| name.starts_with(prefix.as_bytes())));
+        let mut prefixes = self.wanted.iter().map(|wanted| wanted.prefix);
+        self.scrape.prefixes.extend(prefixes.find(|prefix| name.starts_with(prefix.as_bytes())));
 
-        let Some(name) = find(&COUNTERS, name).or_else(|| find(&GAUGES, name)) else { return };
-        match ScrapedSeries::parse(name, &line) {
+        let is_this = |known: &&str| known.as_bytes() == name;
+        let counter = self.wanted.iter().flat_map(|wanted| wanted.counters).copied().find(is_this);
+        let gauges = self.wanted.iter().flat_map(|wanted| wanted.gauges).copied();
+        let Some(name) = counter.or_else(|| gauges.chain([PROCESS_START, HAPROXY_START]).find(is_this))
+        else {
+            return;
+        };
+        match ScrapedSeries::parse(name, counter.is_some(), &line) {
             Some(series) if line.len() <= LINE_BYTES_MAX => self.scrape.series.push(series),
             _ => self.scrape.unreadable += 1,
         }
     }
-}
-
-fn find(tables: &[&[&'static str]], name: &[u8]) -> Option<&'static str> {
-    tables.iter().copied().flatten().copied().find(|known| known.as_bytes() == name)
 }
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "values are within `VALUE_MAX`")]

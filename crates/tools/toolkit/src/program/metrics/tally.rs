@@ -1,19 +1,22 @@
 //! Turns one scrape after the other into readings of work. It does no I/O.
 
 use super::caddy::{self, CaddyServers};
+use super::context::ScrapeContext;
 use super::growth::{CounterMemory, ScrapeContinuity};
 use super::haproxy::{self, HaproxyBackends};
 use super::micrometer::{self, MicrometerRequests};
 use super::own_requests::{CountsByClass, OwnRequests, ProbeCursor, ProbeEcho, SUCCESS};
-use super::scrape::MetricsScrape;
+use super::scrape::{MetricsScrape, WantedMetrics};
 use crate::process::OwnProbes;
 use crate::program::reading::WorkReading;
 use reqwest::Url;
 use tokio::time::Instant;
 
+pub(super) const WANTED: &[WantedMetrics] = &[haproxy::WANTED, caddy::WANTED, micrometer::WANTED];
+
 #[derive(Debug, Default)]
 pub(super) struct MetricsTally {
-    format: Option<MetricsFormat>,
+    format: Option<ScrapedFormat>,
     counters: CounterMemory,
     probe_cursor: ProbeCursor,
     probe_echo: ProbeEcho,
@@ -21,25 +24,8 @@ pub(super) struct MetricsTally {
     scrapes: OwnRequests,
 }
 
-/// What a format needs to interpret a scrape.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct ScrapeContext<'a> {
-    pub(super) scrape: &'a MetricsScrape,
-    pub(super) continuity: ScrapeContinuity,
-    pub(super) metrics_url: &'a Url,
-    pub(super) health_url: Option<&'a Url>,
-    pub(super) now: Instant,
-}
-
-/// Whether the successes of the agent's own requests may be among the results of a format.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct IncludedRequests {
-    pub(super) scrapes: bool,
-    pub(super) probes: bool,
-}
-
 #[derive(Debug)]
-enum MetricsFormat {
+enum ScrapedFormat {
     Haproxy(HaproxyBackends),
     Caddy(CaddyServers),
     Micrometer(MicrometerRequests),
@@ -57,7 +43,7 @@ impl MetricsTally {
         let format = match &mut self.format {
             Some(format) if format.is_in(&scrape) => format,
             other => {
-                let format = MetricsFormat::recognise(&scrape)?;
+                let format = ScrapedFormat::recognise(&scrape)?;
                 self.counters = CounterMemory::default();
                 other.insert(format)
             }
@@ -72,9 +58,9 @@ impl MetricsTally {
             ..WorkReading::default()
         };
         let included = match format {
-            MetricsFormat::Haproxy(backends) => backends.read(context, &mut reading),
-            MetricsFormat::Caddy(servers) => servers.read(context, &mut reading),
-            MetricsFormat::Micrometer(requests) => requests.read(context, &mut reading),
+            ScrapedFormat::Haproxy(backends) => backends.read(context, &mut reading),
+            ScrapedFormat::Caddy(servers) => servers.read(context, &mut reading),
+            ScrapedFormat::Micrometer(requests) => requests.read(context, &mut reading),
         };
 
         // A scrape is counted when it ends, so each one has its predecessor among the results.
@@ -99,15 +85,7 @@ impl MetricsTally {
     }
 }
 
-impl ScrapeContext<'_> {
-    /// For a format that has left out everything on the port of the metrics, or else nothing.
-    pub(super) fn included(&self, is_port_left_out: bool) -> IncludedRequests {
-        let shares_port = self.health_url.is_some_and(|url| url.origin() == self.metrics_url.origin());
-        IncludedRequests { scrapes: !is_port_left_out, probes: !(is_port_left_out && shares_port) }
-    }
-}
-
-impl MetricsFormat {
+impl ScrapedFormat {
     fn recognise(scrape: &MetricsScrape) -> Result<Self, String> {
         if scrape.has(haproxy::FRONTEND_RESPONSES) {
             return Ok(Self::Haproxy(HaproxyBackends::default()));

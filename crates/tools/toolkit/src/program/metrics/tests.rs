@@ -80,7 +80,7 @@ impl Program {
     /// The reading in words, or the failure.
     fn read(&mut self, text: &str) -> String {
         self.now += Duration::from_secs(1);
-        let mut parser = ScrapeParser::default();
+        let mut parser = ScrapeParser::new(WANTED);
         let pushed = text.as_bytes().chunks(100).try_for_each(|chunk| parser.push(chunk));
         let reading = pushed
             .and_then(|()| self.tally.advance(parser.finish(), &self.url, Some(&self.probes), self.now));
@@ -279,7 +279,7 @@ fn bad_input_is_counted_or_named() {
     assert!(read("caddy_admin_http_requests_total 1").contains("lacks the global option `metrics`"));
     assert!(read("haproxy_process_jobs 8").contains("no frontend with `mode http`"));
     assert!(read(&format!("{count} 1\n").repeat(SERIES_MAX + 1)).contains("more than 50000 series"));
-    let too_large = ScrapeParser::default().push(&vec![b'a'; 33 << 20]);
+    let too_large = ScrapeParser::new(WANTED).push(&vec![b'a'; 33 << 20]);
     assert_eq!(too_large, Err("the metrics are larger than 32 MiB".to_owned()));
 }
 
