@@ -74,6 +74,24 @@ async fn nginx_keeps_its_tree_unless_it_takes_the_new_one() {
 }
 
 #[tokio::test]
+async fn an_application_that_writes_its_pid_file_late_is_still_reloaded() {
+    let mut machine = Machine::new(
+        "[instance]\nhealth = ['test', '-s', 'pid']
+        [[file]]\nkey = 'app'\npath = 'app.json'\nreload = { signal = 'HUP', pid_file = 'pid' }",
+    )
+    .await;
+    Operator::of(&machine.shell).await.set("app", json!(1)).await;
+
+    // It has read its config before the agent writes the new one.
+    let script = format!("trap 'cat app.json > loaded' HUP; echo $$ > late; {IDLE}");
+    let _application = Supervisor::start(&machine.shell, &script);
+    machine.start();
+    wrote(&machine.shell, "log", "the reload is unconfirmed").await;
+    machine.shell.write("pid", id_in(&machine.shell, "late").await.to_string());
+    machine.has("loaded", "1\n").await;
+}
+
+#[tokio::test]
 async fn a_healthy_application_needs_its_pid_file_but_no_new_worker() {
     let mut machine = Machine::new(
         "[instance]\nhealth = ['true']

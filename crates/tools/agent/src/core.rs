@@ -223,6 +223,7 @@ impl RunningAgent {
                 verdicts: replica.clone(),
                 folder: folder.clone(),
                 written: BTreeSet::new(),
+                in_place_failure: None,
                 stores_secrets,
             };
             self.tasks.spawn(keeper.run());

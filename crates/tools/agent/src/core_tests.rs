@@ -267,6 +267,38 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     core.close().await;
 }
 
+#[tokio::test(start_paused = true)]
+async fn content_that_fails_in_place_is_seldom_tried_again() {
+    let home = tempfile::tempdir().expect("a folder");
+    let folder = Arc::new(StateFolder::open(&home.path().join("state")).expect("it is new"));
+    let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
+    let commands = Arc::new(Commands::default());
+    let processes: Arc<dyn Processes> = commands.clone();
+    let mut in_place = Arc::into_inner(target(home.path(), "web.json", &["check"])).expect("one owner");
+    in_place.checks_in_place = true;
+    let plan = AgentPlan { targets: vec![Arc::new(in_place)], ..plan(home.path()) };
+    let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: Arc::default() });
+    let core = RunningAgent::start(&plan, &folder, &processes, upstream).expect("it starts");
+    let after = async |time: Duration| {
+        sleep(time).await;
+        let text = fs::read_to_string(home.path().join("web.json")).expect("the file exists");
+        (text.trim().to_owned(), commands.checks.swap(0, Ordering::Relaxed))
+    };
+    assert_eq!(after(RECOVERY).await, ("1".to_owned(), 1));
+
+    commands.fail.store(true, Ordering::Relaxed);
+    cluster.send_modify(|cluster| cluster.revision = 2);
+    assert_eq!(after(RECOVERY).await, ("1".to_owned(), 1));
+    cluster.send_modify(|cluster| cluster.revision = 3);
+    assert_eq!(after(RECOVERY).await, ("1".to_owned(), 1), "another change is tried at once");
+    core.refresh();
+    assert_eq!(after(RECOVERY).await, ("1".to_owned(), 1), "so is the same one on HUP");
+
+    commands.fail.store(false, Ordering::Relaxed);
+    assert_eq!(after(RECOVERY * 4).await, ("3".to_owned(), 1));
+    core.close().await;
+}
+
 /// Checks that take 3 s, and reloads that record the two files of the application.
 struct Application {
     folder: PathBuf,

@@ -42,7 +42,7 @@ impl NewFile {
         fill(openat(&new.folder, name, flags, Mode::RUSR | Mode::WUSR)?.into(), content, attributes)?;
 
         if needs_neighbours {
-            let (folder, inner) = surround(&new.folder, path, content)?;
+            let (folder, inner) = surround(&new.folder, path)?;
             new.folder = folder;
             new.path = new.hidden.join(inner).join(name);
         }

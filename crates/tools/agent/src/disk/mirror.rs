@@ -24,10 +24,11 @@ pub fn create_folder(parent: impl AsFd, name: &Path) -> io::Result<OwnedFd> {
 
 /// Moves the new file of `target` from the top of its `hidden` folder among its neighbours. Returns the folder that then
 /// has the file, and the path of that folder in the hidden one.
-pub fn surround(hidden: &OwnedFd, target: &Path, content: &[u8]) -> io::Result<(OwnedFd, PathBuf)> {
+pub fn surround(hidden: &OwnedFd, target: &Path) -> io::Result<(OwnedFd, PathBuf)> {
     let name = target.file_name().unwrap_or_default();
     let real = fs::canonicalize(target.with_file_name("."))?;
-    let levels: Vec<&Path> = real.ancestors().take(1 + parents_needed(content)).collect();
+    // Every level is needed, because an included file may itself refer to any folder above.
+    let levels: Vec<&Path> = real.ancestors().collect();
     // From any level, the way leads up to the target's folder, and from there up to the real level.
     let way_out = PathBuf::from("../".repeat(levels.len() + 1));
 
@@ -49,13 +50,6 @@ pub fn surround(hidden: &OwnedFd, target: &Path, content: &[u8]) -> io::Result<(
     renameat(hidden, name, &folder, name)?;
     fchmod(hidden, Mode::from_raw_mode(0o711))?;
     Ok((folder, path))
-}
-
-/// How many folders above its own the content refers to. It is at least one, for the files that it includes.
-fn parents_needed(content: &[u8]) -> usize {
-    let text = String::from_utf8_lossy(content);
-    let steps = text.split(|letter| !matches!(letter, '.' | '/')).map(|way| way.matches("../").count());
-    steps.fold(1, usize::max)
 }
 
 fn link_entries(real: &Path, mirror: &OwnedFd, way_out: &Path, except: &OsStr, max: usize) -> io::Result<()> {

@@ -250,7 +250,7 @@ mod tests {
         for name in ["far", "etc/near", "etc/sd/b.json", "etc/sd/a.json"] {
             fs::write(path(name), name).expect("the file is writable");
         }
-        let content = PathContent::File(b"include ../../far".to_vec());
+        let content = PathContent::File(b"include b.json".to_vec());
         let staged = content.stage(&path("etc/sd/a.json"), attributes("0640"), true).expect("it is written");
         let names = || fs::read_dir(path("etc/sd")).expect("the folder").flatten().map(|entry| entry.path());
         assert_eq!(names().filter(|name| name.extension().is_some()).count(), 2, "`*.json` does not find it");
@@ -258,7 +258,7 @@ mod tests {
         let read =
             |name| fs::read_to_string(staged.path().expect("a path").with_file_name(name)).expect(name);
         let texts = ["a.json", "b.json", "../near", "../sd/b.json", "../../far"].map(read);
-        assert_eq!(texts, ["include ../../far", "etc/sd/b.json", "etc/near", "etc/sd/b.json", "far"]);
+        assert_eq!(texts, ["include b.json", "etc/sd/b.json", "etc/near", "etc/sd/b.json", "far"]);
 
         staged.replace().expect("it can be replaced");
         assert!(content.is_at(&path("etc/sd/a.json"), attributes("0640")));

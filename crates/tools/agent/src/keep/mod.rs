@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 /// Minimum delay before rejected content is retried. A retry can succeed, because a full disk or a broken template may
 /// have been fixed meanwhile.
@@ -50,6 +50,14 @@ pub struct Keeper {
     pub stores_secrets: bool,
     /// The change requests whose candidates are in the targets.
     pub written: BTreeSet<u64>,
+    pub in_place_failure: Option<InPlaceFailure>,
+}
+
+/// Configs that have failed with `check_in_place`. Each attempt shows them to the application, so attempts are rare.
+pub struct InPlaceFailure {
+    configs: Vec<Arc<ConfigsByKey>>,
+    blocking: BlockingTarget,
+    next_attempt: Instant,
 }
 
 /// A target, and what its keeper knows about its content.
@@ -67,6 +75,7 @@ pub struct KeptTarget {
 }
 
 /// The target that prevents an update.
+#[derive(Clone)]
 struct BlockingTarget {
     /// Its position in the keeper.
     at: usize,
@@ -105,6 +114,7 @@ impl Keeper {
                     Err(_) => return,
                 },
                 Ok(()) = self.refresh.changed() => {
+                    self.in_place_failure = None;
                     let mut differs = false;
                     for kept in &mut self.targets {
                         differs |= kept.inspection.differs(&kept.target).await;
@@ -226,16 +236,16 @@ impl Keeper {
             let was_accepted = kept.fallback.as_ref() == Some(configs) && !kept.target.has_template();
             due.push((at, kept.write(configs, !was_accepted)));
         }
+
+        self.in_place_failure
+            .take_if(|failure| failure.configs != *wanted || failure.next_attempt <= Instant::now());
+        if let Some(failure) = &self.in_place_failure {
+            return Err(failure.blocking.clone());
+        }
+
         let changed = match self.write(due).await {
             Ok(changed) => changed,
-            Err(WriteFailure { at, reason }) => {
-                if self.is_torn() {
-                    // If this fails too, the application is not reloaded until a later attempt succeeds.
-                    let _ = self.write_accepted().await;
-                }
-                let reason = format!("revision {}: {reason}", state.revision);
-                return Err(BlockingTarget { at, state: TargetState::Rejected, reason });
-            }
+            Err(failure) => return Err(self.reject(failure, state, wanted).await),
         };
         for (at, (kept, configs)) in self.targets.iter_mut().zip(wanted).enumerate() {
             if changed.contains(&at) && kept.is_made_from(configs) {
@@ -245,6 +255,30 @@ impl Keeper {
             kept.verified = true;
         }
         Ok(())
+    }
+
+    /// Handles a failed write of the `wanted` configs of `state`.
+    async fn reject(
+        &mut self,
+        WriteFailure { at, reason }: WriteFailure,
+        state: &ReplicaState,
+        wanted: &[Arc<ConfigsByKey>],
+    ) -> BlockingTarget {
+        if self.is_torn() {
+            // If this fails too, the application is not reloaded until a later attempt succeeds.
+            let _ = self.write_accepted().await;
+        }
+
+        let reason = format!("revision {}: {reason}", state.revision);
+        let blocking = BlockingTarget { at, state: TargetState::Rejected, reason };
+        // A new host has no content to protect, and must not wait if its check only lacked the network.
+        let target = &self.targets[at].target;
+        if target.checks_in_place && target.exists() && !self.is_torn() {
+            let next_attempt = Instant::now() + RETRY_MAX;
+            self.in_place_failure =
+                Some(InPlaceFailure { configs: wanted.to_vec(), blocking: blocking.clone(), next_attempt });
+        }
+        blocking
     }
 
     /// Writes the last accepted content of the targets that have one. Only a template is checked again.

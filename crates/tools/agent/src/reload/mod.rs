@@ -27,8 +27,6 @@ const RETRY_MAX: Duration = Duration::from_mins(1);
 const PID_FILE_PAUSE: Duration = Duration::from_secs(30);
 /// The pause between two looks at reloads that are awaited.
 const RELOAD_PAUSE: Duration = Duration::from_millis(100);
-/// The start of a process may be given as this much earlier than it was.
-const START_TOLERANCE: Duration = Duration::from_secs(1);
 
 /// The reloads of one application.
 #[derive(Debug)]
@@ -143,8 +141,10 @@ impl Reloader {
     /// started since. If none has, the reload is repeated, and fails if it finds no application again.
     pub fn confirm_start(&self) -> Option<bool> {
         let absent_at = self.progress().absent_at.take()?;
+        // A process that started just before may have read the old files, and only then written its PID file. The start
+        // may be given too early, which costs one reload.
         if let Some(NamedProcess::Present(_, Some(process))) = self.named_process()
-            && process.started + START_TOLERANCE >= absent_at
+            && process.started >= absent_at
         {
             return Some(true);
         }
