@@ -67,8 +67,18 @@ impl ConfigMapFallback {
         Ok(())
     }
 
-    /// The content to write, if the `ConfigMap` may have a candidate that does not run any longer.
-    pub fn due(&self, running: &BTreeSet<u64>) -> Option<&ConfigMapContent> {
+    /// The content to write, if the `ConfigMap` may have a candidate that does not run any longer. `wanted` could not be
+    /// written.
+    pub fn due(
+        &self,
+        running: &BTreeSet<u64>,
+        wanted: Option<&ConfigMapContent>,
+    ) -> Option<&ConfigMapContent> {
+        // The candidate has become stable, so a failed request is no reason to take it back.
+        if wanted.is_some_and(|wanted| Some(&wanted.digest) == self.candidate.as_ref()) {
+            return None;
+        }
+
         let is_recovered = self.written.is_empty();
         self.content.as_ref().filter(|_| is_recovered || !self.written.is_subset(running))
     }
@@ -87,5 +97,35 @@ impl ConfigMapFallback {
             self.candidate = None;
             self.folder.remove(&self.file);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn content(digest: &str) -> ConfigMapContent {
+        ConfigMapContent { data: Arc::default(), digest: digest.to_owned(), revision: String::new() }
+    }
+
+    #[test]
+    fn a_candidate_that_has_ended_is_taken_back_unless_it_has_become_stable() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let fallback = ConfigMapFallback {
+            folder: Arc::new(StateFolder::open(&folder.path().join("state")).expect("a state folder")),
+            file: String::new(),
+            content: Some(content("before")),
+            candidate: Some("candidate".to_owned()),
+            written: [1].into(),
+        };
+        let due = |wanted: Option<&str>| {
+            fallback
+                .due(&BTreeSet::new(), wanted.map(content).as_ref())
+                .map(|content| content.digest.as_str())
+        };
+
+        assert_eq!(due(None), Some("before"));
+        assert_eq!(due(Some("later")), Some("before"));
+        assert_eq!(due(Some("candidate")), None);
     }
 }

@@ -156,7 +156,7 @@ impl ConfigMapKeeper {
         if pass.is_current {
             update.holds_candidate = !update.candidates.is_empty();
             fallback.settle(&update.candidates);
-        } else if let Some(content) = fallback.due(&update.candidates) {
+        } else if let Some(content) = fallback.due(&update.candidates, update.content.as_ref()) {
             // Whatever is wrong with the newest configs, a candidate that has ended must not stay.
             let back = writer.pass(Some(content)).await;
             pass.is_written |= back.is_written;
