@@ -39,7 +39,7 @@ function GroupForecast({ forecast }: { forecast: Forecast }): ReactElement {
             A bake of <strong>{duration(enough_bake_seconds)}</strong> sees enough work.
           </>
         ) : (
-          'Work is counted by the middleware or the job timer of an SDK.'
+          'Work is counted by an SDK, or by the agent from an access log or metrics.'
         )}
       </p>
       <p>
