@@ -123,6 +123,10 @@ impl RuleSet {
         self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::SlowdownForgotten)
     }
 
+    pub(crate) fn lets_refusals_settle(self) -> bool {
+        self.is_since(AUTOMATIC_FORMAT_VERSION)
+    }
+
     pub(crate) fn keeps_pooled_past(self) -> bool {
         self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::PooledPastForgotten)
     }

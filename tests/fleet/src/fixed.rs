@@ -33,10 +33,13 @@ pub const RARE_WORK_SEEDS: &[u64] = &[
     506_911, // An instance spins that has only just got its traffic.
     509_018, // The median of the only stable instance jumps while the cohort is slow.
     509_973, // In the guard, all processes of one service exit cleanly and stay away.
+    700_813, // A hang of an older change outlasts the undo of a newer one.
 ];
 const ORDINARY_SEEDS: Range<u64> = 0..80;
 /// One for each case.
 const ROUTE_SEEDS: Range<u64> = FIRST_ROUTE_SEED..FIRST_ROUTE_SEED + RouteCase::COUNT;
+/// A single worker is recycled more often in a held stage than its processes are remembered.
+const RARE_ROUTE_SEED: u64 = FIRST_ROUTE_SEED + 700_015;
 
 const OUTCOMES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/outcomes.txt");
 const HEADER: &str = "\
@@ -46,7 +49,8 @@ const HEADER: &str = "\
 ";
 
 pub fn seeds() -> Vec<u64> {
-    ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS].concat()).chain(ROUTE_SEEDS).collect()
+    let fleets = ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS].concat());
+    fleets.chain(ROUTE_SEEDS).chain([RARE_ROUTE_SEED]).collect()
 }
 
 /// Prints the faults of these runs, and returns whether there is none. With `UPDATE=1`, first writes their outcomes.

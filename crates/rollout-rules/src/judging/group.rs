@@ -207,7 +207,12 @@ impl GroupMemory {
         let has_no_past =
             group.instances.iter().all(|instance| instance.history.first_seen() > rollout_began);
         if has_no_past && !moment.is_cohort_open() && is_recycled(group) {
-            self.baseline.churn = earlier_ends(group, moment.now);
+            // Only the last processes of an instance are remembered, so an old one that is often recycled looks new
+            // too. Its processes have all had the candidate, and must not replace what is known from before.
+            let ends = earlier_ends(group, moment.now);
+            if ends.observed_ms >= self.baseline.churn.observed_ms {
+                self.baseline.churn = ends;
+            }
         }
     }
 }

@@ -38,14 +38,18 @@ impl OtherChanges {
             change.revision > applied.revision
                 && (change.has_failed_guard || instance.has_tried(change.request.id.number))
         });
-        let last_stop = relevant.clone().max_by_key(|change| change.revision).map(|change| ChangeStop {
+        let newest = relevant.clone().max_by_key(|change| change.revision);
+        let last_stop = newest.map(|change| ChangeStop {
             revision: change.revision,
             recovered_at: moment.steady(change.at) + RECOVERY_TIME,
         });
 
         let report = instance.report();
-        let is_recovering =
-            last_stop.is_some_and(|stop| moment.now < stop.recovered_at || still_hangs(instance, stop));
+        // A hang that outlasts the undo of a guarded change may come from this one, whose guard had to yield.
+        let may_own_hang = newest.is_some_and(|change| change.has_failed_guard);
+        let is_recovering = last_stop.is_some_and(|stop| {
+            moment.now < stop.recovered_at || (!may_own_hang && still_hangs(instance, stop))
+        });
         let runs_other = is_left_to_newer_rollout(instance, instance.process(), moment)
             || relevant.any(|change| {
                 RecalledChange::of(change.request).is_some_and(|change| change.is_run_by(report))

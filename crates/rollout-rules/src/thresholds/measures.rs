@@ -64,6 +64,10 @@ pub(crate) const REPAIR_MARGIN: f64 = 0.2;
 /// the cohort.
 pub(crate) const SCANNED_SHARE_MIN: f64 = 0.2;
 
+/// The measure of 4xx responses stops holding a stage when it has not been worse for so long. At two requests a second,
+/// of which 70 % are refused, chance makes shorter breaks in one of twenty stages, and such a long one hardly ever.
+pub(crate) const REFUSALS_SETTLING_TIME: Duration = Duration::from_secs(10);
+
 /// The recent work that is compared. It grows where it has too few events.
 pub(crate) const WINDOW: Duration = Duration::from_secs(30);
 /// It grows up to this length. A service that has too few events even then is untested.

@@ -3,7 +3,7 @@
 use super::comparison::WorkComparison;
 use crate::observations::{RolloutMoment, WorkSample};
 use crate::survey::needs_stable_instances;
-use crate::thresholds::measures::{CONFIRMATION_TIME, UNBROKEN_HARM_TIME, WINDOW};
+use crate::thresholds::measures::{CONFIRMATION_TIME, REFUSALS_SETTLING_TIME, UNBROKEN_HARM_TIME, WINDOW};
 use crate::time::SteadyTime;
 use domain::{Measure, MeasurePoint, MeasureResult, MeasureVerdict, MetricValue};
 use std::time::Duration;
@@ -62,7 +62,7 @@ impl MeasureCourse {
         if is_worse {
             self.worse_since.get_or_insert(moment.now);
             self.last_worse = moment.now;
-        } else if !self.is_unsettled(verdict, moment) {
+        } else if !self.is_unsettled(verdict, moment) && !self.has_just_refused(verdict, moment) {
             self.worse_since = None;
         }
         self.has_events_for_abort = is_worse && comparison.may_abort();
@@ -89,6 +89,15 @@ impl MeasureCourse {
             && verdict == MeasureVerdict::Warning
             && moment.now.since(self.last_worse) <= WINDOW
             && moment.rules.lets_duration_settle()
+    }
+
+    /// Rule `settled_refusals`: with few requests, the share of 4xx responses dips below its limit by chance. One such
+    /// moment must not pass the stage. Nothing aborts meanwhile, because that needs a measure that is worse now.
+    fn has_just_refused(&self, verdict: MeasureVerdict, moment: &RolloutMoment<'_>) -> bool {
+        self.result.measure == Measure::ClientErrors
+            && verdict != MeasureVerdict::Ignored
+            && moment.now.since(self.last_worse) <= REFUSALS_SETTLING_TIME
+            && moment.rules.lets_refusals_settle()
     }
 
     /// Rule `confirmed_measure`: a measure that is worse at the end of the bake holds the stage, and aborts it 120

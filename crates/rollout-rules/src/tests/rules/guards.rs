@@ -53,7 +53,8 @@ fn stopped_change() {
         tried.named("web-1", DropsOtherCandidate).named("web-1", event)
     };
     let hung = web(1).all(Serves(NORMAL)).guard(600).all(RunsItAsStable).at(10).all(TakesOtherCandidate);
-    let hung = hung.all(Serves(FakeLoad { has_open_work: true, ..HUNG })).at(100).stop_other(None);
+    let stuck = FakeLoad { has_open_work: true, ..HUNG };
+    let hung = hung.all(Serves(stuck)).at(100).stop_other(None);
     let long = working().at(10).all(TakesOtherCandidate);
     let long = long.all(Serves(FakeLoad { has_open_work: true, ..FAILING })).at(50).stop_other(None);
     cases! {
@@ -70,6 +71,7 @@ fn stopped_change() {
         "an instance without that change fails": aborted(Recovers).named("web-2", Crashes).end() => Aborted("crashed", 20);
         "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 100);
         "work still hangs after an abort": hung.all(DropsOtherCandidate).end() => Passed(600);
+        "it still hangs after an undo": undo_at(yielding().all(Serves(stuck)), 50).end() => Aborted("hang", 271);
     }
 }
 

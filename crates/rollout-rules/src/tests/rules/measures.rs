@@ -129,6 +129,17 @@ fn settled_duration() {
 }
 
 #[test]
+fn settled_refusals() {
+    let lucky = |scenario: Scenario| scenario.at(100).cohort(1, Serves(FakeLoad { good: 4000, ..NORMAL }));
+    let refusing_again = |scenario| lucky(scenario).at(101).cohort(1, Serves(REFUSING));
+    cases! {
+        "the refusals end": lucky(changed(NORMAL, REFUSING)).end() => Passed(111);
+        "they pause for a moment": refusing_again(changed(NORMAL, REFUSING)).end() => Aborted("client_errors", 180);
+        "before format version 6": refusing_again(changed(NORMAL, REFUSING).before_format_6()).end() => Passed(101);
+    }
+}
+
+#[test]
 fn measured_window() {
     let pool = || web(1).with(1, "mail").timeout(600).percent(100).named("web", Serves(NORMAL));
     let rare_hang = FakeLoad { good: 0, unfinished: 1, ..one_in(15) };
