@@ -76,7 +76,16 @@ impl EditFormat {
     pub fn parse(&self, text: &str, old: &Document) -> Result<Document> {
         match self {
             Self::Json => document::parse(text, Syntax::Json, "the document"),
-            Self::Yaml => document::parse(text, Syntax::Yaml, "the document"),
+            Self::Yaml => {
+                let new = document::parse(text, Syntax::Yaml, "the document")?;
+                if text_of(old).is_some() && text_of(&new).is_some() && has_bare_lines(text) {
+                    return Err(Failure::usage(
+                        "this string of one line is edited as YAML, which would join your lines and drop their comments; \
+                         to keep them, put `|` on the first line and indent the others",
+                    ));
+                }
+                Ok(new)
+            }
             Self::Text { .. } if text.is_empty() => {
                 Err(Failure::usage("the text is empty; to store that, use `guardian set KEY --string ''`"))
             }
@@ -91,6 +100,13 @@ impl EditFormat {
             },
         }
     }
+}
+
+/// Whether the YAML of a string has several lines, but neither quotes nor the mark of a block.
+fn has_bare_lines(text: &str) -> bool {
+    let is_content = |line: &&str| !line.is_empty() && !line.starts_with('#') && *line != "---";
+    let mut lines = text.lines().map(str::trim).filter(is_content);
+    lines.next().is_some_and(|first| !first.starts_with(['|', '>', '"', '\''])) && lines.next().is_some()
 }
 
 /// The string of a file that is nothing but one JSON string, or one block of YAML. Scripts write these, because earlier
@@ -118,6 +134,15 @@ mod tests {
             EditFormat::Text { extension: "conf".to_owned() }
         );
         assert_eq!(EditFormat::of("colour", &string("blue")), EditFormat::Yaml);
+    }
+
+    #[test]
+    fn lines_that_are_added_to_a_string_of_one_line_are_not_joined() {
+        let saved =
+            |text| EditFormat::Yaml.parse(text, &string("deny a;")).ok().and_then(|new| text_of(&new));
+        assert_eq!(saved("deny a;\ndeny b; # why\n"), None);
+        assert_eq!(saved("|\n  deny a;\n  deny b; # why\n").as_deref(), Some("deny a;\ndeny b; # why\n"));
+        assert_eq!(saved("# why\ndeny b;\n").as_deref(), Some("deny b;"));
     }
 
     #[test]
