@@ -70,7 +70,10 @@ impl WorkSource {
                 })
             }
         };
-        format!("{self}: {}", found.unwrap_or_else(|cause| format!("found no format: {cause}")))
+        match found {
+            Ok(found) => format!("{self}: {found}"),
+            Err(cause) => format!("warning: {self}: found no format: {cause}"),
+        }
     }
 
     pub(super) fn is_log(&self) -> bool {

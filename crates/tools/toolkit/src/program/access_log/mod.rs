@@ -55,7 +55,7 @@ impl AccessLogReader {
     }
 }
 
-/// Says which format the last lines of a log have.
+/// Says which format the last lines of a log have, and fails if they have none.
 pub(super) fn describe(path: &Path) -> io::Result<String> {
     let mut format = None;
     let mut lines = 0;
@@ -72,12 +72,12 @@ pub(super) fn describe(path: &Path) -> io::Result<String> {
         format = found.or(format);
     })?;
 
-    Ok(match format {
-        None if path.metadata()?.len() == 0 => "found no format, because it is empty".to_owned(),
-        None => "found no known format; expected the common or the combined format, or JSON lines".to_owned(),
-        Some(format) if unreadable == 0 => format!("found {format}"),
-        Some(format) => format!("found {format}, but cannot read {unreadable} of its last {lines} lines"),
-    })
+    match format {
+        None if path.metadata()?.len() == 0 => Err(io::Error::other("it is empty")),
+        None => Err(io::Error::other("expected the common or the combined format, or JSON lines")),
+        Some(format) if unreadable == 0 => Ok(format!("found {format}")),
+        Some(format) => Ok(format!("found {format}, but cannot read {unreadable} of its last {lines} lines")),
+    }
 }
 
 fn is_own_probe(line: &LogLine<'_>, probe: Option<&Url>) -> bool {

@@ -97,15 +97,16 @@ fn the_format_is_that_of_the_end_and_no_line_is_quoted() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let described = |text: &str| {
         fs::write(file.path(), text).expect("the file is writable");
-        describe(file.path()).expect("the file is readable")
+        describe(file.path()).unwrap_or_else(|error| format!("no format: {error}"))
     };
     let common = include_str!("samples/nginx-common.txt");
-    assert_eq!(described(""), "found no format, because it is empty");
+    assert_eq!(described(""), "no format: it is empty");
     assert_eq!(
         described(&format!("{common}secret\n")),
         "found the common format without durations, but cannot read 1 of its last 6 lines"
     );
     assert!(
-        described(&(common.to_owned() + &"secret\n".repeat(40_000))).starts_with("found no known format;")
+        described(&(common.to_owned() + &"secret\n".repeat(40_000)))
+            .starts_with("no format: expected the common")
     );
 }
