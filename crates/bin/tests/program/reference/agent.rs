@@ -128,6 +128,9 @@ fn metrics() -> String {
                 help = Some(*text);
                 continue;
             }
+            [name, labels @ ..] if statement.contains("gauge(") && statement.contains(", help,") => {
+                (format!("{prefix}{name}"), "gauge", help.take().expect("`help` precedes its use"), labels)
+            }
             [name, text, labels @ ..] if statement.contains("gauge(") => {
                 (format!("{prefix}{name}"), "gauge", *text, labels)
             }
