@@ -10,6 +10,8 @@ from rig.proxy_fleet import ProxyFleet
 from rig.service import NEW, OLD, Service
 from rig.small_fleet import Verdict
 
+IMPATIENCE_S = 10
+
 
 async def started(service: Service) -> ProxyFleet:
     fleet = ProxyFleet(service)
@@ -63,7 +65,10 @@ async def redirect_loop(service: Service) -> str:
 
 
 async def hang(service: Service) -> str:
+    """The callers give up long before the proxy does, so it never answers with an error."""
     fleet = await started(service)
+    for host in fleet.hosts:
+        host.patience_s = IMPATIENCE_S
     verdict = await fleet.change(replace(fleet.site, upstream_port=await fleet.listen(delay_s=None)))
     has_seen(fleet, NO_RESPONSE)
     return await is_stopped(fleet, verdict)

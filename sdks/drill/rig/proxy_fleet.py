@@ -10,8 +10,7 @@ from dataclasses import dataclass, replace
 from harness.checks import Failure
 from harness.driver import isolated_variables
 
-from .calls import PATIENCE_S
-from .connections import ConnectionPool, Response
+from .connections import PATIENCE_S, ConnectionPool, Response
 from .processes import is_listening, reserved_port, running, until
 from .proxies import Place, Proxy, Site, lines
 from .service import NEW, OLD, STARTS, Service
@@ -40,6 +39,7 @@ class Host:
         self.name = place.folder.name
         self.log = place.folder / "proxy.log"
         self.visits: list[Visit] = []
+        self.patience_s: float = PATIENCE_S
         # Caddy would otherwise keep its state in the user's folders.
         folders = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME"), str(place.folder))
         self.variables = isolated_variables(place.folder) | variables | folders | {
@@ -58,7 +58,7 @@ class Host:
 
     async def visit(self, path: str) -> None:
         """Uses a new connection, because an old one may still belong to the process from before a reload."""
-        with contextlib.closing(ConnectionPool(self.place.port, PATIENCE_S)) as pool:
+        with contextlib.closing(ConnectionPool(self.place.port, self.patience_s)) as pool:
             visit = Visit(path, await pool.send(f"GET {path}"))
 
         previous = next((it for it in reversed(self.visits) if it.path == path), None)
