@@ -162,7 +162,7 @@ test('harm after a change is undone, and a held-back config gets no blame', asyn
     environment: 'prod',
     message: 'The service web fails.',
     created_at: new Date().toISOString(),
-    harm: { changes, changes_total: 1, change_requests: [{ id: 7, action: 'abort' }] },
+    harm: { symptoms: ['error_rate'], changes, changes_total: 1, change_requests: [{ id: 7, action: 'abort' }] },
   };
   await page.route(`**${root}/alerts?state=open*`, (route) => route.fulfill({ json: { items: [alert] } }));
   await openAs(page, demo, ADMIN, root);

@@ -5,7 +5,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The optional lists and maps of requests that mean the same whether they are empty or absent.
-const EMPTY_MEANS_ABSENT: [(&str, &str); 14] = [
+const EMPTY_MEANS_ABSENT: [(&str, &str); 15] = [
     ("Bindings", "keys prefixes"),
     ("ConfigPut", "secrets unseal"),
     (
@@ -21,6 +21,7 @@ const EMPTY_MEANS_ABSENT: [(&str, &str); 14] = [
     ("PolicyPut", "freezes"),
     ("Promotion", "exclude keep keys"),
     ("RolloutPlan", "checks"),
+    ("Routes", "items unknown"),
     ("Stage", "environments selector"),
     ("TransactionOperation", "secrets unseal"),
 ];
