@@ -87,7 +87,10 @@ async fn a_backup_becomes_the_state_of_a_new_cluster() {
         panic!("the name is free")
     };
     assert_eq!(next, revision.next());
-    assert!(has(new.node(2), "lost").await && has(new.node(1), "lost").await);
+    // Even the node that took the write may not have applied it yet. A read waits for that.
+    for n in 0..3 {
+        assert!(has(new.node(n), "lost").await, "node {n}");
+    }
     let hash = |n: usize| new.node(n).state_hash().expect("reads");
     assert_eq!((hash(0), hash(1)), (hash(1), hash(2)));
     assert_eq!(new.node(0).verify_audit().expect("the chain has no break"), backup.origin().revision.0 + 2);
