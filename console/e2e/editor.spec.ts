@@ -88,6 +88,57 @@ test('the form edits nested objects, arrays, choices and references', async ({ p
   });
 });
 
+test('the form has controls for optional values, dates and new items', async ({ page, demo }) => {
+  // As Pydantic writes it.
+  const optional = (schema: object) => ({ anyOf: [schema, { type: 'null' }], default: null });
+  const time = { type: 'string', format: 'date-time' };
+  const host = { $ref: '#/$defs/Host' };
+  const fields = { name: { type: 'string' }, port: { type: 'integer', default: 5432 } };
+  const properties = {
+    kept: time,
+    moved: time,
+    ends: optional(time),
+    day: optional({ type: 'string', format: 'date' }),
+    limit: optional({ type: 'integer' }),
+    spare: optional(host),
+    hosts: { type: 'array', items: host },
+  };
+  const schema = { properties, $defs: { Host: { type: 'object', properties: fields, required: ['name'] } } };
+  const kept = '2027-01-01t00:00:00.123456789-00:00';
+  const content = { kept, moved: '2027-01-31T23:59:59.999999+05:30', limit: 5, spare: null, hosts: [] };
+  const config = '/projects/optional/environments/default/configs/sale';
+  await demo.api('POST', '/projects', { name: 'optional' });
+  await demo.api('POST', '/projects/optional/schemas', { name: 'sale', schema });
+  await demo.api('PUT', `${config}?overwrite=true`, { content, schema: { name: 'sale' } });
+  await openAs(page, demo, 'admin@localhost', '/projects/optional/edit?env=default&key=sale');
+
+  await field(page, 'Pick the time of /moved, in UTC+05:30').fill('2027-02-28T23:59');
+  await button(page, 'Set /ends').click();
+  await expect(field(page, 'ends')).toHaveAccessibleDescription(/^The schema refuses .* date-time/);
+  await field(page, 'ends').fill('2027-03-01 10:00');
+  await expect(field(page, 'ends')).toHaveAccessibleDescription(/^Will be saved as 2027-03-01T10:00:00Z\./);
+  await button(page, 'Set /day').click();
+  await field(page, 'Pick the date of /day').fill('2027-03-02');
+  await button(page, 'Set to null: /limit').click();
+  await expect(button(page, 'Set /limit')).toBeFocused();
+  await button(page, 'Set /spare').click();
+  await field(page, 'name').fill('b');
+  await button(page, 'Add an item to /hosts').click();
+  await field(page.getByRole('group', { name: 'Item 1' }), 'name').fill('a');
+  await expectAccessible(page);
+  await button(page, 'Review').click();
+  await confirm(page, 'Save to default', 'Plan the sale');
+  expect((await demo.api('GET', config)).content).toEqual({
+    kept,
+    moved: '2027-02-28T23:59:59.999999+05:30',
+    ends: '2027-03-01T10:00:00Z',
+    day: '2027-03-02',
+    limit: null,
+    spare: { name: 'b', port: 5432 },
+    hosts: [{ name: 'a', port: 5432 }],
+  });
+});
+
 test('a promotion has its conflicts resolved in place', async ({ page, demo }) => {
   await demo.put('base/queue.limits', { content: { size: 1, workers: 1 } });
   await demo.put('staging/queue.limits', { content: { size: 2, workers: 2 }, mode: 'merge' });

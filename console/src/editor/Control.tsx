@@ -2,11 +2,14 @@
 import type { AriaAttributes, ReactElement } from 'react';
 import type { Shape } from '../json/shape';
 import { NUMBER, compact } from '../json/text';
+import { DateControl, DateTimeControl } from './DateControl';
 import { KIND_NAMES, detected, type Entry, type Kind } from './entry';
 import { TextBox } from './TextBox';
 
 interface Props extends AriaAttributes {
   id: string;
+  /** What the value is called. */
+  name: string;
   entry: Entry;
   shape: Shape;
   onEntry: (entry: Entry) => void;
@@ -18,7 +21,7 @@ function worded(choice: string): string {
   return text && detected(text) === 'string' && !NUMBER.test(text) ? text : choice;
 }
 
-export function Control({ entry, shape, onEntry, ...rest }: Props): ReactElement {
+export function Control({ name, entry, shape, onEntry, ...rest }: Props): ReactElement {
   const { kind, typed } = entry;
   const onValue = (value: string): void => onEntry({ kind, typed: value });
   if (kind === 'boolean' || shape.choices) {
@@ -35,6 +38,11 @@ export function Control({ entry, shape, onEntry, ...rest }: Props): ReactElement
         ))}
       </select>
     );
+  }
+  if (kind === 'string' && shape.type === 'string') {
+    const dated = { ...rest, name, entry, onEntry };
+    if (shape.format === 'date') return <DateControl {...dated} />;
+    if (shape.format === 'date-time') return <DateTimeControl {...dated} />;
   }
   if (kind === 'null') return <input {...rest} readOnly value="null" />;
   return (

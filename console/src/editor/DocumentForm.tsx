@@ -1,14 +1,16 @@
 // A form for the effective document, from its schema and its values. Each field replaces its range of the text.
 import { useEffect, useRef, useState, type ReactElement } from 'react';
 import type { Schemas } from '../api/request';
+import { initial } from '../json/initial';
 import { overlay } from '../json/merge';
 import { isSealed } from '../json/secret';
-import { initial, type Shape } from '../json/shape';
-import { nearest, parse, pointerOf, textAt } from '../json/text';
+import type { Shape } from '../json/shape';
+import { nearest, nodeAt, parse, pointerOf, textAt } from '../json/text';
 import { Button } from '../ui/controls';
 import { kindOf } from './entry';
 import { enter, put, reset, unfinished, type Fields } from './fields';
-import type { FormState } from './form';
+import { isInArray, type FormState } from './form';
+import { reasonsOf } from './reasons';
 import { Children, ValueField } from './ValueField';
 
 interface Props {
@@ -62,11 +64,14 @@ export function DocumentForm(props: Props): ReactElement {
   const { text, merged } = fields;
   const shown = merged ? overlay(merged.base, text) : text;
   const { tree } = parse(shown);
+  const baseTree = merged && parse(merged.base ?? '').tree;
   const [added, setAdded] = useState<{ pointer: string }>();
   useEffect(() => {
     const all = element.current?.querySelectorAll<HTMLElement>('[data-pointer]') ?? [];
     const field = [...all].find(({ dataset }) => dataset.pointer === (added?.pointer ?? focus));
-    const control = field?.querySelector<HTMLElement>('input, select:not(.kind), textarea, .new-field button');
+    const control = field?.querySelector<HTMLElement>(
+      'input, select:not(.kind), textarea, .new-field button, :scope > .line .unset button',
+    );
     control?.focus();
     if (control instanceof HTMLInputElement || (control instanceof HTMLTextAreaElement && control.rows === 1))
       control.select();
@@ -76,14 +81,21 @@ export function DocumentForm(props: Props): ReactElement {
     text: shown,
     saved,
     layerTree: merged && parse(text).tree,
-    errorsOf: (node) =>
-      violations.filter(({ pointer }) => tree && nearest(tree, pointer) === node).map(({ message }) => message),
+    errorsOf: (node, own) => {
+      const here = violations.filter(({ pointer }) => tree && nearest(tree, pointer) === node);
+      return reasonsOf(here, own, node.children !== undefined);
+    },
     isSecret: (path, own) => own.isSecret ?? secrets.includes(pointerOf(path)),
+    allowsNull: (path) => !merged || isInArray(path) || nodeAt(baseTree, path)?.type === 'null',
     change: onChange,
     create: (before, path, own, kind) => {
-      const value = initial(own.type || kind === 'auto' ? own : { ...own, type: kind });
+      const value = initial(kindOf(own) || kind === 'auto' ? own : { ...own, type: kind }, !merged || isInArray(path));
       const isOpen = kind === 'auto' && value === '""' && !kindOf(own) && !form.isSecret(path, own);
       onChange(isOpen ? enter(before, path, { kind, typed: '' }) : put(before, path, value));
+      setAdded({ pointer: pointerOf(path) });
+    },
+    clear: (path) => {
+      onChange(put(fields, path, 'null'));
       setAdded({ pointer: pointerOf(path) });
     },
     seal: (before, path, value) => {

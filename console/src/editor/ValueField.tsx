@@ -2,14 +2,14 @@
 import type { Node } from 'jsonc-parser';
 import { useId, type ReactElement } from 'react';
 import { isSealed } from '../json/secret';
-import { shapeAt } from '../json/shape';
+import { shapeAt, type Shape } from '../json/shape';
 import { compact, jsonFields, nodeAt, pointerOf, textAt, textOf, type Path } from '../json/text';
 import { SecretInput, secretEntry } from '../secrets/SecretInput';
 import { Badge, Button } from '../ui/controls';
 import { valueName } from '../ui/format';
 import { Control, KindSelect } from './Control';
 import { entryOf, kindOf, type Entry, type Kind } from './entry';
-import { enter, remove, reset } from './fields';
+import { NO_NULL, enter, remove, reset } from './fields';
 import { isInArray, type FieldProps } from './form';
 import { NewField } from './NewField';
 
@@ -64,12 +64,20 @@ function nameOf(path: Path): string {
   return /^\S+( \S+)*$/.test(last) ? last : JSON.stringify(last);
 }
 
-function hintOf({ shape, node, isRequired }: FieldProps, isSecret: boolean): string {
-  const range = [shape.minimum && `at least ${shape.minimum}`, shape.maximum && `at most ${shape.maximum}`]
-    .filter(Boolean)
+/** Pydantic gives each field a title that only repeats its name. */
+function descriptionOf(path: Path, { description }: Shape): string | undefined {
+  return description?.toLowerCase() === nameOf(path).replaceAll('_', ' ').toLowerCase() ? undefined : description;
+}
+
+function hintOf({ path, shape, node, isRequired }: FieldProps, isSecret: boolean): string {
+  const { minimum, above, maximum, below } = shape;
+  const range = Object.entries({ 'at least': minimum, 'more than': above, 'at most': maximum, 'less than': below })
+    // Zod gives every integer the limits of JavaScript.
+    .filter(([, limit]) => limit && Math.abs(Number(limit)) !== Number.MAX_SAFE_INTEGER)
+    .map((words) => words.join(' '))
     .join(', ');
   const limits = range && `${range.charAt(0).toUpperCase()}${range.slice(1)}.`;
-  return [!node && isRequired && 'Required.', isSecret && 'Secret.', shape.description, limits]
+  return [!node && isRequired && 'Required.', isSecret && 'Secret.', descriptionOf(path, shape), limits]
     .filter(Boolean)
     .join(' ');
 }
@@ -80,12 +88,13 @@ interface ActionProps extends FieldProps {
   isSecret: boolean;
 }
 
-function Actions({ form, path, node, isRequired, isContainer, isSecret }: ActionProps): ReactElement {
+function Actions({ form, path, shape, node, isRequired, isContainer, isSecret }: ActionProps): ReactElement {
   const { fields } = form;
   const pointer = pointerOf(path);
   const isLayered = form.layerTree && path.length > 0 && !isInArray(path);
   const isOwn = isLayered && nodeAt(form.layerTree, path) !== undefined;
-  const isSealable = node.type !== 'object' && !isSecret && !isInArray(path) && (isOwn || !isLayered);
+  const isNull = node.type === 'null' && shape.isNullable;
+  const isSealable = node.type !== 'object' && !isNull && !isSecret && !isInArray(path) && (isOwn || !isLayered);
   const hasFault = Object.entries(fields.entries).some(
     ([at, { fault }]) => fault && `${at}/`.startsWith(`${pointer}/`),
   );
@@ -119,6 +128,35 @@ function Actions({ form, path, node, isRequired, isContainer, isSecret }: Action
   );
 }
 
+/** A value that is missing or null, with the button that gives it its first value. */
+function Unset({ form, path, shape, node }: FieldProps): ReactElement {
+  return (
+    <div className="row unset">
+      <Button
+        icon="plus"
+        aria-label={`Set ${valueName(pointerOf(path))}`}
+        onClick={() => form.create(form.fields, path, shape, 'auto')}
+      >
+        Set
+      </Button>
+      {node && <code className="muted">null</code>}
+    </div>
+  );
+}
+
+function NullButton({ form, path }: FieldProps): ReactElement {
+  return (
+    <Button
+      tone="quiet"
+      aria-label={`Set to null: ${valueName(pointerOf(path))}`}
+      refusal={!form.allowsNull(path) && NO_NULL}
+      onClick={() => form.clear(path)}
+    >
+      Set to null
+    </Button>
+  );
+}
+
 export function ValueField(props: FieldProps): ReactElement {
   const { form, path, shape, node } = props;
   const id = useId();
@@ -127,12 +165,14 @@ export function ValueField(props: FieldProps): ReactElement {
   const text = node ? textOf(form.text, node) : '""';
   const isSecret = form.isSecret(path, shape);
   const typed = form.fields.entries[pointer];
+  const isUnset = !node || (node.type === 'null' && shape.isNullable && !typed);
   const isContainer = node?.children !== undefined && !isSecret && !shape.isOpaque && !shape.choices && isOpen(typed);
   const entry = typed ?? (isSecret ? secretEntry(text, shape) : entryOf(text, shape));
-  const errors = entry.fault ? [entry.fault] : node ? form.errorsOf(node) : [];
+  const errors = entry.fault ? [entry.fault] : node ? form.errorsOf(node, shape) : [];
   const hint = hintOf(props, isSecret);
   const control = {
     id,
+    name: valueName(pointer),
     entry,
     shape,
     'aria-invalid': errors.length > 0,
@@ -143,7 +183,11 @@ export function ValueField(props: FieldProps): ReactElement {
   // Another type would drop the content of a group or a list.
   const hasKinds = !kindOf(shape) && !(isContainer && node.children?.length);
   const isExposed =
-    isSecret && !isSealed(text) && text !== '""' && compact(text) === compact(textAt(form.saved, path) ?? '');
+    isSecret &&
+    !isUnset &&
+    !isSealed(text) &&
+    text !== '""' &&
+    compact(text) === compact(textAt(form.saved, path) ?? '');
   return (
     <div
       className="value-field"
@@ -153,7 +197,7 @@ export function ValueField(props: FieldProps): ReactElement {
     >
       <div className="line">
         <div>
-          {node && !isContainer ? (
+          {!isUnset && !isContainer ? (
             <label htmlFor={id}>
               <code>{name}</code>
             </label>
@@ -163,25 +207,23 @@ export function ValueField(props: FieldProps): ReactElement {
           {hint && <small id={`${id}-hint`}>{hint}</small>}
         </div>
         <div>
-          {!node ? (
-            <Button
-              icon="plus"
-              aria-label={`Set ${pointer}`}
-              onClick={() => form.create(form.fields, path, shape, 'auto')}
-            >
-              Set
-            </Button>
-          ) : isSecret ? (
-            <SecretInput
-              {...control}
-              name={valueName(pointer)}
-              placeholder={isSealed(text) ? 'Type to replace it' : undefined}
-              onEntry={(next) => form.enterSecret(path, next)}
-            />
+          {isUnset ? (
+            <Unset {...props} />
           ) : (
             <div className="typed">
-              {!isContainer && <Control {...control} onEntry={onEntry} />}
-              {hasKinds && <KindSelect name={valueName(pointer)} entry={entry} kinds={KINDS} onEntry={onEntry} />}
+              {isSecret ? (
+                <SecretInput
+                  {...control}
+                  placeholder={isSealed(text) ? 'Type to replace it' : undefined}
+                  onEntry={(next) => form.enterSecret(path, next)}
+                />
+              ) : (
+                <>
+                  {!isContainer && <Control {...control} onEntry={onEntry} />}
+                  {hasKinds && <KindSelect name={control.name} entry={entry} kinds={KINDS} onEntry={onEntry} />}
+                </>
+              )}
+              {shape.isNullable && (isSecret || !hasKinds) && <NullButton {...props} />}
             </div>
           )}
           {errors.length > 0 && (

@@ -5,8 +5,10 @@ import { shapeAt, type Shape } from '../json/shape';
 import type { Path } from '../json/text';
 
 function options(shape: Shape, isName: boolean, quote: (name: string) => string): Completion[] {
-  if (!isName)
-    return (shape.choices ?? (shape.type === 'boolean' ? ['true', 'false'] : [])).map((label) => ({ label }));
+  if (!isName) {
+    const values = shape.choices ?? (shape.type === 'boolean' ? ['true', 'false'] : []);
+    return [...values, ...(shape.isNullable ? ['null'] : [])].map((label) => ({ label }));
+  }
   return [...shape.properties].map(([name, field]) => {
     const { type, description } = field();
     return { label: quote(name), apply: `${quote(name)}: `, detail: type, info: description };

@@ -1,4 +1,5 @@
 // What a user typed into one field, with the type that it is meant to have, and the JSON that this gives.
+import { completed, readDateTime } from '../json/dateTime';
 import type { Shape } from '../json/shape';
 import { NUMBER, TOO_LARGE, compact, parse, pretty, rangeFault } from '../json/text';
 
@@ -9,6 +10,8 @@ export interface Entry {
   /** Missing while the user has to choose it. */
   kind?: Kind;
   typed: string;
+  /** Only for a `date-time`: the offset from UTC that it gets if it is typed without one. */
+  offset?: string;
   /** Why the document lacks what was typed. */
   fault?: string;
 }
@@ -34,14 +37,14 @@ export function detected(typed: string): Kind {
 }
 
 /** The JSON text of an entry, or why it has none. */
-export function jsonOf({ kind, typed }: Entry): { text?: string; fault?: string } {
+export function jsonOf({ kind, typed, offset }: Entry): { text?: string; fault?: string } {
   switch (kind) {
     case undefined:
       return { fault: 'Choose the type. That of the old value is secret too.' };
     case 'auto':
       return jsonOf({ kind: detected(typed), typed });
     case 'string':
-      return { text: JSON.stringify(typed) };
+      return { text: JSON.stringify(offset ? completed(typed, offset) : typed) };
     case 'number':
       if (!NUMBER.test(typed.trim())) return { fault: 'Type a number, such as 8080 or -1.5.' };
       return rangeFault(typed) ? { fault: `${TOO_LARGE}.` } : { text: typed.trim() };
@@ -77,5 +80,7 @@ export function entryOf(text: string, shape: Shape): Entry {
   const isContainer = own === 'object' || own === 'array';
   if (demanded === 'json' || (demanded && isContainer)) return { kind: 'json', typed: pretty(text) };
   const typed = own === 'string' ? String(JSON.parse(text)) : isContainer ? '' : text;
-  return { kind: demanded ?? own, typed };
+  const kind = demanded ?? own;
+  const isTime = demanded === 'string' && shape.format === 'date-time';
+  return isTime ? { kind, typed, offset: readDateTime(typed)?.offset ?? 'Z' } : { kind, typed };
 }

@@ -17,7 +17,8 @@ export interface Fields {
 
 /** It ends the key of the name of a new field. No pointer has it, because it is an invalid escape. */
 const NEW_NAME = '/~+';
-const NO_NULL = 'This layer overrides some values, and there null removes a field. Remove it, or use another value.';
+export const NO_NULL =
+  'This layer overrides some values, and there null removes a field. Remove it, or use another value.';
 
 export const newNameKey = (path: Path): string => pointerOf(path) + NEW_NAME;
 

@@ -13,11 +13,15 @@ export interface FormState {
   layerTree?: Node;
   /** The effective document on the server. */
   saved: string;
-  errorsOf: (node: Node) => string[];
+  errorsOf: (node: Node, shape: Shape) => string[];
   isSecret: (path: Path, shape: Shape) => boolean;
+  /** Whether the layer can give a value null. One that merges can only inherit it, except in a list. */
+  allowsNull: (path: Path) => boolean;
   change: (next: Fields) => void;
   /** Adds a field or an item, and gives it the focus. */
   create: (fields: Fields, path: Path, shape: Shape, kind: Kind) => void;
+  /** Sets a value to null, and keeps the focus in its row. */
+  clear: (path: Path) => void;
   /** Sets a value, and makes it secret. */
   seal: (fields: Fields, path: Path, value: string) => void;
   /** Takes what is typed for a secret. An empty field keeps the saved secret. */

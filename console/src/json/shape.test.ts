@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { yamlPath } from '../editor/completion';
 import { inferSchema } from './infer';
-import { initial, shapeAt, shapeOf } from './shape';
+import { initial } from './initial';
+import { shapeAt, shapeOf } from './shape';
 
 const source = (schema: unknown, uses = new Map()) => ({ text: JSON.stringify(schema), uses });
 
@@ -37,4 +38,38 @@ test.each([
   ['hosts:\n  - name: a\n    ', ['hosts', 0]],
 ])('the end of the YAML %j has the path %j', (text, path) => {
   expect(yamlPath(text)).toEqual(path);
+});
+
+const NULL = { type: 'null' };
+const RETRY = { type: 'object', properties: { attempts: { type: 'integer' } }, required: ['attempts'] };
+
+test.each([
+  { anyOf: [{ $ref: '#/$defs/Retry' }, NULL], default: null },
+  { oneOf: [NULL, RETRY] },
+  { anyOf: [{ allOf: [RETRY] }, { const: null }] },
+  { ...RETRY, type: ['object', 'null'] },
+])('%j is an object that may be null', (schema) => {
+  const shape = shapeOf(source({ ...schema, $defs: { Retry: RETRY } }));
+  expect(shape).toMatchObject({ type: 'object', isNullable: true, required: ['attempts'] });
+  expect(shape.isOpaque).toBeUndefined();
+  expect(shapeAt(shape, ['attempts']).type).toBe('integer');
+});
+
+test.each([
+  [{ anyOf: [{ type: 'string', format: 'date' }, NULL] }, { type: 'string', format: 'date', isNullable: true }],
+  [{ anyOf: [{ type: 'string', 'x-secret': true }, NULL] }, { isSecret: true, isNullable: true }],
+  [{ enum: ['a', null] }, { choices: ['"a"'], isNullable: true }],
+  [
+    { type: ['string', 'null'], enum: ['a'] },
+    { choices: ['"a"'], isNullable: false },
+  ],
+  [{ anyOf: [{ anyOf: [{ const: 'x' }, { const: 1 }] }, NULL] }, { choices: ['"x"', '1'], isNullable: true }],
+  [{ anyOf: [{ type: 'integer' }, { type: 'string' }, NULL] }, { isOpaque: true, isNullable: true }],
+  [{ type: ['integer', 'string'] }, { type: undefined, isNullable: false }],
+  [
+    { type: 'string', anyOf: [{ minLength: 1 }, NULL] },
+    { type: 'string', isNullable: false },
+  ],
+])('%j has the shape %j', (schema, shape) => {
+  expect(shapeOf(source(schema))).toMatchObject(shape);
 });
