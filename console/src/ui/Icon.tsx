@@ -19,6 +19,7 @@ const PATHS = {
   flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
   fleet: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   folder: 'M3 6h7l2 2h9v11H3z',
+  globe: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18M3 12h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18',
   hidden: 'M12 4a8 8 0 1 0 0 16 8 8 0 0 0 0-16M6.5 17.5l11-11',
   inbox: 'M4 13 6 5h12l2 8v6H4zm0 0h5l1 2h4l1-2h5',
   inherited: 'M6 5v9h13l-4-4m4 4-4 4',

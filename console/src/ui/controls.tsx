@@ -135,12 +135,12 @@ export function Badge({
 /** The environments of the shown project that have a policy. */
 export const ProtectedEnvironments = createContext<string[]>([]);
 
-/** The name of an environment. Production has a sign as well as a colour, and a protected one has a shield. */
+/** The name of an environment. Production is filled and has a globe, and a protected one has a shield. */
 export function EnvironmentBadge({ name }: { name: string }): ReactElement {
   const isMarked = isProduction(name);
   return (
     <span className={`badge environment ${isMarked ? 'production' : ''}`} title={isMarked ? 'Production' : undefined}>
-      {isMarked && <Icon name="alert" />}
+      {isMarked && <Icon name="globe" />}
       {name}
       {use(ProtectedEnvironments).includes(name) && (
         <span className="protected" role="img" aria-label="protected" title="Protected by a policy">
