@@ -1,13 +1,13 @@
 // Flags or segments by environments. Each cell also has the changes that are still to come.
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { useMemo, useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { ConfigPlace, Schemas } from '../api/request';
 import { StateBadge, titleOf, type ChangeRequest } from '../changes/change';
 import type { Layer } from '../config/source';
 import { changeHref } from '../shell/links';
 import { At, Button, EnvironmentBadge } from '../ui/controls';
-import { isProduction } from '../ui/format';
-import { Failure, Loaded, Notice } from '../ui/states';
+import { counted, isProduction } from '../ui/format';
+import { Empty, Failure, Loaded, Loading, Notice } from '../ui/states';
 import { useBoundConfigs, type BoundColumn } from './listing';
 import { PendingGaps, usePending } from './pending';
 
@@ -20,7 +20,20 @@ export interface TableKind {
   /** Whether a key links to an environment that has its own layer, rather than to one that inherits. */
   opensOwner?: boolean;
   Cell: (props: { place: ConfigPlace; config: Layer }) => ReactNode;
+  /** What stands below the key. `configs` has those of all shown environments. */
+  Notes?: (props: { configs: Layer[] }) => ReactNode;
+  /** Columns after the environments, by heading. */
+  facts?: Record<string, (configs: Layer[]) => ReactNode>;
 }
+
+export interface RowFilter {
+  matches: (key: string, configs: Layer[]) => boolean;
+  /** Follows the number of matches. */
+  remark?: string;
+}
+
+const configsOf = (key: string, columns: BoundColumn[]): Layer[] =>
+  columns.flatMap(({ configs }) => configs.get(key) ?? []);
 
 function Coming({ changes }: { changes: ChangeRequest[] }): ReactNode {
   const live = changes.filter(({ stale }) => !stale);
@@ -48,15 +61,24 @@ function absence({ error, scope }: BoundColumn, key: string, noun: string): stri
 export interface TableProps {
   project: string;
   names: string[];
-  prefix: string;
   empty: ReactNode;
 }
 
-export function BoundTable({ kind, project, names, prefix, empty }: TableProps & { kind: TableKind }): ReactElement {
-  const { title, schema, hrefOf, opensOwner, Cell } = kind;
+interface Props extends TableProps {
+  kind: TableKind;
+  filter?: RowFilter;
+}
+
+export function BoundTable({ kind, project, names, filter, empty }: Props): ReactElement {
+  const { title, schema, hrefOf, opensOwner, Cell, Notes, facts = {} } = kind;
   const noun = title.toLowerCase();
   const [count, setCount] = useState(PAGE_SIZE);
-  const list = useBoundConfigs(schema, { project, names, prefix, count });
+  // A filter looks into the documents, so it needs all of them.
+  const list = useBoundConfigs(schema, { project, names, prefix: '', count: filter ? Infinity : count });
+  const found = useMemo(() => {
+    const { keys = [], columns = [] } = list.data ?? {};
+    return filter ? keys.filter((key) => filter.matches(key, configsOf(key, columns))) : keys;
+  }, [list.data, filter]);
   const pending = usePending(project);
   const row = (key: string, columns: BoundColumn[]): ReactElement => {
     const all = columns.filter(({ configs }) => configs.has(key));
@@ -68,6 +90,7 @@ export function BoundTable({ kind, project, names, prefix, empty }: TableProps &
           <Link href={hrefOf({ project, key, environment: having.find(isProduction) ?? having.at(-1) ?? '' })}>
             <code>{key}</code>
           </Link>
+          {Notes && <Notes configs={configsOf(key, columns)} />}
         </th>
         {columns.map((column) => {
           const { environment } = column;
@@ -88,12 +111,21 @@ export function BoundTable({ kind, project, names, prefix, empty }: TableProps &
             </td>
           );
         })}
+        {Object.entries(facts).map(([name, fact]) => (
+          <td key={name} className="fact">
+            <span className="on-phone">{name}</span>
+            {fact(configsOf(key, columns))}
+          </td>
+        ))}
       </tr>
     );
   };
   return (
     <Loaded query={list}>
       {({ keys, columns, hasMore }) => {
+        // The first page, from before the filter was set, would give too few matches.
+        if (filter && hasMore) return <Loading />;
+        const isCut = hasMore || found.length > count;
         const error = columns.find((column) => column.error)?.error;
         const closed = columns.filter((one) => one.scope.length === 0 && !one.error).map((one) => one.environment);
         return (
@@ -105,8 +137,18 @@ export function BoundTable({ kind, project, names, prefix, empty }: TableProps &
               </Notice>
             )}
             <PendingGaps pending={pending} />
+            {keys.length > 0 && (
+              <p className="muted flag-count" role="status">
+                {filter && `Found ${found.length.toLocaleString('en')} of `}
+                {hasMore && 'More than '}
+                {counted(keys.length, noun)}. {found.length > 0 && filter?.remark}
+                {isCut && ` The first ${Math.min(count, found.length).toLocaleString('en')} are shown.`}
+              </p>
+            )}
             {keys.length === 0 ? (
               columns.some(({ scope }) => scope.length > 0) && !error && empty
+            ) : found.length === 0 ? (
+              <Empty title={`No ${noun} matches`} />
             ) : (
               <div className="panel scrolls flag-table" role="region" aria-label={`Table: ${title}s`} tabIndex={0}>
                 <table aria-label={`${title}s`}>
@@ -118,13 +160,18 @@ export function BoundTable({ kind, project, names, prefix, empty }: TableProps &
                           <EnvironmentBadge name={environment} />
                         </th>
                       ))}
+                      {Object.keys(facts).map((name) => (
+                        <th key={name} scope="col">
+                          {name}
+                        </th>
+                      ))}
                     </tr>
                   </thead>
-                  <tbody>{keys.map((key) => row(key, columns))}</tbody>
+                  <tbody>{found.slice(0, count).map((key) => row(key, columns))}</tbody>
                 </table>
               </div>
             )}
-            {hasMore && (
+            {isCut && (
               <div>
                 <Button aria-busy={list.isPlaceholderData} onClick={() => setCount(count + PAGE_SIZE)}>
                   Show more

@@ -1,22 +1,22 @@
 // The feature flags of all environments, and one flag with its rules, its coming changes and an evaluation.
-import { useState, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useEnvironmentList, useEnvironments, useRefusals, useReviewRefusals, useWriteRefusal } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { useSource, type Layer } from '../config/source';
 import { FLAG_SCHEMA, isFlag } from '../schemas/builtIn';
 import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
-import { Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
+import { Button, EnvironmentBadge, When } from '../ui/controls';
 import { showDialog, tell } from '../ui/dialogs';
 import { isProduction } from '../ui/format';
 import { Facts, PageHead, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
-import { useDebounced } from '../ui/useDebounced';
 import { Connect } from './Connect';
 import { askForFlag } from './create';
 import { definitionOf } from './definition';
 import { useFlagDraft } from './draft';
 import { Evaluation } from './Evaluation';
+import { FlagFilters, useFlagFilter } from './FlagFilters';
 import { FlagForm } from './FlagForm';
 import { FlagTable } from './FlagTable';
 import { useBoundConfigs } from './listing';
@@ -33,17 +33,14 @@ type Place = Omit<ConfigPlace, 'key'>;
 function List({ place, names }: { place: Place; names: string[] }): ReactElement {
   const { project } = place;
   const [, navigate] = useLocation();
-  const { get, set } = useQueryString();
-  const [typed, setTyped] = useState(get('prefix'));
-  const prefix = useDebounced(get('prefix'), 150);
+  const { get } = useQueryString();
+  const filter = useFlagFilter();
   const obstacle = useObstacle(project, FLAG_SCHEMA.name, 3);
   const environments = useEnvironments(project);
   const refusal = useWriteRefusal(project);
   const only = get('env');
   const connect = <Connect key={only} place={place} names={names} />;
-  const empty = prefix ? (
-    <Empty title="No flag has this prefix" />
-  ) : (
+  const empty = (
     <>
       <Empty title={`${only || project} has no flags yet`}>
         Choose New flag. A flag is a config, so it has layers, a history and approvals.
@@ -71,27 +68,11 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
           New flag
         </Button>
       </PageHead>
-      <div className="filters">
-        <Select
-          label="Environment"
-          value={only}
-          options={[['', 'All'], ...new Set([...names, place.environment])]}
-          onChange={(event) => set({ env: event.target.value })}
-        />
-        <Field
-          label="Key prefix"
-          type="search"
-          value={typed}
-          onChange={(event) => {
-            setTyped(event.target.value);
-            set({ prefix: event.target.value.trim() });
-          }}
-        />
-      </div>
+      <FlagFilters environments={[...new Set([...names, place.environment])]} />
       {obstacle ? (
         <Notice tone="warn">{obstacle}</Notice>
       ) : (
-        <FlagTable key={only} project={project} names={only ? [only] : names} prefix={prefix} empty={empty} />
+        <FlagTable key={only} project={project} names={only ? [only] : names} filter={filter} empty={empty} />
       )}
     </>
   );

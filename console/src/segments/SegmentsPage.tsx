@@ -71,7 +71,7 @@ function List({ project }: { project: string }): ReactElement {
         {() => {
           if (names.length === 0) return <Empty title="You can read no environment of this project" />;
           if (obstacle) return <Notice tone="warn">{obstacle}</Notice>;
-          return <BoundTable kind={SEGMENTS} project={project} names={names} prefix="" empty={empty} />;
+          return <BoundTable kind={SEGMENTS} project={project} names={names} empty={empty} />;
         }}
       </Loaded>
     </>

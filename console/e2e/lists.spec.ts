@@ -1,0 +1,38 @@
+// Long lists: their filters reach beyond the first page, and are part of the URL.
+import type { Page } from '@playwright/test';
+import { ADMIN, createProject } from './kit/rollouts';
+import { expect, field, link, openAs, test } from './kit/test';
+
+const range = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
+const status = (page: Page) => page.getByRole('main').getByRole('status');
+
+test('a flag beyond the first page is found by its text, its state and its age', async ({ page, demo }) => {
+  const { root } = await createProject(demo, 'many-flags');
+  const operations = range(60).map((at) => ({
+    op: 'put',
+    environment: 'prod',
+    key: `flag-${100 + at}`,
+    expected_version: 'any',
+    schema: { name: 'guardian.flag' },
+    content: {
+      state: at === 59 ? 'DISABLED' : 'ENABLED',
+      variants: { on: true, off: false },
+      description: `Number ${at}`,
+      metadata: { team: at % 20 === 19 ? 'payments' : 'search' },
+    },
+  }));
+  await demo.api('POST', `${root}/transactions`, { operations });
+
+  await openAs(page, demo, ADMIN, `${root}/flags`);
+  await expect(status(page)).toHaveText('More than 50 flags. The first 50 are shown.');
+  await field(page, 'Filter').fill('team Payments');
+  await expect(status(page)).toHaveText('Found 3 of 60 flags.');
+  await field(page, 'State').selectOption('Off');
+  await field(page, 'Last change').selectOption('In the last 7 days');
+  await page.reload();
+  await expect(page.getByRole('rowheader')).toHaveText(['flag-159Number 59 · team: payments']);
+  await field(page, 'Last change').selectOption('Over 30 days ago');
+  await expect(page.getByText('No flag matches')).toBeVisible();
+  await link(page, 'Flags').click();
+  await expect(field(page, 'Filter')).toHaveValue('');
+});
