@@ -36,3 +36,20 @@ test('a flag beyond the first page is found by its text, its state and its age',
   await link(page, 'Flags').click();
   await expect(field(page, 'Filter')).toHaveValue('');
 });
+
+test('a ticket number finds an ended request beyond the first page', async ({ page, demo }) => {
+  const { root, config } = await createProject(demo, 'many-requests');
+  for (const at of range(52)) {
+    const body = { content: { items: 100 + at }, message: `Raise the limit for OPS-${4700 + at}` };
+    await demo.api('PUT', `${config}?overwrite=true&propose=true`, body);
+    await demo.api('POST', `${root}/changes/${at + 1}/withdraw`, {});
+  }
+
+  await openAs(page, demo, ADMIN, `${root}/changes`);
+  await field(page, 'Filter').fill('ops-4700');
+  await expect(status(page)).toHaveText('Found 1 of 52 requests.');
+  await expect(field(page, 'State')).toHaveValue('all');
+  await link(page, 'Raise the limit for OPS-4700').click();
+  await page.goBack();
+  await expect(page.getByRole('list', { name: 'Change requests' }).getByRole('listitem')).toHaveCount(1);
+});

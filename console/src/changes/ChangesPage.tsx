@@ -5,10 +5,12 @@ import { request, withQuery } from '../api/request';
 import { useQueryString } from '../shell/links';
 import { Select } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
+import { FilterField, useFilterText } from '../ui/FilterField';
 import { PageHead, PagedList } from '../ui/layout';
 import { Empty } from '../ui/states';
 import { CHANGES } from './change';
 import { ChangeList } from './ChangeList';
+import { MatchingChanges } from './MatchingChanges';
 
 const STATES: [string, string][] = [
   ['open', 'Open or rolling out'],
@@ -24,13 +26,16 @@ const STATES: [string, string][] = [
 
 export default function ChangesPage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
-  const state = get('state') || 'open';
+  const text = useFilterText();
+  // Whoever looks for a request rarely knows its state.
+  const state = get('state') || (text ? 'all' : 'open');
   const environment = get('env');
   const environments = useEnvironments(project);
   const call = withQuery(request('get', CHANGES, { path: { project } }), {
     state: state === 'all' ? '' : state,
     environment,
   });
+  const list = usePaged(text ? undefined : call, { pollMs: POLL_MS });
   return (
     <>
       <PageHead
@@ -40,6 +45,7 @@ export default function ChangesPage({ project }: { project: string }): ReactElem
         <CopyAs call={call} />
       </PageHead>
       <div className="filters">
+        <FilterField searched="Message, key, author or #number" />
         <Select label="State" value={state} options={STATES} onChange={(event) => set({ state: event.target.value })} />
         <Select
           label="Environment"
@@ -48,17 +54,26 @@ export default function ChangesPage({ project }: { project: string }): ReactElem
           onChange={(event) => set({ env: event.target.value })}
         />
       </div>
-      <PagedList
-        list={usePaged(call, { pollMs: POLL_MS })}
-        empty={
-          <Empty title={state === 'open' && !environment ? 'No change request is open' : 'No change request matches'}>
-            Edit a config, and propose the change in its review. On the page Policies, make that the rule for an
-            environment.
-          </Empty>
-        }
-      >
-        {(changes) => <ChangeList changes={changes} />}
-      </PagedList>
+      <div className="stack dense-requests">
+        {text ? (
+          // Reading every ended request is too much work for a poll.
+          <MatchingChanges call={call} text={text} pollMs={['open', 'rolling'].includes(state) ? POLL_MS : undefined} />
+        ) : (
+          <PagedList
+            list={list}
+            empty={
+              <Empty
+                title={state === 'open' && !environment ? 'No change request is open' : 'No change request matches'}
+              >
+                Edit a config, and propose the change in its review. On the page Policies, make that the rule for an
+                environment.
+              </Empty>
+            }
+          >
+            {(changes) => <ChangeList changes={changes} />}
+          </PagedList>
+        )}
+      </div>
     </>
   );
 }
