@@ -84,6 +84,7 @@ test('a phone starts at production, and only real differences are shown', async 
   await expect(page.getByRole('rowheader')).toHaveText(['terms']);
 
   await page.goto(`${demo.url}/ui${root}/compare?from=staging&to=prod`);
+  await button(page, 'Details of terms').click();
   const diff = group(page, 'Differences');
   await expect(diff.getByRole('mark')).toHaveText(['!']);
   expect((await diff.innerText()).length).toBeLessThan(1000);

@@ -87,6 +87,7 @@ test('a promotion over a kill and its history are sentences, and an edit keeps i
 
   await openAs(page, demo, 'admin@localhost', `${root}/compare`);
   const dialog = page.getByRole('dialog');
+  await button(page, 'Details of sale').click();
   await expect(words(page)).toContainText('prod The flag is killed');
   await field(page, 'Choose all').check();
   await button(page, 'Promote 1 key to prod').click();

@@ -1,7 +1,7 @@
 // Long lists: their filters reach beyond the first page, and are part of the URL.
 import type { Page } from '@playwright/test';
-import { ADMIN, createProject } from './kit/rollouts';
-import { expect, field, link, openAs, test } from './kit/test';
+import { ADMIN, createProject, expectFitsDarkPhone } from './kit/rollouts';
+import { button, confirm, expect, field, link, openAs, test } from './kit/test';
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
 const status = (page: Page) => page.getByRole('main').getByRole('status');
@@ -52,4 +52,34 @@ test('a ticket number finds an ended request beyond the first page', async ({ pa
   await link(page, 'Raise the limit for OPS-4700').click();
   await page.goBack();
   await expect(page.getByRole('list', { name: 'Change requests' }).getByRole('listitem')).toHaveCount(1);
+});
+
+test('a comparison counts all differences, has a row for each, and keeps a choice', async ({ page, demo }) => {
+  const { root } = await createProject(demo, 'many-differences');
+  for (const environment of ['default', 'prod']) {
+    const operations = range(60).map((at) => ({
+      op: 'put',
+      environment,
+      key: `db-${100 + at}`,
+      expected_version: 'any',
+      content: { host: `${environment}-${100 + at}.internal`, ports: environment === 'prod' ? [1, 2, 3] : [1, 3] },
+    }));
+    await demo.api('POST', `${root}/transactions`, { operations });
+  }
+  await demo.api('PUT', `${root}/environments/default/configs/new?overwrite=true`, '{"content":9007199254740993}');
+  const cells = (key: string) => page.getByRole('rowgroup', { name: key }).getByRole('cell').filter({ hasText: /./ });
+
+  await openAs(page, demo, ADMIN, `${root}/compare`);
+  await expect(status(page)).toHaveText('122 differences in 62 configs.');
+  await expect(cells('new')).toContainText(['the document', 'no such config', '9007199254740993']);
+  await page.getByRole('checkbox', { name: 'new' }).check();
+  await field(page, 'Filter').fill('prod-159');
+  await expect(status(page)).toHaveText(/^Found 1 difference in 1 config, of 122 .* Not shown: 1 chosen key\.$/);
+  await expect(page).toHaveURL(/q=prod-159/);
+  await button(page, '⋯ 1 more difference in this config').click();
+  await expect(cells('db-159')).toContainText(['/host', 'prod-159', 'default-159', '/ports/1', '2', 'absent']);
+  await expectFitsDarkPhone(page);
+  await button(page, 'Promote 1 key to prod').click();
+  await confirm(page, 'Promote', 'Only the new one');
+  await expect(status(page)).toContainText('of 121 differences in 61 configs.');
 });

@@ -83,6 +83,7 @@ test('markup in any field stays text', async ({ page, demo }) => {
     [`${project}/edit?${config}`, 'member', 'description', 'choice'],
   ] as [string, ...string[]][]) {
     await go(page, path);
+    if (path.includes('/compare')) await button(page, `Details of ${key}`).click();
     await shows(...names);
   }
   await field(page, markup('member')).selectOption({ index: 1 });

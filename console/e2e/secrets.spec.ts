@@ -84,6 +84,8 @@ test('a secret is masked on every page, and a promotion leaves it out', async ({
 
   await demo.api('POST', `${root}/environments`, { name: 'test', base: 'default' });
   await page.goto(`${demo.url}/ui${root}/compare?from=prod&to=test`);
+  await expectShown(row(page, '/password'), MASK);
+  await button(page, 'Details of db').click();
   await expectShown(field(page, 'Differences'), '(secret changed)');
   await page.getByRole('checkbox', { name: 'db' }).click();
   await button(page, 'Promote 1 key to test').click();

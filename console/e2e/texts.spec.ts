@@ -59,6 +59,7 @@ test('a text is edited as a file, and compared line by line wherever it differs'
   await expect(changed(main)).toHaveText(edits);
 
   await open('compare');
+  await button(page, 'Details of app.conf').click();
   await expect(changed(main)).toHaveText(edits);
   await field(page, 'Choose all').check();
   await button(page, 'Promote 1 key to prod').click();

@@ -1,16 +1,15 @@
 // Two environments side by side, and the promotion of chosen keys.
 import { useState, type ReactElement } from 'react';
-import { useEnvironmentList, useEnvironments, usePaged, useReviewRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { useEnvironmentList, useEnvironments } from '../api/queries';
+import type { Schemas } from '../api/request';
 import { useQueryString } from '../shell/links';
-import { Badge, Button, Checkbox, EnvironmentBadge, Field, Select } from '../ui/controls';
-import { CopyAs } from '../ui/CopyAs';
-import { counted, isProduction } from '../ui/format';
-import { PageHead, PagedList } from '../ui/layout';
+import { Button, Field, Select } from '../ui/controls';
+import { FilterField, useFilterText } from '../ui/FilterField';
+import { isProduction } from '../ui/format';
+import { PageHead } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { promote } from './promote';
-import { Difference } from './words';
+import { Differences } from './Differences';
 import './compare.css';
 
 /** Staging and production if there are such, or else the last two environments. */
@@ -19,91 +18,6 @@ function usualPair(environments: Schemas['Environment'][]): [string, string] {
   const to = names.find(isProduction) ?? names.at(-1) ?? '';
   const others = names.filter((name) => name !== to);
   return [others.find((name) => name.startsWith('stag')) ?? others.at(-1) ?? '', to];
-}
-
-function Differences({
-  project,
-  from,
-  to,
-  prefix,
-}: Record<'project' | 'from' | 'to' | 'prefix', string>): ReactElement {
-  // The target is on the left, so that a green line is what the source would bring.
-  const call = request('get', '/projects/{project}/compare', {
-    path: { project },
-    query: { from: to, to: from, prefix: [prefix] },
-  });
-  const list = usePaged(call);
-  const [chosen, setChosen] = useState<string[]>([]);
-  const refusal = useReviewRefusals({ project, environment: to, key: chosen[0] })('config:document:write');
-  const hasLayer = (item: Schemas['ConfigDifference']): boolean => (item.to?.version ?? 0) > 0;
-  const promotable = list.items.filter(hasLayer).map(({ key }) => key);
-  const keys = chosen.filter((key) => promotable.includes(key));
-  return (
-    <PagedList
-      list={list}
-      empty={
-        <Empty title={`${from} and ${to} get the same documents${prefix && ` under ${prefix}`}`}>
-          Only configs that you may read are compared. Change a config in {from}, and promote it from here.
-        </Empty>
-      }
-    >
-      {(items) => (
-        <>
-          <div className="row choosing">
-            <Checkbox
-              label={list.query.hasNextPage ? 'Choose all that are listed' : 'Choose all'}
-              checked={keys.length > 0 && keys.length === promotable.length}
-              onChange={(event) => setChosen(event.target.checked ? promotable : [])}
-            />
-            <span className="muted push">
-              {list.query.hasNextPage && 'More than '}
-              {counted(items.length, 'difference')}
-            </span>
-            <CopyAs
-              call={call}
-              command={['diff', '--from', to, '--to', from, ...(prefix ? [prefix] : []), '-p', project]}
-            />
-            <Button
-              tone="primary"
-              refusal={keys.length === 0 ? 'Choose the keys to promote.' : refusal}
-              onClick={() => void promote(project, { from, to, keys }, () => setChosen([]))}
-            >
-              Promote {keys.length > 0 && counted(keys.length, 'key')} to {to}
-            </Button>
-          </div>
-          <div className="sides" aria-hidden="true">
-            <span>
-              − <EnvironmentBadge name={to} />
-            </span>
-            <span>
-              + <EnvironmentBadge name={from} />
-            </span>
-          </div>
-          {items
-            .toSorted((a, b) => Number(hasLayer(b)) - Number(hasLayer(a)))
-            .map((item) => (
-              <section key={item.key} className="panel difference" aria-label={item.key}>
-                <header className="row">
-                  <Checkbox
-                    label={<code>{item.key}</code>}
-                    disabled={!hasLayer(item)}
-                    checked={keys.includes(item.key)}
-                    onChange={(event) =>
-                      setChosen(event.target.checked ? [...keys, item.key] : keys.filter((key) => key !== item.key))
-                    }
-                  />
-                  {item.state !== 'different' && <Badge tone="warn">only in {item.to ? from : to}</Badge>}
-                  {!hasLayer(item) && (
-                    <small className="push">Nothing to promote: {from} has no layer of its own</small>
-                  )}
-                </header>
-                <Difference project={project} from={from} to={to} item={item} />
-              </section>
-            ))}
-        </>
-      )}
-    </PagedList>
-  );
 }
 
 export default function ComparePage({ project }: { project: string }): ReactElement {
@@ -115,6 +29,7 @@ export default function ComparePage({ project }: { project: string }): ReactElem
   const from = get('from') || usualFrom;
   const to = get('to') || usualTo;
   const prefix = useDebounced(get('prefix'), 150);
+  const text = useFilterText();
   const options = environments.map(({ name }) => name);
   return (
     <>
@@ -145,9 +60,10 @@ export default function ComparePage({ project }: { project: string }): ReactElem
             set({ prefix: event.target.value.trim() });
           }}
         />
+        <FilterField searched="Key, field or value" />
       </div>
       {from && to && from !== to ? (
-        <Differences key={`${from} ${to}`} project={project} from={from} to={to} prefix={prefix} />
+        <Differences key={`${from} ${to}`} sides={{ project, from, to, prefix }} text={text} />
       ) : (
         <Loaded query={list}>
           {() => (
