@@ -1,6 +1,7 @@
 //! Real nodes deliver events to endpoints of the test on loopback.
 
 mod changes;
+mod chat;
 mod endpoint;
 mod faults;
 mod security;

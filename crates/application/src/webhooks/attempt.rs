@@ -50,9 +50,10 @@ impl Webhooks {
         message: &WebhookMessage,
         timeout: Duration,
     ) -> Result<PostReply, String> {
-        let state = self.replica.view(Freshness::STALE).await.map_err(|error| error.to_string())?.state;
+        let view = self.replica.view(Freshness::STALE).await.map_err(|error| error.to_string())?;
+        let state = &view.state;
         let project = &webhook.id.project;
-        let cipher = self.cipher(&state, project).await;
+        let cipher = self.cipher(state, project).await;
         let open = |text: &str| cipher.open(text).map_err(|error| error.to_string());
         let url =
             open(&webhook.settings.url)?.ok_or("the URL was sealed with a key that is lost: set it again")?;
@@ -69,7 +70,8 @@ impl Webhooks {
         let body = match webhook.settings.format {
             WebhookFormat::Standard => message.body(&self.ports.origin),
             WebhookFormat::Chat => {
-                let name = self.actor_name(&state, project, &message.data.actor).await;
+                let name = self.actor_name(state, project, &message.data.actor).await;
+                let message = self.with_details(&view, webhook, message).await;
                 message.chat_body(name.as_ref().unwrap_or(&message.data.actor), &self.ports.origin)
             }
         };
@@ -78,7 +80,12 @@ impl Webhooks {
     }
 
     /// The present name of an actor of the audit chain.
-    async fn actor_name(&self, state: &State, project: &ProjectName, actor: &str) -> Option<String> {
+    pub(super) async fn actor_name(
+        &self,
+        state: &State,
+        project: &ProjectName,
+        actor: &str,
+    ) -> Option<String> {
         if let Some(id) = actor.strip_prefix("user:") {
             let users = [UserId::parse(id).ok()?].into();
             return self.users.as_ref()?.names(&users).await.into_values().find(|name| !name.is_empty());

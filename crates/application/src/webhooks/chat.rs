@@ -1,5 +1,6 @@
 //! The readable messages for a chat: one for each revision, with a line for each thing that happened in it.
 
+use super::chat_details::LayerEffect;
 use super::events::WebhookMessage;
 use crate::cohorts::sentences::names_route;
 use domain::{EnvironmentName, Webhook, WebhookFormat};
@@ -29,7 +30,10 @@ impl WebhookMessage {
         let mut groups: Vec<Vec<&Self>> = Vec::new();
         for message in [self].into_iter().chain(&self.others) {
             let is_config = message.kind.starts_with("config.");
-            match groups.iter_mut().find(|group| is_config && group[0].kind == message.kind) {
+            let is_alike = |other: &Self| {
+                other.kind == message.kind && other.details.layer_effect == message.details.layer_effect
+            };
+            match groups.iter_mut().find(|group| is_config && is_alike(group[0])) {
                 Some(group) => group.push(message),
                 None => groups.push(vec![message]),
             }
@@ -66,6 +70,10 @@ impl WebhookMessage {
             ("webhook", "test") => "a test message".to_owned(),
             ("webhook", _) => "a notice of lost events".to_owned(),
             ("change", "emergency") => "an emergency change".to_owned(),
+            ("change", _) if !self.details.keys.is_empty() => {
+                let keys = first_keys(self.details.keys.iter().map(String::as_str).collect());
+                format!("change request {} for {keys}", number(data.change_request))
+            }
             ("change", _) => format!("change request {}", number(data.change_request)),
             ("rollout", "stage") => {
                 format!("stage {} of change request {}", number(data.stage), number(data.change_request))
@@ -85,6 +93,10 @@ impl WebhookMessage {
         };
 
         let did = match verb {
+            _ if self.details.layer_effect == Some(LayerEffect::Inherited) => {
+                "restored the inherited value of".to_owned()
+            }
+            _ if self.details.layer_effect == Some(LayerEffect::Hidden) => "hid".to_owned(),
             "put" | "update" | "register" | "set" => "changed".to_owned(),
             "test" | "gap" => "sent".to_owned(),
             "emergency" => "made".to_owned(),
@@ -118,15 +130,20 @@ impl WebhookMessage {
         } else {
             format!(": {}", texts.join(" / ").replace('\n', " "))
         };
-        format!("{actor} {did} {what} in {place}{quoted}")
+        let waiting =
+            self.details.waits_for.as_ref().map(|clause| format!(", which {clause}")).unwrap_or_default();
+        format!("{actor} {did} {what} in {place}{waiting}{quoted}")
     }
 }
 
 fn configs(events: &[&WebhookMessage]) -> String {
     let keys: BTreeSet<&str> = events.iter().filter_map(|message| message.data.key.as_deref()).collect();
+    format!("{} configs ({})", events.len(), first_keys(keys))
+}
+
+fn first_keys(keys: BTreeSet<&str>) -> String {
     let more = (keys.len() > KEYS_MAX).then_some("…");
-    let shown: Vec<&str> = keys.into_iter().take(KEYS_MAX).chain(more).collect();
-    format!("{} configs ({})", events.len(), shown.join(", "))
+    keys.into_iter().take(KEYS_MAX).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 /// A route often has `*`, `_` or `:id:`. A chat has no escapes for such markup, but shows none in code. Only a backtick

@@ -1,6 +1,7 @@
 //! The messages of webhooks, made from entries of the audit chain. A message has listed fields and a link, and never a
 //! document.
 
+use super::chat_details::ChatDetails;
 use crate::error::Error;
 use domain::{
     Actor, AuditEntry, ChangeAction as A, EnvironmentId, EnvironmentName, ProjectName, RecordedChange,
@@ -58,13 +59,15 @@ pub(super) struct WebhookMessage {
     pub(super) data: MessageData,
     /// In a message for a chat: the further events of the same revision.
     pub(super) others: Vec<Self>,
+    /// Empty until a message for a chat is sent.
+    pub(super) details: ChatDetails,
 }
 
 /// The member `data` of a message, without the link.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct MessageData {
     pub(super) project: String,
-    revision: u64,
+    pub(super) revision: u64,
     pub(super) actor: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) environment: Option<EnvironmentName>,
@@ -179,7 +182,15 @@ pub(super) fn messages(
         let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
         Some((
             index,
-            WebhookMessage { id, kind: kind.to_owned(), at: record.at, page, data, others: Vec::new() },
+            WebhookMessage {
+                id,
+                kind: kind.to_owned(),
+                at: record.at,
+                page,
+                data,
+                others: Vec::new(),
+                details: ChatDetails::default(),
+            },
         ))
     };
     Ok(record.changes.iter().enumerate().filter_map(message).collect())
@@ -262,6 +273,7 @@ impl WebhookMessage {
             page: "webhooks".to_owned(),
             data,
             others: Vec::new(),
+            details: ChatDetails::default(),
         }
     }
 
@@ -281,6 +293,7 @@ impl WebhookMessage {
             page: "activity".to_owned(),
             data,
             others: Vec::new(),
+            details: ChatDetails::default(),
         }
     }
 

@@ -3,6 +3,7 @@
 
 mod attempt;
 mod chat;
+mod chat_details;
 mod delivery;
 mod dispatch;
 mod events;
