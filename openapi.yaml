@@ -81,6 +81,50 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `invalid_name`; 404 `user_not_found`, `api_key_not_found`; 422 `invalid_body`
+  /api/v1/activity:
+    get:
+      tags: [configs]
+      summary: List the activity of all projects
+      description: |-
+        The activity of every project in which the caller may read documents, the newest change first. `environment` selects
+        the environment of that name in each project that has one. A page may be short or empty although more follow.
+      operationId: list_feed
+      parameters:
+      - $ref: '#/components/parameters/EnvironmentQuery'
+        description: Only the changes of this environment, and those of its bases that reached it.
+      - $ref: '#/components/parameters/SinglePrefixQuery'
+      - $ref: '#/components/parameters/AuthorQuery'
+      - $ref: '#/components/parameters/FromQuery'
+      - $ref: '#/components/parameters/UntilQuery'
+      - $ref: '#/components/parameters/IncludeValuesQuery'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of changes
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/FeedItemList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/alerts:
+    get:
+      tags: [changes]
+      summary: List the alerts of all projects
+      description: The alerts that the caller may read, sorted by project, and the newest first within each.
+      operationId: list_all_alerts
+      parameters:
+      - $ref: '#/components/parameters/AlertStateQuery'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of alerts
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ProjectAlertItemList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/api-keys:
     get:
       tags: [api-keys]
@@ -703,9 +747,18 @@ paths:
     get:
       tags: [changes]
       summary: List the change requests that wait for the caller
-      description: The open requests of all projects that lack an approval which the calling user can give; at most 200, on one page.
+      description: |-
+        The open requests of all projects that lack an approval which the calling user can give, or those that `select` names;
+        at most 200, on one page.
       operationId: list_inbox
       parameters:
+      - name: select
+        in: query
+        description: |-
+          `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and have no schedule.
+          `rolling`: the running rollouts that the caller may read.
+        schema: {type: string, pattern: '^(to_approve|to_apply|rolling)$'}
+        example: to_apply
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       responses:
@@ -1475,13 +1528,10 @@ paths:
       - $ref: '#/components/parameters/EnvironmentQuery'
         description: Only the changes of this environment, and those of its bases that reached it.
       - $ref: '#/components/parameters/SinglePrefixQuery'
-      - name: actor
-        in: query
-        description: Only the changes of this author, as in `created_by`. An e-mail address is refused.
-        schema: {type: string, maxLength: 512, pattern: '^[^@\x00-\x1f\x7f-\x9f]*$'}
-        example: system
+      - $ref: '#/components/parameters/AuthorQuery'
       - $ref: '#/components/parameters/FromQuery'
       - $ref: '#/components/parameters/UntilQuery'
+      - $ref: '#/components/parameters/IncludeValuesQuery'
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -1500,11 +1550,7 @@ paths:
       operationId: list_alerts
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
-      - name: state
-        in: query
-        description: Only alerts in this state.
-        schema: {type: string, pattern: '^(open|acknowledged|resolved)$'}
-        example: open
+      - $ref: '#/components/parameters/AlertStateQuery'
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -3724,17 +3770,12 @@ paths:
       tags: [configs]
       summary: Search keys and values
       description: |-
-        Searches the keys and the effective documents that the caller may read, at one revision. Sorted by key. A page ends
-        early, possibly empty, after 20,000 lookups or 16 MiB of documents.
+        Searches the keys and the effective documents that the caller may read, at one revision. Sorted by key. Secret
+        values are not searched. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of documents.
       operationId: search_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
-      - name: q
-        in: query
-        description: The text to find in keys, member names and values. Case is ignored.
-        required: true
-        schema: {type: string, maxLength: 200, minLength: 1}
-        example: timeout
+      - $ref: '#/components/parameters/SearchTextQuery'
       - $ref: '#/components/parameters/EnvironmentListQuery'
       - $ref: '#/components/parameters/SinglePrefixQuery'
         description: Search only the configs whose keys have this prefix.
@@ -4143,6 +4184,30 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `role_not_found`; 409 `last_administrator`
+  /api/v1/search:
+    get:
+      tags: [configs]
+      summary: Search all projects
+      description: |-
+        Searches the keys and the effective documents that the caller may read in any project, at one revision. Sorted by
+        project and key. Secret values are not searched. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of
+        documents.
+      operationId: search_all_projects
+      parameters:
+      - $ref: '#/components/parameters/SearchTextQuery'
+      - $ref: '#/components/parameters/EnvironmentListQuery'
+      - $ref: '#/components/parameters/SinglePrefixQuery'
+        description: Search only the configs whose keys have this prefix.
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of matches
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ProjectSearchItemList'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '410 `history_pruned`'}
   /api/v1/user-ids:
     get:
       tags: [users]
@@ -4665,6 +4730,9 @@ components:
         properties:
           base: {type: string, description: 'For the kind `base`: the new base, if there is one.'}
           key: {type: string, description: 'The config key; absent for the kind `base`.'}
+          effect:
+            $ref: '#/components/schemas/ReaderEffect'
+            description: With `include=values`. Absent for the kind `base`, and if the earlier document was pruned.
       description: A new version of a config, or a new base of an environment (`kind` is `base`).
       example:
         content_sha256: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
@@ -5442,6 +5510,20 @@ components:
           type: [array, 'null']
           items: {type: string}
           description: At most 64 config keys; `null` if any config may have changed.
+    ChangedValue:
+      type: object
+      description: |-
+        A value before and after a change. A secret is `"(secret)"` or `"(secret changed)"`, and the value that it replaces
+        is `"(hidden)"`.
+      required: [pointer]
+      properties:
+        after:
+          type: string
+          description: The first 200 characters of the later JSON text; absent if the value was removed.
+        before:
+          type: string
+          description: The first 200 characters of the earlier JSON text; absent if the value was added.
+        pointer: {type: string, description: The first 200 characters of the JSON Pointer.}
     Cluster:
       type: object
       description: The cluster, as the answering node sees it.
@@ -6333,6 +6415,30 @@ components:
           format: int64
           description: The version of the schema that the documents fail.
           minimum: 0
+    FeedItem:
+      allOf:
+      - $ref: '#/components/schemas/ActivityItem'
+      - {type: object, required: [project], properties: {project: {type: string}}}
+      description: A change in the activity of all projects.
+      example:
+        content_sha256: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
+        created_at: 2026-11-21T09:30:00.125Z
+        created_by: api-key:0198c0de
+        environment: prod
+        key: checkout.limits
+        kind: update
+        message: raise
+        project: shop
+        revision: 1042
+        schema: null
+        version: 4
+    FeedItemList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/FeedItem'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     Freeze:
       type: object
       description: A time in which an environment accepts only emergency changes.
@@ -9109,6 +9215,31 @@ components:
         revision: 12
         status: active
         updated_at: 2026-11-21T09:30:00.125Z
+    ProjectAlertItem:
+      allOf:
+      - $ref: '#/components/schemas/Alert'
+      - {type: object, required: [project], properties: {project: {type: string}}}
+      description: An alert in the list of all projects.
+      example:
+        actor: api-key:0198c0de
+        count: 1
+        created_at: 2026-11-21T09:30:00.125Z
+        environment: prod
+        id: 3
+        kind: emergency_change
+        message: checkout is down
+        names: {}
+        project: shop
+        revision: 1042
+        state: open
+        updated_at: 2026-11-21T09:30:00.125Z
+    ProjectAlertItemList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ProjectAlertItem'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     ProjectChange:
       type: object
       description: A change to a project; omitted fields do not change.
@@ -9154,6 +9285,25 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/Project'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     ProjectResult: {allOf: [{$ref: '#/components/schemas/Project'}, {$ref: '#/components/schemas/DryRun'}]}
+    ProjectSearchItem:
+      allOf:
+      - $ref: '#/components/schemas/SearchItem'
+      - {type: object, required: [project], properties: {project: {type: string}}}
+      description: A config that a search of all projects has found.
+      example:
+        environments: [prod]
+        key: checkout.limits
+        key_matches: false
+        matches: [{environments: [prod], pointer: /timeout_ms, preview: '800'}]
+        more: false
+        project: shop
+    ProjectSearchItemList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ProjectSearchItem'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     Promotion:
       type: object
       description: 'A promotion: applies changes from one environment to another.'
@@ -9430,6 +9580,21 @@ components:
         read_only: {type: boolean, description: '`true`: refuse changes for maintenance. `false`: accept them.'}
       additionalProperties: false
       example: {read_only: true}
+    ReaderEffect:
+      type: object
+      description: 'What a change did to the effective document: in the environment that the request names, or else in that of the change.'
+      required: [kind, values, value_count]
+      properties:
+        kind:
+          type: string
+          description: |-
+            `created`, `changed`, `removed`, `unchanged`, or `inherited` if the own layer was deleted and readers get the
+            document of the base. Later releases may add kinds.
+        value_count: {type: integer, description: The number of values that differ., minimum: 0}
+        values:
+          type: array
+          items: {$ref: '#/components/schemas/ChangedValue'}
+          description: The first five values that differ. A document that was created or removed is one value.
     Readers:
       type: object
       description: The readers that a change reaches.
@@ -11406,6 +11571,12 @@ components:
       description: Resume after this revision. The default is to start with a `reset`. `Last-Event-ID` has precedence.
       schema: {type: integer, format: int64, minimum: 0}
       example: 1
+    AlertStateQuery:
+      name: state
+      in: query
+      description: Only alerts in this state.
+      schema: {type: string, pattern: '^(open|acknowledged|resolved)$'}
+      example: open
     ApiKeyPath:
       name: api_key
       in: path
@@ -11420,6 +11591,12 @@ components:
         nodes' clocks. Not with `revision`.
       schema: {type: string, format: date-time}
       example: 2026-11-21T09:30:00Z
+    AuthorQuery:
+      name: actor
+      in: query
+      description: Only the changes of this author, as in `created_by`. An e-mail address is refused.
+      schema: {type: string, maxLength: 512, pattern: '^[^@\x00-\x1f\x7f-\x9f]*$'}
+      example: system
     BatchQuery:
       name: batch
       in: query
@@ -11531,6 +11708,12 @@ components:
       in: header
       description: The client's `ETag`. If it is current, the response is 304
       schema: {type: string}
+    IncludeValuesQuery:
+      name: include
+      in: query
+      description: '`values` adds the `effect` of each change. A page then ends early after 16 MiB of documents.'
+      schema: {type: string, pattern: '^values$'}
+      example: values
     InstancePath:
       name: instance
       in: path
@@ -11748,6 +11931,13 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'}
       example: limits
+    SearchTextQuery:
+      name: q
+      in: query
+      description: The text to find in keys, member names and values. Case is ignored.
+      required: true
+      schema: {type: string, maxLength: 200, minLength: 1}
+      example: timeout
     SessionPath:
       name: session
       in: path

@@ -2,6 +2,8 @@
 //! test has its own projects.
 
 mod access;
+mod activity_values;
+mod all_projects;
 mod api_keys;
 mod bad_imports;
 mod bad_input;

@@ -4,7 +4,7 @@ use crate::fixture::project;
 use serde_json::{Value, json};
 use testkit::{Project, TestClient};
 
-async fn put(project: &Project, place: &str, body: &Value) -> u64 {
+pub async fn put(project: &Project, place: &str, body: &Value) -> u64 {
     let (environment, key) = place.split_once('/').expect("a place");
     let path = project.path(&format!("/environments/{environment}/configs/{key}?overwrite=true"));
     let answer = project.client.put(&path).json(body).send().await;
@@ -42,7 +42,7 @@ async fn narrow(project: &Project) -> TestClient {
 }
 
 /// These fields of each item, as one line each.
-fn lines(items: &[Value], pointers: &[&str]) -> Vec<String> {
+pub fn lines(items: &[Value], pointers: &[&str]) -> Vec<String> {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let line = |item: &Value| {
         pointers.iter().filter_map(|at| item.pointer(at)).map(text).collect::<Vec<_>>().join(" ")
@@ -51,7 +51,7 @@ fn lines(items: &[Value], pointers: &[&str]) -> Vec<String> {
 }
 
 /// All items of a list, read one at a time.
-async fn singly(client: &TestClient, path: &str) -> Vec<Value> {
+pub async fn singly(client: &TestClient, path: &str) -> Vec<Value> {
     let mut items = Vec::new();
     let mut token = String::new();
     loop {

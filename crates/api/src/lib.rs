@@ -12,6 +12,7 @@
 mod access;
 mod account;
 mod alert;
+mod all_projects;
 mod api_key;
 mod audit;
 mod audit_retention;
@@ -49,6 +50,7 @@ mod problem;
 mod project;
 mod promotion;
 mod purge;
+mod reader_effect;
 mod role;
 mod rollout;
 mod rollout_evidence;
@@ -76,6 +78,7 @@ pub use account::{
     SessionBody, UserCallerBody, UserLockBody,
 };
 pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, SuspectUndoBody};
+pub use all_projects::{FeedItem, ProjectAlertItem, ProjectSearchItem};
 pub use api_key::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
     PERMISSIONS,
@@ -155,6 +158,7 @@ pub use promotion::{
     PromotionAnswer, PromotionBody, PromotionConflictBody, PromotionStrategyBody, SecretPlaceBody,
 };
 pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
+pub use reader_effect::{ChangedValueBody, ReaderEffectBody, WithEffect};
 pub use role::{AccessRoleBody, AccessRolePut};
 pub use rollout::{
     CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, ReadersBody, ResetCandidates,

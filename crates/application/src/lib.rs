@@ -99,8 +99,9 @@ pub use request::{
     Page, PageRequest, RequestContext,
 };
 pub use review::{
-    Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, IntendedEffects, Policies,
-    RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect,
+    Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, InboxSelection,
+    IntendedEffects, Policies, RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm,
+    VisibleSuspect,
 };
 pub use rollout_rules::InstanceIdentity;
 pub use rollouts::Rollouts;

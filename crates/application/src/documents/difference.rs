@@ -69,6 +69,14 @@ pub fn difference_between(
     Ok(Difference { patch, text, truncated })
 }
 
+/// The two documents as a diff shows them, with words in place of their ciphertext.
+pub(crate) fn masked_documents<'a>(
+    first: Option<&'a Content>,
+    second: Option<&'a Content>,
+) -> Result<(Option<JsonNode<'a>>, Option<JsonNode<'a>>), Error> {
+    Ok(masked([(read(first)?, first), (read(second)?, second)]))
+}
+
 /// The two documents with words in place of their ciphertext.
 fn masked<'a>(
     [(mut from, first), (mut to, second)]: [(Option<JsonNode<'a>>, Option<&Content>); 2],

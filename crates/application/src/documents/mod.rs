@@ -7,6 +7,7 @@ mod parse;
 pub(crate) mod stored_numbers;
 
 pub(crate) use difference::MASKS;
+pub(crate) use difference::masked_documents;
 pub use difference::{ComparedDocument, Difference, Versions, difference, difference_between};
 pub use history::LIST_CONTENT_BYTES_MAX;
 pub(crate) use list_request::require_retained;

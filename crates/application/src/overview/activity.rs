@@ -1,9 +1,11 @@
-//! The changes to the configs and bases of a project, the newest first.
+//! The changes to the configs and bases of environments, the newest first.
 //!
 //! The state has the newest version of each config. A page takes the newest of these, and puts the previous version of
-//! a config in the place of each version that it lists.
+//! a config in the place of each version that it lists. It begins with the environments that changed last, and need not
+//! examine those whose last change is too old for the page.
 
 use super::reach::Reach;
+use super::reader_effect::{ReaderEffect, reader_effect};
 use super::{Overview, ProjectPart};
 use crate::documents::ConfigList;
 use crate::documents::history::{self, Instant};
@@ -12,7 +14,7 @@ use crate::layers::{EffectiveChange, last_cause};
 use crate::ports::{Freshness, View};
 use crate::request::{Page, PageRequest, RequestContext, yield_now};
 use domain::{
-    Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, EnvironmentName, Revision, Timestamp, Version,
+    Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, ProjectName, Revision, Timestamp, Version,
 };
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -21,6 +23,8 @@ use std::collections::BTreeMap;
 const BATCH_CONFIGS: usize = 4096;
 /// With a filter, a page ends early after this many changes were examined.
 const EXAMINED_MAX: usize = 2000;
+/// With values, a page ends early once documents of this size were compared, in bytes.
+const COMPARED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// The changes that the activity lists. The default selects all.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
@@ -46,21 +50,37 @@ impl ActivityFilter {
     }
 }
 
+/// What a list of changes has.
+#[derive(Clone, Debug, Default)]
+pub struct ActivityOptions {
+    pub filter: ActivityFilter,
+    /// Whether each change comes with its effect on readers.
+    pub includes_values: bool,
+}
+
+/// One change in the activity.
+#[derive(Clone, Debug)]
+pub struct ActivityEntry {
+    pub change: EffectiveChange,
+    /// `None` unless it was asked for. A new base has none, nor has a change whose earlier document was pruned.
+    pub effect: Option<ReaderEffect>,
+}
+
 /// A page of changes.
-pub type Activity = Page<EffectiveChange, ActivityPosition>;
+pub type Activity = Page<ActivityEntry, ActivityPosition>;
 
 /// The place of a change in the activity.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ActivityPosition {
     pub revision: Reverse<Revision>,
-    pub environment: EnvironmentName,
+    pub environment: EnvironmentId,
     /// `None` for a change of the base.
     pub key: Option<ConfigKey>,
 }
 
 impl ActivityPosition {
     fn of(id: &ConfigId, revision: Revision) -> Self {
-        Self { revision: Reverse(revision), environment: id.environment.clone(), key: Some(id.key.clone()) }
+        Self { revision: Reverse(revision), environment: id.environment_id(), key: Some(id.key.clone()) }
     }
 }
 
@@ -85,12 +105,60 @@ impl NewestChanges {
         }
     }
 
+    /// Reads a version for the page, unless it was pruned. The version before it becomes the config's next candidate.
+    fn take_version(
+        &mut self,
+        view: &View,
+        id: &ConfigId,
+        version: Version,
+    ) -> Result<Option<ConfigRevision>, Error> {
+        let mut taken = None;
+        let versions = view.archive.config_history(id, Some(version.next()), 2)?;
+        for layer in versions.into_iter().filter(|layer| history::visible(view, layer)) {
+            if layer.version == version {
+                taken = Some(layer);
+            } else {
+                self.offer(ActivityPosition::of(id, layer.revision), layer.version);
+            }
+        }
+        Ok(taken)
+    }
+
+    /// Whether it is full of changes that are newer than `revision`.
+    fn is_full_after(&self, revision: Revision) -> bool {
+        let oldest = self.first.last_key_value().filter(|_| self.first.len() > self.size);
+        oldest.is_some_and(|(oldest, _)| oldest.revision.0 > revision)
+    }
+
+    /// Gathers from each environment that may have a change for the page.
+    async fn gather_all(
+        &mut self,
+        view: &View,
+        reaches: &[Reach],
+        includes_bases: bool,
+    ) -> Result<(), Error> {
+        let mut sources = Vec::new();
+        for reach in reaches {
+            let chain = if includes_bases { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
+            sources.extend(chain.into_iter().map(|source| (last_change(view, &source), source, reach)));
+        }
+        sources.sort_by_key(|(changed, ..)| Reverse(*changed));
+
+        for (changed, source, reach) in sources {
+            if self.is_full_after(changed) {
+                break;
+            }
+            self.gather(view, &source, reach).await?;
+        }
+        Ok(())
+    }
+
     /// Offers the bases of `source`, and the newest version that is not listed yet of each of its configs in `reach`.
     async fn gather(&mut self, view: &View, source: &EnvironmentId, reach: &Reach) -> Result<(), Error> {
         let Some(filter) = reach.keys.clone() else { return Ok(()) };
         for link in view.state.environment(source).into_iter().flat_map(|environment| &environment.links) {
             let revision = Reverse(link.revision);
-            let environment = source.name.clone();
+            let environment = source.clone();
             self.offer(ActivityPosition { revision, environment, key: None }, Version(0));
         }
 
@@ -123,6 +191,12 @@ impl NewestChanges {
     }
 }
 
+/// The revision of the last change to a layer or to the base of the environment.
+fn last_change(view: &View, id: &EnvironmentId) -> Revision {
+    let link = view.state.environment(id).and_then(|environment| environment.links.last());
+    view.state.last_layer_change(id).max(link.map(|link| link.revision).unwrap_or_default())
+}
+
 fn at(revision: Revision) -> Instant {
     Instant { revision, time: None }
 }
@@ -144,57 +218,69 @@ impl Overview {
         &self,
         ctx: &RequestContext,
         part: &ProjectPart,
-        filter: &ActivityFilter,
+        options: &ActivityOptions,
         page: PageRequest<ActivityPosition>,
         freshness: Freshness,
     ) -> Result<Activity, Error> {
         let view = self.replica.view(freshness).await?;
         let reaches = part.reaches(ctx, &view, self.replica.now())?;
-        let viewer = reaches.first().filter(|_| part.environments.len() == 1).map(|reach| &reach.id);
+        self.changes(ctx, &view, &reaches, part.environments.len() == 1, options, page).await
+    }
 
+    /// A page of the changes in `reaches`. With `includes_bases`, each project has at most one of them, and the changes
+    /// of its bases that reached it are included.
+    pub(super) async fn changes(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        reaches: &[Reach],
+        includes_bases: bool,
+        options: &ActivityOptions,
+        page: PageRequest<ActivityPosition>,
+    ) -> Result<Activity, Error> {
+        let filter = &options.filter;
+        let viewers: BTreeMap<&ProjectName, &EnvironmentId> =
+            reaches.iter().filter(|_| includes_bases).map(|reach| (&reach.id.project, &reach.id)).collect();
         let size = if *filter == ActivityFilter::default() { page.size } else { EXAMINED_MAX.max(page.size) };
         let mut candidates = NewestChanges { after: page.after, size, first: BTreeMap::new() };
-        for reach in &reaches {
-            let sources = if viewer.is_some() { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
-            for source in &sources {
-                candidates.gather(&view, source, reach).await?;
-            }
-        }
+        candidates.gather_all(view, reaches, includes_bases).await?;
 
         let mut items = Vec::new();
         let mut last = None;
         let mut is_over = false;
+        let mut compared_bytes = 0;
         for _ in 0..size {
-            if is_over || items.len() == page.size {
+            if is_over || items.len() == page.size || compared_bytes > COMPARED_BYTES_MAX {
                 break;
             }
             let Some((position, version)) = candidates.first.pop_first() else { break };
-            let environment =
-                EnvironmentId { project: part.project.clone(), name: position.environment.clone() };
+            let environment = &position.environment;
             if let Some(key) = &position.key {
-                let id = environment.config(key);
-                // The version before this one is read too, and becomes the config's next candidate for the page.
-                let mut versions = view.archive.config_history(&id, Some(version.next()), 2)?;
-                versions.retain(|layer| history::visible(&view, layer));
-                for layer in versions {
-                    if layer.version != version {
-                        candidates.offer(ActivityPosition::of(&id, layer.revision), layer.version);
-                        continue;
-                    }
+                if let Some(layer) = candidates.take_version(view, &environment.config(key), version)? {
+                    let viewer = viewers.get(&environment.project).copied();
                     is_over = filter.starts_after(layer.at);
-                    if filter.covers(&layer.by, layer.at) && has_reached(&view, viewer, &layer).await? {
-                        items.push(EffectiveChange::Layer(ConfigRevision { content: None, ..layer }));
+                    if filter.covers(&layer.by, layer.at) && has_reached(view, viewer, &layer).await? {
+                        let mut effect = None;
+                        if options.includes_values {
+                            let seen = viewer.unwrap_or(environment).config(key);
+                            effect = retained(reader_effect(&self.replica, ctx, view, &seen, &layer).await)?;
+                        }
+                        compared_bytes += effect.as_ref().map_or(0, |effect| effect.bytes);
+                        let change = EffectiveChange::Layer(ConfigRevision { content: None, ..layer });
+                        items.push(ActivityEntry { change, effect });
                     }
                 }
                 yield_now().await;
             } else if let Some(link) = view
                 .state
-                .environment(&environment)
+                .environment(environment)
                 .and_then(|stored| stored.link_at(position.revision.0, None))
             {
                 is_over = filter.starts_after(link.at);
                 if filter.covers(&link.by, link.at) {
-                    items.push(EffectiveChange::Base { link: link.clone(), environment });
+                    let change =
+                        EffectiveChange::Base { link: link.clone(), environment: environment.clone() };
+                    items.push(ActivityEntry { change, effect: None });
                 }
             }
             last = Some(position);

@@ -8,8 +8,8 @@ use crate::error::Error;
 use crate::layers::{ResolvedConfig, candidate_keys, content_bytes, past};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
-use crate::request::{Page, PageRequest, RequestContext};
-use domain::ConfigKey;
+use crate::request::{Page, PageRequest, RequestContext, yield_now};
+use domain::{ConfigKey, Revision};
 use std::collections::BTreeSet;
 
 /// Number of keys of each environment that are looked up at a time.
@@ -43,31 +43,61 @@ impl Overview {
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
     ) -> Result<KeyWalk<'a>, Error> {
-        let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
-        let view = self.replica.view(freshness).await?;
-        let mut reaches = part.reaches(ctx, &view, self.replica.now())?;
-        let revision = page.at.unwrap_or(view.state.revision());
+        let view = self.view_for_walk(page.at, freshness).await?;
+        let reaches = part.reaches(ctx, &view, self.replica.now())?;
+        let mut walk = KeyWalk::new(&self.replica, ctx, view, page.at, page.size)?;
+        walk.enter(reaches, page.after);
+        Ok(walk)
+    }
+
+    /// A view that has the revision of the first page, if this page is a later one.
+    pub(super) async fn view_for_walk(
+        &self,
+        at: Option<Revision>,
+        freshness: Freshness,
+    ) -> Result<View, Error> {
+        Ok(self.replica.view(Freshness { min_revision: freshness.min_revision.max(at), ..freshness }).await?)
+    }
+}
+
+impl<'a> KeyWalk<'a> {
+    /// A walk for a page of `size` items, at the revision `at` or else the newest. It has no keys before [`Self::enter`].
+    pub(super) fn new(
+        replica: &'a LocalReplica,
+        ctx: &'a RequestContext,
+        view: View,
+        at: Option<Revision>,
+        size: usize,
+    ) -> Result<Self, Error> {
+        let revision = at.unwrap_or(view.state.revision());
         require_retained(&view, revision)?;
-        reaches.retain(|reach| {
-            view.state.environment(&reach.id).is_some_and(|environment| environment.revision <= revision)
-        });
-        Ok(KeyWalk {
-            replica: &self.replica,
+        Ok(Self {
+            replica,
             ctx,
             view,
             instant: Instant { revision, time: None },
-            reaches,
-            size: page.size,
-            last: page.after,
+            reaches: Vec::new(),
+            size,
+            last: None,
             batch: BTreeSet::new(),
-            has_more: true,
+            has_more: false,
             reads: 0,
             bytes: 0,
         })
     }
-}
 
-impl KeyWalk<'_> {
+    /// Turns to the keys of one project that follow `after`. The work that was done so far still counts.
+    pub(super) fn enter(&mut self, mut reaches: Vec<Reach>, after: Option<ConfigKey>) {
+        reaches.retain(|reach| {
+            let environment = self.view.state.environment(&reach.id);
+            environment.is_some_and(|environment| environment.revision <= self.instant.revision)
+        });
+        self.reaches = reaches;
+        self.last = after;
+        self.batch.clear();
+        self.has_more = true;
+    }
+
     /// The next key for a page that has `items` so far; `None` if the page is complete.
     pub(super) fn next(&mut self, items: usize) -> Result<Option<ConfigKey>, Error> {
         if self.batch.is_empty() && self.has_more {
@@ -100,6 +130,9 @@ impl KeyWalk<'_> {
 
     /// The config with this key in each environment; `None` if it is missing, or if the caller may not read it.
     pub(super) async fn configs(&mut self, key: &ConfigKey) -> Result<Vec<Option<ResolvedConfig>>, Error> {
+        // Small documents are read and examined without a wait, so a page would otherwise keep its thread throughout.
+        yield_now().await;
+
         let mut configs = Vec::new();
         for reach in &self.reaches {
             self.reads += 1;
@@ -116,8 +149,18 @@ impl KeyWalk<'_> {
         Ok(configs)
     }
 
+    /// The key after which the walk of this project continues.
+    pub(super) fn last_key(&self) -> Option<&ConfigKey> {
+        self.last.as_ref()
+    }
+
+    /// Whether the page was complete before the last key of this project.
+    pub(super) fn is_cut(&self) -> bool {
+        !self.batch.is_empty()
+    }
+
     pub(super) fn into_page<T>(self, items: Vec<T>) -> Page<T, ConfigKey> {
-        let next = self.last.filter(|_| !self.batch.is_empty());
+        let next = self.last_key().filter(|_| self.is_cut()).cloned();
         Page { items, next, revision: self.instant.revision, stale_for_ms: self.view.stale_for_ms }
     }
 }

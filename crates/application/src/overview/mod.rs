@@ -1,16 +1,19 @@
 //! Reads that show a project as a whole: its matrix, search, activity and changes, the origin of values, and what the
-//! caller may do. Each shows only what the caller may read, and ends a page early at a limit of work.
+//! caller may do. The search and the activity can also cover all projects. Each read shows only what the caller may
+//! read, and ends a page early at a limit of work.
 
 mod access;
 mod access_probe;
 mod actions;
 mod activity;
+mod all_projects;
 mod blame;
 mod follower;
 mod key_names;
 mod key_walk;
 mod matrix;
 mod reach;
+mod reader_effect;
 mod search;
 mod used_by;
 
@@ -19,11 +22,13 @@ pub use access::{
 };
 pub use access_probe::BaseAccess;
 pub use actions::{ActionTarget, AllowedAction};
-pub use activity::{Activity, ActivityFilter, ActivityPosition};
+pub use activity::{Activity, ActivityEntry, ActivityFilter, ActivityOptions, ActivityPosition};
+pub use all_projects::{ConfigSelection, SearchPosition};
 pub use blame::{Blame, BlamedValue};
 pub use follower::{ChangedKeys, ProjectChanges, ProjectFollower, ProjectTopic};
 pub use matrix::{CellDifference, CellState, Matrix, MatrixCell, MatrixColumn, MatrixRow};
 pub use reach::ProjectPart;
+pub use reader_effect::{ChangedValue, ReaderEffect, ReaderEffectKind};
 pub use search::{FoundConfig, FoundValue};
 pub use used_by::SegmentUses;
 

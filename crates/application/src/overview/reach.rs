@@ -84,8 +84,8 @@ pub(super) fn require_reader(
 }
 
 impl ProjectPart {
-    /// The selected environments that the caller may see: the abstract ones first, then in the order of their creation.
-    /// Fails for a named environment that is missing or that the caller may not see.
+    /// As [`Self::visible_reaches`], but fails if the caller may read nothing in the project, and for a named
+    /// environment that is missing or that the caller may not see.
     pub(super) fn reaches(
         &self,
         ctx: &RequestContext,
@@ -93,24 +93,40 @@ impl ProjectPart {
         now: Timestamp,
     ) -> Result<Vec<Reach>, Error> {
         require_reader(ctx, view, &self.project, now)?;
-        let visible = |id: &EnvironmentId| {
-            let reach = Reach::of(ctx, view, id, &self.prefix, now);
-            if reach.keys.is_none() {
-                ctx.require(view, Permission::EnvironmentRead, Resource::Environment(id), now)?;
-            }
-            Ok::<_, Error>(reach)
-        };
         for name in &self.environments {
             let id = EnvironmentId { project: self.project.clone(), name: name.clone() };
-            visible(&id)?;
+            self.reach(ctx, view, &id, now)?;
             view.state.environment(&id).ok_or_else(|| Error::no_environment(&id))?;
         }
+        Ok(self.visible_reaches(ctx, view, now))
+    }
+
+    /// The selected environments that the caller may see: the abstract ones first, then in the order of their creation.
+    pub(super) fn visible_reaches(&self, ctx: &RequestContext, view: &View, now: Timestamp) -> Vec<Reach> {
         let is_selected = |environment: &&Environment| {
             self.environments.is_empty() || self.environments.contains(&environment.id.name)
         };
         let mut selected: Vec<&Environment> =
             view.state.environments(&self.project).filter(is_selected).collect();
         selected.sort_by_key(|environment| (!environment.is_abstract(), environment.revision));
-        Ok(selected.into_iter().filter_map(|environment| visible(&environment.id).ok()).collect())
+        selected
+            .into_iter()
+            .filter_map(|environment| self.reach(ctx, view, &environment.id, now).ok())
+            .collect()
+    }
+
+    /// Fails if the caller may not see the environment.
+    fn reach(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &EnvironmentId,
+        now: Timestamp,
+    ) -> Result<Reach, Error> {
+        let reach = Reach::of(ctx, view, id, &self.prefix, now);
+        if reach.keys.is_none() {
+            ctx.require(view, Permission::EnvironmentRead, Resource::Environment(id), now)?;
+        }
+        Ok(reach)
     }
 }

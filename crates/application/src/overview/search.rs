@@ -1,10 +1,11 @@
 //! Finds text in the keys and the effective documents of a project.
 
+use super::key_walk::KeyWalk;
 use super::{Overview, ProjectPart, compute, preview};
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{Page, PageRequest, RequestContext};
-use domain::{ConfigKey, Content, EnvironmentName};
+use domain::{CIPHERTEXT_PREFIX, ConfigKey, Content, EnvironmentName};
 use exact_json::{parse, visit};
 
 /// Maximum number of listed matches in the documents of one key.
@@ -46,42 +47,48 @@ impl Overview {
         freshness: Freshness,
     ) -> Result<Page<FoundConfig, ConfigKey>, Error> {
         let mut walk = self.walk(ctx, part, page, freshness).await?;
-        let text = text.to_lowercase();
-        let mut items = Vec::new();
-        while let Some(key) = walk.next(items.len())? {
-            let key_matches = key.as_str().to_lowercase().contains(&text);
-            let configs = walk.configs(&key).await?;
-            let mut found = FoundConfig {
-                key,
-                key_matches,
-                environments: Vec::new(),
-                values: Vec::new(),
-                has_more: false,
-            };
-
-            // Equal documents of several environments are searched only once.
-            let mut searched: Vec<(Content, Vec<FoundValue>)> = Vec::new();
-            for config in configs {
-                let Some(config) = config else { continue };
-                let Some(content) = config.config.content else { continue };
-                let known = searched.iter().position(|(known, _)| *known == content);
-                let at = known.unwrap_or(searched.len());
-                if known.is_none() {
-                    let document = content.clone();
-                    let wanted = text.clone();
-                    let values =
-                        compute(ctx, content.as_str().len(), move || matches(document.as_str(), &wanted));
-                    searched.push((content, values.await?));
-                }
-                found.add(config.config.id.environment, &searched[at].1);
-            }
-
-            if !found.environments.is_empty() && (key_matches || !found.values.is_empty()) {
-                items.push(found);
-            }
-        }
+        let items = search_walk(ctx, &mut walk, text, 0).await?;
         Ok(walk.into_page(items))
     }
+}
+
+/// The configs of the walk that contain `text`, until its keys end or the page, which has `listed` items, is complete.
+pub(super) async fn search_walk(
+    ctx: &RequestContext,
+    walk: &mut KeyWalk<'_>,
+    text: &str,
+    listed: usize,
+) -> Result<Vec<FoundConfig>, Error> {
+    let text = text.to_lowercase();
+    let mut items = Vec::new();
+    while let Some(key) = walk.next(listed + items.len())? {
+        let key_matches = key.as_str().to_lowercase().contains(&text);
+        let configs = walk.configs(&key).await?;
+        let mut found =
+            FoundConfig { key, key_matches, environments: Vec::new(), values: Vec::new(), has_more: false };
+
+        // Equal documents of several environments are searched only once.
+        let mut searched: Vec<(Content, Vec<FoundValue>)> = Vec::new();
+        for config in configs {
+            let Some(config) = config else { continue };
+            let Some(content) = config.config.content else { continue };
+            let known = searched.iter().position(|(known, _)| *known == content);
+            let at = known.unwrap_or(searched.len());
+            if known.is_none() {
+                let document = content.clone();
+                let wanted = text.clone();
+                let values =
+                    compute(ctx, content.as_str().len(), move || matches(document.as_str(), &wanted));
+                searched.push((content, values.await?));
+            }
+            found.add(config.config.id.environment, &searched[at].1);
+        }
+
+        if !found.environments.is_empty() && (key_matches || !found.values.is_empty()) {
+            items.push(found);
+        }
+    }
+    Ok(items)
 }
 
 impl FoundConfig {
@@ -104,12 +111,14 @@ impl FoundConfig {
 /// The first matches in a document, and one more if there is one. `text` is in lower case.
 fn matches(document: &str, text: &str) -> Option<Vec<FoundValue>> {
     let contains = |candidate: &str| candidate.to_lowercase().contains(text);
+    // Ciphertext would match short texts by chance.
+    let is_match = |value: &str| !value.starts_with(CIPHERTEXT_PREFIX) && contains(value);
     let mut found = Vec::new();
     // An escape may hide the text.
     if document.contains('\\') || contains(document) {
         visit(&parse(document)?, None, &mut |place| {
             if found.len() <= MATCHES_MAX
-                && (contains(place.name) || place.scalars().any(|scalar| contains(&scalar)))
+                && (contains(place.name) || place.scalars().any(|scalar| is_match(&scalar)))
             {
                 let pointer = preview(place.pointer);
                 let preview = preview(&place.value.text());

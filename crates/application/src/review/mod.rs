@@ -4,6 +4,7 @@
 mod alerts;
 mod apply;
 mod detail;
+mod inbox;
 mod policies;
 mod retry;
 mod schedule;
@@ -14,6 +15,7 @@ mod visible_alert;
 pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
+pub use inbox::InboxSelection;
 pub use policies::Policies;
 pub use retry::IntendedEffects;
 pub use visible_alert::{
@@ -31,13 +33,10 @@ use crate::schemas::Schemas;
 use crate::transactions::{StepKind, Transact, Transactions};
 use crate::write::{ChangeSummary, WriteOutcome, Writer, summary};
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Digest, Ending,
-    EnvironmentName, ProjectName, RequestTerms, ResourceKind,
+    ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Digest, Ending, EnvironmentName,
+    ProjectName, RequestTerms, ResourceKind,
 };
 use std::sync::Arc;
-
-/// Maximum number of requests in an inbox.
-const INBOX_MAX: usize = 200;
 
 /// Use cases for change requests.
 #[derive(Clone)]
@@ -235,40 +234,5 @@ impl ChangeRequests {
             .filter(|request| view.state.may_read_change(ctx.principal(), request, now));
         Ok(Page::take(requests, page.size, &view, |request| request.id.number)
             .map(|request| summary(ctx, &view.state, request, now)))
-    }
-
-    /// The open requests of all projects that lack an approval which the caller can give. Empty for an API key.
-    pub async fn inbox(
-        &self,
-        ctx: &RequestContext,
-        freshness: Freshness,
-    ) -> Result<AtRevision<Vec<ChangeSummary>>, Error> {
-        let view = self.replica.view(freshness).await?;
-        let now = self.replica.now();
-        ctx.check_credential(&view, now)?;
-        let Actor::User(user) = &ctx.actor else { return Ok(AtRevision::new(Vec::new(), &view)) };
-
-        let state = &view.state;
-        let who = ctx.principal();
-        let waits = |request: &&ChangeRequest| {
-            let given = request.approvals.iter().find(|approval| approval.user == *user);
-            if request.ending_at(now).is_some() || state.may_comment(who, request, now).is_err() {
-                return false;
-            }
-            let Ok(approval) = state.approval_by(who, request, now) else { return false };
-
-            let helps = |demand: &domain::PolicyDemand| {
-                demand.missing() > 0
-                    && given.is_none_or(|given| !given.environments.contains(&demand.environment.name))
-                    && approval.environments.contains(&demand.environment.name)
-                    && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
-            };
-            let is_needed = (request.lacks_writer() && approval.covers_targets)
-                || state.impact_of_change(request, now).demands.iter().any(helps);
-            is_needed && !state.is_stale(request)
-        };
-
-        let requests = state.open_changes().filter(waits).take(INBOX_MAX);
-        Ok(AtRevision::new(requests.map(|request| summary(ctx, state, request, now)).collect(), &view))
     }
 }

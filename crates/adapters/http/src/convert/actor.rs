@@ -2,7 +2,7 @@
 
 use application::ports::identity::ActorName;
 use domain::UserId;
-use guardian_api::{ActivityItem, AuditRecordBody, HistoryItem, SchemaItem};
+use guardian_api::{ActivityItem, AuditRecordBody, FeedItem, HistoryItem, SchemaItem};
 
 /// A response item that has an actor.
 pub(crate) trait NamesActor {
@@ -44,6 +44,16 @@ impl NamesActor for SchemaItem {
 
     fn set_email(&mut self, email: String) {
         self.created_by_email = Some(email);
+    }
+}
+
+impl NamesActor for FeedItem {
+    fn actor(&self) -> &str {
+        self.activity.actor()
+    }
+
+    fn set_email(&mut self, email: String) {
+        self.activity.set_email(email);
     }
 }
 

@@ -3,14 +3,15 @@
 use super::history::effective_item;
 use application::EffectiveChange;
 use application::overview::{
-    ActivityPosition, AllowedAction, Blame, CellDifference, CellState, FoundConfig, MatrixCell, MatrixColumn,
-    MatrixRow, ProjectChanges, ProjectTopic,
+    ActivityEntry, ActivityPosition, AllowedAction, Blame, CellDifference, CellState, FoundConfig,
+    MatrixCell, MatrixColumn, MatrixRow, ProjectChanges, ProjectTopic, ReaderEffect, ReaderEffectKind,
+    SearchPosition,
 };
-use domain::{ConfigKey, EnvironmentName, Revision};
+use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName, Revision};
 use guardian_api::{
     ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, CellDifferenceBody, ChangedKeysBody,
-    HistoryItem, MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem,
-    SearchMatchBody,
+    ChangedValueBody, HistoryItem, MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody,
+    ReaderEffectBody, SearchItem, SearchMatchBody, WithEffect,
 };
 use std::cmp::Reverse;
 
@@ -72,19 +73,61 @@ pub(crate) fn activity_item(change: &EffectiveChange) -> ActivityItem {
     ActivityItem { change: effective_item(change), key, base }
 }
 
-/// The position as text, for a page token. No name has a space.
-pub(crate) fn position_text(ActivityPosition { revision, environment, key }: &ActivityPosition) -> String {
-    format!("{} {environment} {}", revision.0, key.as_ref().map_or("", ConfigKey::as_str))
+/// Adds the effect of each entry to its item.
+pub(crate) fn with_effects<T>(items: Vec<T>, entries: Vec<ActivityEntry>) -> Vec<WithEffect<T>> {
+    let effects = entries.into_iter().map(|entry| entry.effect.map(effect_body));
+    items.into_iter().zip(effects).map(|(item, effect)| WithEffect::new(item, effect)).collect()
 }
 
-pub(crate) fn position(text: &str) -> Option<ActivityPosition> {
+fn effect_body(effect: ReaderEffect) -> ReaderEffectBody {
+    let kind = match effect.kind {
+        ReaderEffectKind::Created => "created",
+        ReaderEffectKind::Changed => "changed",
+        ReaderEffectKind::Removed => "removed",
+        ReaderEffectKind::Inherited => "inherited",
+        ReaderEffectKind::Unchanged => "unchanged",
+    };
+    let values = effect
+        .values
+        .into_iter()
+        .map(|value| ChangedValueBody::new(value.pointer, value.before, value.after));
+    ReaderEffectBody::new(kind.to_owned(), values.collect(), effect.value_count)
+}
+
+/// The position within its project as text, for a page token. No name has a space.
+pub(crate) fn position_text(ActivityPosition { revision, environment, key }: &ActivityPosition) -> String {
+    format!("{} {} {}", revision.0, environment.name, key.as_ref().map_or("", ConfigKey::as_str))
+}
+
+pub(crate) fn position(project: &ProjectName, text: &str) -> Option<ActivityPosition> {
     let ((revision, environment), key) =
         text.rsplit_once(' ').and_then(|(head, key)| Some((head.split_once(' ')?, key)))?;
     Some(ActivityPosition {
         revision: Reverse(Revision(revision.parse().ok()?)),
-        environment: EnvironmentName::parse(environment).ok()?,
+        environment: EnvironmentId {
+            project: project.clone(),
+            name: EnvironmentName::parse(environment).ok()?,
+        },
         key: if key.is_empty() { None } else { Some(ConfigKey::parse(key).ok()?) },
     })
+}
+
+pub(crate) fn feed_position_text(position: &ActivityPosition) -> String {
+    format!("{} {}", position.environment.project, position_text(position))
+}
+
+pub(crate) fn feed_position(text: &str) -> Option<ActivityPosition> {
+    let (project, rest) = text.split_once(' ')?;
+    position(&ProjectName::parse(project).ok()?, rest)
+}
+
+pub(crate) fn search_position_text((project, key): &SearchPosition) -> String {
+    format!("{project} {key}")
+}
+
+pub(crate) fn search_position(text: &str) -> Option<SearchPosition> {
+    let (project, key) = text.split_once(' ')?;
+    Some((ProjectName::parse(project).ok()?, ConfigKey::parse(key).ok()?))
 }
 
 pub(crate) fn blame_body(blame: Blame, changes: Vec<Authored<HistoryItem>>) -> BlameBody {

@@ -69,8 +69,8 @@ pub(crate) use query::{
 };
 pub(crate) use ready::ReadyQuery;
 pub(crate) use review::{
-    AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RetryQuery, RouteQuery,
-    WebhookPath,
+    AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, InboxQuery, RetryQuery,
+    RouteQuery, WebhookPath,
 };
 pub(crate) use secrets::{RevealQuery, SealQuery};
 pub(crate) use user_ids::UserIdQuery;

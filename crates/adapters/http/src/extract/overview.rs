@@ -2,9 +2,9 @@
 
 use super::audit::filter;
 use super::history::time;
-use super::query::{flag, invalid, parsed, revision_or_zero};
+use super::query::{flag, invalid, one_of, parsed, revision_or_zero};
 use crate::problem::Problem;
-use application::overview::ActionTarget;
+use application::overview::{ActionTarget, ActivityFilter, ActivityOptions};
 use domain::limits::CONFIG_KEY_BYTES_MAX;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName, Revision, Timestamp};
 use serde::de::Error as _;
@@ -72,15 +72,26 @@ pub(crate) struct ActivityQuery {
     /// Only the changes of this author, as in `created_by`. An e-mail address is refused.
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^@\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
     #[serde(deserialize_with = "author")]
-    pub(crate) actor: Option<String>,
+    actor: Option<String>,
     /// The earliest time (RFC 3339), inclusive.
     #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T00:00:00Z")]
     #[serde(deserialize_with = "time")]
-    pub(crate) from: Option<Timestamp>,
+    from: Option<Timestamp>,
     /// The latest time (RFC 3339), exclusive.
     #[param(value_type = Option<String>, format = DateTime, example = "2026-11-22T00:00:00Z")]
     #[serde(deserialize_with = "time")]
-    pub(crate) until: Option<Timestamp>,
+    until: Option<Timestamp>,
+    /// `values` adds the `effect` of each change. A page then ends early after 16 MiB of documents.
+    #[param(value_type = Option<String>, pattern = "^values$", example = "values")]
+    #[serde(deserialize_with = "include")]
+    include: bool,
+}
+
+impl ActivityQuery {
+    pub(crate) fn options(&self) -> ActivityOptions {
+        let filter = ActivityFilter { actor: self.actor.clone(), from: self.from, until: self.until };
+        ActivityOptions { filter, includes_values: self.include }
+    }
 }
 
 /// The part of a document.
@@ -182,6 +193,10 @@ fn text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D:
         fits.then(|| Some(text.to_owned()))
             .ok_or_else(|| format!("must have 1 to {SEARCH_CHARS_MAX} characters"))
     })
+}
+
+fn include<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+    one_of(deserializer, &[("values", true)])
 }
 
 fn pointer<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {

@@ -5,7 +5,7 @@ use super::path::{ProjectNameParam, names, params, text};
 use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
 use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::{Code, Problem};
-use application::{ChangeFilter, ChangeRoute, ChangeStates, IntendedEffects};
+use application::{ChangeFilter, ChangeRoute, ChangeStates, InboxSelection, IntendedEffects};
 use axum::extract::FromRequestParts;
 use domain::limits::{IGNORED_ROUTES_MAX, ROUTE_NAME_BYTES_MAX};
 use domain::{
@@ -151,6 +151,18 @@ impl ChangeListQuery {
     }
 }
 
+/// The requests of all projects to list.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct InboxQuery {
+    /// `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and have no schedule.
+    /// `rolling`: the running rollouts that the caller may read.
+    #[param(value_type = Option<String>, pattern = "^(to_approve|to_apply|rolling)$", example = "to_apply")]
+    #[serde(deserialize_with = "inbox_selection")]
+    pub(crate) select: InboxSelection,
+}
+
 /// How much of a change request to read.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -276,6 +288,15 @@ fn change_states<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ChangeSta
         ]
         .concat(),
     )
+}
+
+fn inbox_selection<'de, D: Deserializer<'de>>(deserializer: D) -> Result<InboxSelection, D::Error> {
+    let selections = [
+        ("to_approve", InboxSelection::ToApprove),
+        ("to_apply", InboxSelection::ToApply),
+        ("rolling", InboxSelection::Rolling),
+    ];
+    one_of(deserializer, &selections)
 }
 
 fn alert_state<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<AlertState>, D::Error> {

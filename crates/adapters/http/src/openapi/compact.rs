@@ -247,11 +247,22 @@ fn parameter_name(parameter: &Parameter) -> String {
     let required = parameter.parameter_in == ParameterIn::Header && parameter.required == Required::True;
     let words = parameter.name.split(|c: char| !c.is_ascii_alphanumeric()).map(parts::capitalised);
     let name = words.collect::<String>() + place;
+    let pattern = match &parameter.schema {
+        Some(RefOr::T(Schema::Object(own))) => own.pattern.as_deref(),
+        _ => None,
+    };
     // A write takes only `*`, a read any entity tag.
-    let has_pattern =
-        matches!(&parameter.schema, Some(RefOr::T(Schema::Object(own))) if own.pattern.is_some());
-    if name == "IfNoneMatchHeader" && has_pattern {
+    if name == "IfNoneMatchHeader" && pattern.is_some() {
         return "CreateOnlyHeader".to_owned();
+    }
+    // The audit has its own `actor`, and other lists have their own `state` and `include`.
+    let pattern = pattern.unwrap_or_default();
+    match name.as_str() {
+        "ActorQuery" if pattern.starts_with("^[^@") => return "AuthorQuery".to_owned(),
+        "StateQuery" if pattern.contains("acknowledged") => return "AlertStateQuery".to_owned(),
+        "IncludeQuery" if pattern.contains("values") => return "IncludeValuesQuery".to_owned(),
+        "QQuery" => return "SearchTextQuery".to_owned(),
+        _ => {}
     }
     // These two parameters may be repeated in some operations, and not in others.
     match (name.as_str(), matches!(parameter.schema, Some(RefOr::T(Schema::Array(_))))) {

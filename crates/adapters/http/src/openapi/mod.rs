@@ -72,7 +72,7 @@ const WARNINGS: (&str, [&str; 3]) =
         (name = "operations", description = "Probes, metrics and this document, without authentication")
     ),
     components(schemas(DryRunBody, DocumentFailureBody, ImportReportBody, ProblemBody, RefusedLine,
-        guardian_api::ReviewBody, guardian_api::SecretPlaceBody, SchemaWarningBody, SchemaWarningsBody, ViolationBody))
+        guardian_api::ReaderEffectBody, guardian_api::ReviewBody, guardian_api::SecretPlaceBody, SchemaWarningBody, SchemaWarningsBody, ViolationBody))
 )]
 struct Frame;
 

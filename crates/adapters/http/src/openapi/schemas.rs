@@ -30,6 +30,7 @@ pub(super) fn rewrite(document: &mut Value) {
     if let Some(schemas) = schemas(document) {
         refer_to_items(schemas);
         add_names_of_authors(schemas);
+        add_effect_of_activity(schemas);
         add_review_members(schemas);
         super::secret_members::add(schemas);
         split_unions(schemas);
@@ -143,6 +144,15 @@ fn add_names_of_authors(schemas: &mut Mapping) {
         member["description"] =
             "The name of the actor, in lists of changes, if the caller may see it.".into();
     }
+}
+
+/// Adds the member of [`guardian_api::WithEffect`] to the part of an item of the activity that is its own.
+fn add_effect_of_activity(schemas: &mut Mapping) {
+    let Some(item) = schemas.get_mut("ActivityItem") else { return };
+    let member = &mut item["allOf"][1]["properties"]["effect"];
+    *member = reference("ReaderEffectBody");
+    member["description"] =
+        "With `include=values`. Absent for the kind `base`, and if the earlier document was pruned.".into();
 }
 
 /// Adds the members that policies give to bodies whose Rust types are released, and so cannot gain fields.

@@ -6,8 +6,8 @@ use crate::convert::change_request::{change_body, change_detail_body, change_loc
 use crate::convert::rollout::{rollout_plan, waived};
 use crate::convert::transaction::steps;
 use crate::extract::{
-    BriefQuery, Caller, ChangeContext, ChangeListQuery, ChangePath, JsonBody, PageQuery, ProjectPath, Query,
-    ReadQuery, TransactionBytes,
+    BriefQuery, Caller, ChangeContext, ChangeListQuery, ChangePath, InboxQuery, JsonBody, PageQuery,
+    ProjectPath, Query, ReadQuery, TransactionBytes,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
@@ -76,16 +76,18 @@ pub(super) async fn reply(
 
 /// List the change requests that wait for the caller
 ///
-/// The open requests of all projects that lack an approval which the calling user can give; at most 200, on one page.
-#[utoipa::path(get, path = "/api/v1/changes", tag = "changes", params(ReadQuery),
+/// The open requests of all projects that lack an approval which the calling user can give, or those that `select` names;
+/// at most 200, on one page.
+#[utoipa::path(get, path = "/api/v1/changes", tag = "changes", params(InboxQuery, ReadQuery),
     responses((status = 200, description = "The requests", body = List<ChangeRequestBody>), InboxRefusals))]
 async fn list_inbox(
     State(api): State<Api>,
     Caller(ctx): Caller,
+    Query(query): Query<InboxQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
     let freshness = read.freshness();
-    let found = api.app.changes.inbox(&ctx, freshness).await?;
+    let found = api.app.changes.inbox(&ctx, query.select, freshness).await?;
     let mut items: Vec<_> = found.item.iter().map(change_body).collect();
     add_names(&api, &ctx, None, freshness, &mut items).await;
     Ok(Reply::json(StatusCode::OK, &List::whole(items))?

@@ -2,6 +2,7 @@
 
 mod access;
 mod actors;
+mod all_projects;
 mod api_keys;
 mod audit;
 mod auth;
@@ -65,6 +66,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(watch::routes())
         .merge(events::routes())
         .merge(overview::routes())
+        .merge(all_projects::routes())
         .merge(history::routes())
         .merge(diff::routes())
         .merge(rollback::routes())

@@ -5,6 +5,7 @@ use super::history::name_segments;
 use crate::convert::history::effective_item;
 use crate::convert::overview::{
     action_item, activity_item, blame_body, column_body, position, position_text, row_body, search_item,
+    with_effects,
 };
 use crate::extract::{
     ActionsQuery, ActivityQuery, BlameQuery, Caller, ConfigPath, MatrixQuery, PageQuery, ProjectPath, Query,
@@ -85,8 +86,8 @@ async fn get_matrix(
 
 /// Search keys and values
 ///
-/// Searches the keys and the effective documents that the caller may read, at one revision. Sorted by key. A page ends
-/// early, possibly empty, after 20,000 lookups or 16 MiB of documents.
+/// Searches the keys and the effective documents that the caller may read, at one revision. Sorted by key. Secret
+/// values are not searched. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of documents.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/search", tag = "configs",
     params(ProjectPath, SearchQuery, PageQuery, ReadQuery),
     responses((status = 200, description = "A page of matches", body = List<SearchItem>), WalkRefusals))]
@@ -124,20 +125,23 @@ async fn list_activity(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
+    let options = query.options();
     let environments = query.environment.into_iter().collect();
     let part = ProjectPart { project: path.project, environments, prefix: query.prefix };
-    let filter = ActivityFilter { actor: query.actor, from: query.from, until: query.until };
     // Without a filter, page tokens stay valid on members of an earlier release.
-    let rest = if filter == ActivityFilter::default() { String::new() } else { format!("{filter:?}") };
+    let filter = &options.filter;
+    let rest = if *filter == ActivityFilter::default() { String::new() } else { format!("{filter:?}") };
     let list = listing(&uri, &part, &rest);
-    let (request, freshness) = list.request(&page, read.freshness(), position)?;
-    let page = api.app.overview.activity(&ctx, &part, &filter, request, freshness).await?;
-    let mut items: Vec<ActivityItem> = page.items.iter().map(activity_item).collect();
-    let versions: Vec<_> = page.items.iter().map(application::EffectiveChange::layer).collect();
+    let (request, freshness) = list.request(&page, read.freshness(), |text| position(&part.project, text))?;
+    let page = api.app.overview.activity(&ctx, &part, &options, request, freshness).await?;
+
+    let mut items: Vec<ActivityItem> = page.items.iter().map(|entry| activity_item(&entry.change)).collect();
+    let versions: Vec<_> = page.items.iter().map(|entry| entry.change.layer()).collect();
     let changes = items.iter_mut().map(|item| &mut item.change).collect();
     name_segments(&api, &ctx, changes, &versions, page.revision).await?;
     let items = authored(&api, &ctx, &part.project, freshness, items).await;
-    let items = reviewed(items, versions.into_iter());
+    let items = with_effects(reviewed(items, versions.into_iter()), page.items);
+
     let next = page.next.as_ref().map(position_text);
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }

@@ -164,7 +164,8 @@ fn document_case(operation: &str) -> Option<Case> {
             PLAIN
         }
         "get_matrix" | "list_activity" | "blame_config" | "get_segment_uses" | "watch_project" => PLAIN,
-        "search_configs" => Case { query: "?q=canary", ..PLAIN },
+        "list_feed" | "list_all_alerts" => PLAIN,
+        "search_configs" | "search_all_projects" => Case { query: "?q=canary", ..PLAIN },
         "compare_environments" => Case { query: "?from=default&to=empty", ..PLAIN },
         "copy_config" => body(r#"{"from":"a","to":"copied"}"#),
         "promote" => body(r#"{"from":"empty","to":"default","prefix":""}"#),

@@ -1,0 +1,110 @@
+//! What a change in the activity did to the document that readers get, with the values before and after.
+
+use super::{compute, preview};
+use crate::documents::history::Instant;
+use crate::documents::masked_documents;
+use crate::error::Error;
+use crate::layers::past;
+use crate::ports::View;
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use domain::limits::DOCUMENT_BYTES_MAX;
+use domain::{ChangeKind, ConfigId, ConfigRevision, Content, Revision};
+use exact_json::{JsonNode, changes};
+
+/// Maximum number of values that one effect lists.
+const VALUES_MAX: usize = 5;
+
+/// What happened to the document of a config.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum ReaderEffectKind {
+    Created,
+    Changed,
+    Removed,
+    /// The environment's own layer was deleted, and its readers get the document of the base.
+    Inherited,
+    Unchanged,
+}
+
+/// What a change did to the document that readers get.
+#[derive(Clone, Debug)]
+pub struct ReaderEffect {
+    pub kind: ReaderEffectKind,
+    /// The first values that differ. Secrets are masked.
+    pub values: Vec<ChangedValue>,
+    pub value_count: usize,
+    /// The size of the documents that were compared.
+    pub(super) bytes: usize,
+}
+
+/// A value that differs. Each text is the start of the whole one.
+#[derive(Clone, Debug)]
+pub struct ChangedValue {
+    pub pointer: String,
+    pub before: Option<String>,
+    pub after: Option<String>,
+}
+
+/// The effect of `layer` on the config `seen`, which is the layer's own or one that inherits from it. The caller must be
+/// allowed to read `seen`.
+pub(super) async fn reader_effect(
+    replica: &LocalReplica,
+    ctx: &RequestContext,
+    view: &View,
+    seen: &ConfigId,
+    layer: &ConfigRevision,
+) -> Result<ReaderEffect, Error> {
+    let document = async |revision: Revision| {
+        let instant = Instant { revision, time: None };
+        let config = past(view, seen, instant, Some(replica.merger(ctx)), &mut 0).await?;
+        Ok::<_, Error>(config.and_then(|found| found.config.content))
+    };
+    let before = document(Revision(layer.revision.0.saturating_sub(1))).await?;
+    let after = document(layer.revision).await?;
+
+    let kind = match (&before, &after) {
+        (_, Some(_)) if layer.kind == ChangeKind::Delete && layer.id == *seen => ReaderEffectKind::Inherited,
+        _ if before == after => ReaderEffectKind::Unchanged,
+        (None, _) => ReaderEffectKind::Created,
+        (_, None) => ReaderEffectKind::Removed,
+        _ => ReaderEffectKind::Changed,
+    };
+    let bytes = before.iter().chain(&after).map(|content| content.as_str().len()).sum();
+    let (values, value_count) =
+        compute(ctx, bytes, move || changed_values(before.as_ref(), after.as_ref())).await?;
+    Ok(ReaderEffect { kind, values, value_count, bytes })
+}
+
+/// The first values that differ, and the number of all.
+fn changed_values(before: Option<&Content>, after: Option<&Content>) -> Option<(Vec<ChangedValue>, usize)> {
+    let (from, to) = masked_documents(before, after).ok()?;
+    let places: Vec<(String, Option<String>, bool)> = match (&from, &to) {
+        (None, None) => Vec::new(),
+        (Some(from), Some(to)) => {
+            let found = changes(from, to, DOCUMENT_BYTES_MAX).into_iter();
+            found.map(|change| (change.path, change.value, change.op != "add")).collect()
+        }
+        _ => vec![(String::new(), to.as_ref().map(JsonNode::text), true)],
+    };
+
+    let value = |(pointer, after, has_before): &(String, Option<String>, bool)| {
+        let before = from.as_ref().filter(|_| *has_before).and_then(|from| value_at(from, pointer));
+        ChangedValue {
+            pointer: preview(pointer),
+            before: before.map(|node| preview(&node.text())),
+            after: after.as_deref().map(preview),
+        }
+    };
+    Some((places.iter().take(VALUES_MAX).map(value).collect(), places.len()))
+}
+
+fn value_at<'a>(document: &'a JsonNode<'a>, pointer: &str) -> Option<&'a JsonNode<'a>> {
+    pointer.split('/').skip(1).try_fold(document, |node, token| match node {
+        JsonNode::Object(members) => {
+            let name = token.replace("~1", "/").replace("~0", "~");
+            members.iter().find(|member| member.name() == name).map(|member| &member.value)
+        }
+        JsonNode::Array(items) => items.get(token.parse::<usize>().ok()?),
+        JsonNode::Scalar(_) => None,
+    })
+}

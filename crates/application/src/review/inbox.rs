@@ -1,0 +1,77 @@
+//! The open change requests of all projects that concern one caller.
+
+use super::ChangeRequests;
+use crate::error::Error;
+use crate::ports::Freshness;
+use crate::request::{AtRevision, RequestContext};
+use crate::write::{ChangeSummary, summary};
+use domain::{Actor, ChangeRequest, PolicyDemand, State, Timestamp};
+
+/// Maximum number of requests in an inbox.
+const INBOX_MAX: usize = 200;
+
+/// The requests that an inbox lists.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub enum InboxSelection {
+    /// Those that lack an approval which the caller can give. None for an API key.
+    #[default]
+    ToApprove,
+    /// The caller's own that can be applied now, and that no schedule will apply.
+    ToApply,
+    /// The running rollouts that the caller may read.
+    Rolling,
+}
+
+impl ChangeRequests {
+    /// The first requests of the selection, by project and number.
+    pub async fn inbox(
+        &self,
+        ctx: &RequestContext,
+        selection: InboxSelection,
+        freshness: Freshness,
+    ) -> Result<AtRevision<Vec<ChangeSummary>>, Error> {
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
+        ctx.check_credential(&view, now)?;
+
+        let state = &view.state;
+        let may_read = |request: &ChangeRequest| state.may_read_change(ctx.principal(), request, now);
+        let is_candidate = |request: &&ChangeRequest| match selection {
+            InboxSelection::ToApprove => needs_approval(ctx, state, request, now),
+            InboxSelection::ToApply => is_own_without_schedule(ctx, request) && may_read(request),
+            InboxSelection::Rolling => request.is_rolling() && may_read(request),
+        };
+        let summaries =
+            state.open_changes().filter(is_candidate).map(|request| summary(ctx, state, request, now));
+        let selected = summaries.filter(|summary| {
+            selection != InboxSelection::ToApply
+                || (summary.is_ready && !summary.is_stale && summary.locked_by.is_none())
+        });
+        Ok(AtRevision::new(selected.take(INBOX_MAX).collect(), &view))
+    }
+}
+
+fn is_own_without_schedule(ctx: &RequestContext, request: &ChangeRequest) -> bool {
+    request.author == ctx.actor && request.window.not_before.is_none()
+}
+
+/// Whether the request lacks an approval that the caller can give.
+fn needs_approval(ctx: &RequestContext, state: &State, request: &ChangeRequest, now: Timestamp) -> bool {
+    let Actor::User(user) = &ctx.actor else { return false };
+    let who = ctx.principal();
+    if request.ending_at(now).is_some() || state.may_comment(who, request, now).is_err() {
+        return false;
+    }
+    let Ok(approval) = state.approval_by(who, request, now) else { return false };
+
+    let given = request.approvals.iter().find(|approval| approval.user == *user);
+    let helps = |demand: &PolicyDemand| {
+        demand.missing() > 0
+            && given.is_none_or(|given| !given.environments.contains(&demand.environment.name))
+            && approval.environments.contains(&demand.environment.name)
+            && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
+    };
+    let is_needed = (request.lacks_writer() && approval.covers_targets)
+        || state.impact_of_change(request, now).demands.iter().any(helps);
+    is_needed && !state.is_stale(request)
+}
