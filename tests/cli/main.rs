@@ -3,6 +3,7 @@
 
 mod access;
 mod agent;
+mod all_projects;
 mod bad_days;
 mod canned;
 mod changes;

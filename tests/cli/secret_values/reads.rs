@@ -43,6 +43,7 @@ async fn other_commands_work_and_name_the_secret() {
         ("search pin", "(secret)"),
         ("search guardian", "No matches"),
         ("search pin --all-envs", "(secret)"),
+        ("search guardian --all-envs", "No matches"),
         ("matrix", "db"),
         (&format!("events --once --after {revision}"), "db"),
         ("schema infer db -o raw", r#""pin":{"x-secret":true}"#),

@@ -58,6 +58,11 @@ impl Invocation {
         self.target.project()
     }
 
+    /// The project with this name, or else that of the command.
+    pub fn project_or_own(&self, name: Option<&str>) -> Result<ProjectClient> {
+        name.map_or_else(|| self.project(), |name| Ok(self.client()?.project(name)))
+    }
+
     pub fn environment(&self) -> Result<EnvironmentClient> {
         self.target.environment()
     }

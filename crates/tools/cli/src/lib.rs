@@ -2,6 +2,7 @@
 //! processes, and everything else that the API offers. They depend on `guardian-client` and
 //! `guardian-toolkit`, not on the crates of the server.
 
+mod all_projects;
 mod assumed_environment;
 mod automatic;
 mod batches;

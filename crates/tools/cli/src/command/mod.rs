@@ -78,8 +78,10 @@ enum CommandTree {
     /// Show the keys of the project by its environments
     #[command(after_help = "Example: guardian matrix checkout. --differences")]
     Matrix(config::MatrixArgs),
-    /// List the changes of an environment and its bases, or of the project
-    #[command(after_help = "Example: guardian log --all-envs --since 1h --diff")]
+    /// List the changes of an environment and its bases, of the project, or of all projects
+    #[command(
+        after_help = "Examples:\n  guardian log --all-envs --since 1h --diff\n  guardian log --all-projects -e prod"
+    )]
     Log(config::LogArgs),
     /// Show who set each value of a document, when and why
     #[command(after_help = "Example: guardian blame checkout.limits --pointer /max_items")]
@@ -88,7 +90,9 @@ enum CommandTree {
     #[command(after_help = "Example: guardian events")]
     Events(config::EventsArgs),
     /// Find text in keys and documents
-    #[command(after_help = "Example: guardian search timeout")]
+    #[command(
+        after_help = "Examples:\n  guardian search timeout\n  guardian search db1.internal --all-projects"
+    )]
     Search(config::SearchArgs),
     /// List the versions of a config, or show one
     #[command(after_help = "Example: guardian history checkout.limits")]

@@ -53,14 +53,22 @@ pub fn review(review: Option<&ReviewBody>) -> String {
 
 /// For text output, replaces the ids of approvers with their names, as far as the caller may see them.
 pub async fn name_approvers(invocation: &Invocation, reviews: impl Iterator<Item = &mut ReviewBody>) {
+    name_approvers_in_projects(invocation, reviews.map(|review| (None, review))).await;
+}
+
+/// As [`name_approvers`], with the project of each review. `None` is the project of the command.
+pub async fn name_approvers_in_projects<'a>(
+    invocation: &Invocation,
+    reviews: impl Iterator<Item = (Option<&'a str>, &'a mut ReviewBody)>,
+) {
     let mut names = BTreeMap::new();
     let mut read = BTreeSet::new();
-    for review in reviews.filter(|_| invocation.out.is_text()) {
+    for (project, review) in reviews.filter(|_| invocation.out.is_text()) {
         if let Some(id) = review.change_request
             && review.approved_by.iter().any(|user| !names.contains_key(user))
             && read.len() < NAMED_REQUESTS_MAX
-            && read.insert(id)
-            && let Ok(project) = invocation.project()
+            && read.insert((project, id))
+            && let Ok(project) = invocation.project_or_own(project)
         {
             let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
             // The request may have been removed since.

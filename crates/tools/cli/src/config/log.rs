@@ -1,10 +1,11 @@
-//! `guardian log`: the changes of an environment or of a project.
+//! `guardian log`: the changes of an environment, of a project, or of all projects.
 
 use super::base_changes::origin;
-use super::history_text::{author, kind, name_approvers, review};
+use super::history_text::{author, kind, name_approvers_in_projects, review};
 use super::moment::{EarlierState, document};
+use crate::all_projects::{InProject, in_all_projects};
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago, coloured, inert, unified};
+use crate::output::{ListTable, ago, coloured, inert, note, unified};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{ActivityItem, Authored};
@@ -24,6 +25,9 @@ pub struct LogArgs {
     /// The changes of all environments of the project
     #[arg(long)]
     all_envs: bool,
+    /// The changes of all projects that you may read. With --env, only those of the environments of that name
+    #[arg(long)]
+    all_projects: bool,
     /// Only the changes after a time or a revision, such as 1h or 2026-11-21T08:00:00Z
     #[arg(long, visible_alias = "from", value_name = "TIME", value_parser = EarlierState::parse)]
     since: Option<EarlierState>,
@@ -35,40 +39,68 @@ pub struct LogArgs {
     limit: Option<usize>,
 }
 
+type LoggedChange = InProject<Authored<ActivityItem>>;
+
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     if args.all_envs {
         invocation.target.refuse_environment("--all-envs")?;
     }
-    let call = invocation.project()?.call(Method::GET, &["activity"]).query_if("prefix", args.prefix);
-    let call = call.query_if("environment", (!args.all_envs).then(|| invocation.target.environment_name()));
+    let (call, environment) = if args.all_projects {
+        (in_all_projects(invocation, "activity")?, invocation.target.explicit_environment())
+    } else {
+        let call = invocation.project()?.call(Method::GET, &["activity"]);
+        let environment = (!args.all_envs).then(|| invocation.target.environment_name());
+        (call.query_if("environment", environment), environment)
+    };
     let limit = args.limit.unwrap_or(if args.since.is_some() { usize::MAX } else { DEFAULT_LIMIT });
     if let Some(EarlierState::Time(time)) = &args.since {
         time.announce();
     }
-    let is_recent =
-        |item: &ActivityItem| args.since.as_ref().is_none_or(|since| !since.includes(&item.change));
-    let pages =
-        call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages::<Authored<ActivityItem>>();
-    let mut changes: Vec<Authored<ActivityItem>> =
-        pages.take(limit).try_take_while(|change| ready(Ok(is_recent(&change.item)))).try_collect().await?;
-    name_approvers(invocation, changes.iter_mut().filter_map(|change| change.review.as_mut())).await;
+
+    // One change more than the limit shows whether the list is cut.
+    let wanted = limit.saturating_add(1);
+    let call = call.query_if("prefix", args.prefix).query("page_size", wanted.min(PAGE_SIZE_MAX.into()));
+    let is_recent = |change: &LoggedChange| {
+        args.since.as_ref().is_none_or(|since| !since.includes(&activity(change).change))
+    };
+    let pages = call.pages::<LoggedChange>().take(wanted);
+    let mut changes: Vec<LoggedChange> =
+        pages.try_take_while(|change| ready(Ok(is_recent(change)))).try_collect().await?;
+    let is_cut = changes.len() > limit;
+    changes.truncate(limit);
+
+    let reviews = changes
+        .iter_mut()
+        .filter_map(|change| Some((change.project.as_deref(), change.item.review.as_mut()?)));
+    name_approvers_in_projects(invocation, reviews).await;
     if args.diff && !changes.is_empty() {
-        return print_diffs(invocation, changes, args.all_envs).await;
+        print_diffs(invocation, changes, environment).await?;
+    } else {
+        invocation.out.list(&changes, &table(&changes))?;
     }
-    let table = ListTable::new("changes", "REVISION", |Authored { item, .. }: &Authored<ActivityItem>| {
-        item.change.revision.to_string()
-    })
-    .column("ENVIRONMENT", |Authored { item, .. }| origin(&item.change).to_owned())
-    .column("KEY", |Authored { item, .. }| item.key.clone().unwrap_or_default())
-    .column("CHANGE", |Authored { item, .. }| what(item))
-    .column("WHEN", |Authored { item, .. }| ago(&item.change.created_at))
-    .column("BY", |change| author(&change.item.change, change.created_by_name.as_ref()))
-    .column("MESSAGE", |Authored { item, .. }| item.change.message.clone());
-    let is_reviewed = changes.iter().any(|change| change.review.is_some());
-    let table =
-        if is_reviewed { table.column("REVIEW", |change| review(change.review.as_ref())) } else { table };
-    invocation.out.list(&changes, &table)
+    if is_cut {
+        let shown = if limit == 1 { "change is".to_owned() } else { format!("{limit} changes are") };
+        note(&format!("Only the newest {shown} shown. Raise --limit for more."));
+    }
+    Ok(())
+}
+
+fn activity(change: &LoggedChange) -> &ActivityItem {
+    &change.item.item
+}
+
+fn table(changes: &[LoggedChange]) -> ListTable<LoggedChange> {
+    let table = ListTable::new("changes", "REVISION", |change| activity(change).change.revision.to_string())
+        .column_if_used(changes, "PROJECT", |change| change.project.clone().unwrap_or_default())
+        .column("ENVIRONMENT", |change| origin(&activity(change).change).to_owned())
+        .column("KEY", |change| activity(change).key.clone().unwrap_or_default())
+        .column("CHANGE", |change| what(activity(change)))
+        .column("WHEN", |change| ago(&activity(change).change.created_at))
+        .column("BY", |change| author(&activity(change).change, change.item.created_by_name.as_ref()))
+        .column("MESSAGE", |change| activity(change).change.message.clone());
+    let is_reviewed = changes.iter().any(|change| change.item.review.is_some());
+    if is_reviewed { table.column("REVIEW", |change| review(change.item.review.as_ref())) } else { table }
 }
 
 fn what(item: &ActivityItem) -> String {
@@ -78,17 +110,23 @@ fn what(item: &ActivityItem) -> String {
 #[derive(Serialize)]
 struct LoggedDiff {
     #[serde(flatten)]
-    change: Authored<ActivityItem>,
+    change: LoggedChange,
     diff: String,
 }
 
 impl LoggedDiff {
     fn text(&self) -> String {
-        let Authored { item, created_by_name, review: outcome } = &self.change;
+        let Authored { item, created_by_name, review: outcome } = &self.change.item;
         let change = &item.change;
         let parts = [
             format!("revision {}", change.revision),
-            origin(change).to_owned(),
+            self.change
+                .project
+                .iter()
+                .map(String::as_str)
+                .chain([origin(change)])
+                .collect::<Vec<_>>()
+                .join("  "),
             item.key.clone().unwrap_or_default(),
             what(item),
             ago(&change.created_at),
@@ -100,16 +138,17 @@ impl LoggedDiff {
     }
 }
 
+/// Shows the documents of `environment`, or else those of the environment in which each change was made.
 async fn print_diffs(
     invocation: &Invocation,
-    changes: Vec<Authored<ActivityItem>>,
-    all_envs: bool,
+    changes: Vec<LoggedChange>,
+    environment: Option<&str>,
 ) -> Result {
-    let project = invocation.project()?;
     let mut diffs = Vec::new();
     for change in changes {
-        let name = if all_envs { origin(&change.item.change) } else { invocation.target.environment_name() };
-        let diff = match diff(&project.environment(name), &change.item).await {
+        let project = invocation.project_or_own(change.project.as_deref())?;
+        let name = environment.unwrap_or(origin(&activity(&change).change));
+        let diff = match diff(&project.environment(name), activity(&change)).await {
             Err(failure) if failure.status == exit::NOT_FOUND => {
                 format!("(no diff: {})\n", failure.message())
             }
@@ -120,7 +159,7 @@ async fn print_diffs(
     if invocation.out.is_text() {
         return invocation.out.long_text(&diffs.iter().map(LoggedDiff::text).collect::<Vec<_>>().join("\n"));
     }
-    let revision = |diff: &LoggedDiff| diff.change.item.change.revision.to_string();
+    let revision = |diff: &LoggedDiff| activity(&diff.change).change.revision.to_string();
     invocation.out.list(&diffs, &ListTable::new("changes", "REVISION", revision))
 }
 

@@ -1,5 +1,6 @@
 //! `guardian search`: finds text in keys and documents.
 
+use crate::all_projects::{InProject, in_all_projects};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
 use crate::secret::mask::{is_ciphertext, masked};
@@ -22,6 +23,9 @@ pub struct SearchArgs {
     /// Search all environments of the project. Shows at most 20 matches of each key, and 200 characters of each value
     #[arg(long)]
     all_envs: bool,
+    /// Search all projects that you may read, like --all-envs. With --env, only the environments of that name
+    #[arg(long)]
+    all_projects: bool,
 }
 
 /// A place that contains the text.
@@ -34,7 +38,7 @@ struct Hit {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
-    if args.all_envs {
+    if args.all_envs || args.all_projects {
         return everywhere(invocation, args).await;
     }
     let call = invocation.environment()?.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
@@ -53,32 +57,50 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
 /// A match in some environments. A matching key has no pointer and no preview.
 #[derive(Serialize)]
 struct ProjectHit {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    project: Option<String>,
     key: String,
     environments: Vec<String>,
     pointer: Option<String>,
     preview: Option<String>,
 }
 
-/// Lets the server search the project.
+/// Lets the server search the project, or all projects.
 async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
-    invocation.target.refuse_environment("--all-envs")?;
-    let call = invocation.project()?.call(Method::GET, &["search"]).query("q", args.text);
-    let found = call.query_if("prefix", args.prefix).query("page_size", PAGE_SIZE_MAX).pages().all().await?;
+    if args.all_envs {
+        invocation.target.refuse_environment("--all-envs")?;
+    }
+    let call = if args.all_projects {
+        in_all_projects(invocation, "search")?
+    } else {
+        invocation.project()?.call(Method::GET, &["search"])
+    };
+    let call = call.query("q", args.text).query_if("prefix", args.prefix).query("page_size", PAGE_SIZE_MAX);
+
     let mut hits = Vec::new();
-    for SearchItem { key, key_matches, environments, matches, more } in found {
+    for InProject { project, item } in call.pages().all().await? {
+        let SearchItem { key, key_matches, environments, matches, more } = item;
         if more {
-            note(&format!("{key} has more matches than are shown."));
+            let place = project.as_ref().map(|name| format!(" in {name}")).unwrap_or_default();
+            note(&format!("{key}{place} has more matches than are shown."));
         }
+        let hit = |environments, pointer, preview| ProjectHit {
+            project: project.clone(),
+            key: key.clone(),
+            environments,
+            pointer,
+            preview,
+        };
         if key_matches {
-            hits.push(ProjectHit { key: key.clone(), environments, pointer: None, preview: None });
+            hits.push(hit(environments, None, None));
         }
         for matched in matches {
-            let pointer = Some(matched.pointer);
-            let preview = Some(masked(&matched.preview));
-            hits.push(ProjectHit { key: key.clone(), environments: matched.environments, pointer, preview });
+            hits.push(hit(matched.environments, Some(matched.pointer), Some(masked(&matched.preview))));
         }
     }
+
     let table = ListTable::new("matches", "KEY", |hit: &ProjectHit| hit.key.clone())
+        .column_if_used(&hits, "PROJECT", |hit| hit.project.clone().unwrap_or_default())
         .column("ENVIRONMENTS", |hit| hit.environments.join(","))
         .column("AT", |hit| hit.pointer.clone().unwrap_or_default())
         .column("VALUE", |hit| hit.preview.clone().unwrap_or_default());

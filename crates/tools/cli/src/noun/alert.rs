@@ -1,8 +1,9 @@
 //! `guardian alert`.
 
 use super::first;
+use crate::all_projects::InProject;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, actor_name, ago, inert};
+use crate::output::{ListTable, actor_name, ago, inert, note};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody};
@@ -31,40 +32,64 @@ pub struct ListArgs {
     /// Maximum number of alerts
     #[arg(long, value_name = "N", default_value_t = 50)]
     limit: usize,
+    /// The alerts of all projects that you may read, sorted by project
+    #[arg(long)]
+    all_projects: bool,
 }
 
-pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
-    let project = invocation.project()?;
-    match command {
-        AlertVerb::List(ListArgs { state, limit }) => {
-            let what = if state == "open" { "open alerts" } else { "alerts" };
-            let call =
-                project.call(Method::GET, &["alerts"]).query_if("state", (state != "all").then_some(state));
-            let table = ListTable::new(what, "ID", |alert: &AlertBody| alert.id.to_string())
-                .column("STATE", |alert| alert.state.clone())
-                .column("WHAT", subject)
-                .column("WHEN", |alert| ago(&alert.updated_at))
-                .minor_column("BY", |alert| actor_name(&alert.names, &alert.actor))
-                .minor_column("COUNT", |alert| alert.count.to_string())
-                .column("MESSAGE", |alert| inert(&alert.message));
-            let alerts: Vec<AlertBody> = first(call, limit).await?;
-            invocation.out.list(&alerts, &table)?;
+type ListedAlert = InProject<AlertBody>;
 
-            if invocation.out.is_text() {
-                for text in alerts.iter().filter_map(|alert| harm_text(invocation, alert)) {
-                    invocation.out.remark(&text)?;
-                }
-            }
-            Ok(())
-        }
+pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
+    match command {
+        AlertVerb::List(args) => list(invocation, args).await,
         AlertVerb::Acknowledge { id } => {
             let id = id.to_string();
-            let alert: AlertBody = project.call(Method::POST, &["alerts", &id, "acknowledge"]).json().await?;
+            let call = invocation.project()?.call(Method::POST, &["alerts", &id, "acknowledge"]);
+            let alert: AlertBody = call.json().await?;
             invocation
                 .out
                 .value(&alert, &id, || format!("Alert {id} is {}: {}.", alert.state, subject(&alert)))
         }
     }
+}
+
+async fn list(invocation: &Invocation, ListArgs { state, limit, all_projects }: ListArgs) -> Result {
+    let call = if all_projects {
+        invocation.target.refuse_project("--all-projects")?;
+        invocation.call(Method::GET, &["alerts"])?
+    } else {
+        invocation.project()?.call(Method::GET, &["alerts"])
+    };
+    let what = if state == "open" { "open alerts" } else { "alerts" };
+    let mut alerts: Vec<ListedAlert> =
+        first(call.query_if("state", (state != "all").then_some(state)), limit.saturating_add(1)).await?;
+    let is_cut = alerts.len() > limit;
+    alerts.truncate(limit);
+
+    let table = ListTable::new(what, "ID", |alert: &ListedAlert| alert.item.id.to_string())
+        .column_if_used(&alerts, "PROJECT", |alert| alert.project.clone().unwrap_or_default())
+        .column("STATE", |alert| alert.item.state.clone())
+        .column("WHAT", |alert| subject(&alert.item))
+        .column("WHEN", |alert| ago(&alert.item.updated_at))
+        .minor_column("BY", |alert| actor_name(&alert.item.names, &alert.item.actor))
+        .minor_column("COUNT", |alert| alert.item.count.to_string())
+        .column("MESSAGE", |alert| inert(&alert.item.message));
+    invocation.out.list(&alerts, &table)?;
+    if is_cut {
+        note(&format!("There are more {what} than are shown. Raise --limit for more."));
+    }
+
+    if invocation.out.is_text() {
+        for InProject { project, item } in &alerts {
+            let Some(text) = harm_text(invocation, item) else { continue };
+            // The commands in that text would address the project of the context.
+            let elsewhere = |name| {
+                format!("\nTo take back the cause of alert {}: guardian alert list -p {name}", item.id)
+            };
+            invocation.out.remark(&project.as_ref().map_or(text, elsewhere))?;
+        }
+    }
+    Ok(())
 }
 
 fn subject(alert: &AlertBody) -> String {

@@ -137,6 +137,12 @@ impl Target {
         Err(Failure::usage(message).advise("omit --env"))
     }
 
+    /// For commands that cover all projects because of `option`. Fails if `--project` is given.
+    pub fn refuse_project(&self, option: &str) -> Result {
+        let Some(name) = &self.options.explicit.project else { return Ok(()) };
+        Err(Failure::usage(format!("--project {name} cannot be used with {option}")).advise("omit --project"))
+    }
+
     /// For commands that take their project from `source`. Fails if `--project` names another one.
     pub fn require_project(&self, project: &str, source: &str) -> Result {
         let Some(name) = self.options.explicit.project.as_ref().filter(|name| *name != project) else {
