@@ -37,7 +37,7 @@ async fn a_change_of_a_base_is_checked_in_every_environment_above() {
 }
 
 /// Waits for the result, and counts the polls.
-async fn counted<T>(future: impl Future<Output = T>) -> (T, usize) {
+pub async fn counted<T>(future: impl Future<Output = T>) -> (T, usize) {
     let mut future = Box::pin(future);
     let mut polls = 0;
     let done = std::future::poll_fn(|context| {

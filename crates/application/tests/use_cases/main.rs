@@ -1,6 +1,7 @@
 //! Tests of the use cases with fake ports: authorisation, checks, retries, lists.
 
 mod access;
+mod all_projects;
 mod bases;
 mod configs;
 mod contention;
