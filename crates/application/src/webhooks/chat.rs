@@ -96,6 +96,9 @@ impl WebhookMessage {
             _ if self.details.layer_effect == Some(LayerEffect::Inherited) => {
                 "restored the inherited value of".to_owned()
             }
+            _ if self.details.layer_effect == Some(LayerEffect::KeptByHeir) => {
+                "deleted the base's value of".to_owned()
+            }
             _ if self.details.layer_effect == Some(LayerEffect::Hidden) => "hid".to_owned(),
             "put" | "update" | "register" | "set" => "changed".to_owned(),
             "test" | "gap" => "sent".to_owned(),

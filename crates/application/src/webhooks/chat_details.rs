@@ -9,13 +9,15 @@ use crate::layers::past;
 use crate::ports::View;
 use crate::request::yield_now;
 use domain::{
-    ChangeAction, ChangeRequest, ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, Impact,
-    LayerMode, Revision, State, UserId, Webhook,
+    ChangeAction, ChangeRequest, ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId,
+    EnvironmentName, Impact, LayerMode, Revision, State, UserId, Webhook,
 };
 use std::collections::BTreeSet;
 
 /// Maximum number of approvers that a message names.
 const APPROVERS_MAX: usize = 5;
+/// Maximum number of policies whose approvers a message names.
+const POLICIES_MAX: usize = 3;
 /// The events after which somebody may have to act on a request.
 const WAITING_EVENTS: [ChangeAction; 3] =
     [ChangeAction::ChangePropose, ChangeAction::ChangeApprove, ChangeAction::ChangeUnapprove];
@@ -35,6 +37,8 @@ pub(super) struct ChatDetails {
 pub(super) enum LayerEffect {
     /// The layer was deleted, and readers get the document of the base.
     Inherited,
+    /// The layer of a base was deleted, and an environment that inherits from it still has the config.
+    KeptByHeir,
     /// A layer was written, and readers get no document.
     Hidden,
 }
@@ -66,8 +70,14 @@ impl Webhooks {
             let key = data.key.as_deref().and_then(|key| ConfigKey::parse(key).ok());
             let Some((environment, key)) = environment.zip(key) else { return ChatDetails::default() };
             // If the history was pruned since, the message has only the words of its event.
-            let effect =
-                layer_effect(view, &environment.config(&key), Revision(data.revision), &message.kind).await;
+            let effect = layer_effect(
+                view,
+                &environment.config(&key),
+                &data.environments,
+                Revision(data.revision),
+                &message.kind,
+            )
+            .await;
             return ChatDetails { layer_effect: effect.unwrap_or_default(), ..ChatDetails::default() };
         }
 
@@ -92,13 +102,14 @@ impl Webhooks {
 
         let impact = state.impact_of_change(request, now);
         if impact.approvals_needed > 0 {
-            let more = if request.approvals.is_empty() { "" } else { " more" };
-            let plural = if impact.approvals_needed == 1 { "" } else { "s" };
-            let from = self.approvers(request, &impact).await;
-            return Some(format!("needs {}{more} approval{plural} from {from}", impact.approvals_needed));
+            return Some(self.missing_approvals(request, &impact).await);
         }
         if request.window.not_before.is_some() {
-            return Some("needs no further approval, and will be applied by its schedule".to_owned());
+            return Some("needs no further approval, and has a schedule".to_owned());
+        }
+        let is_locked = request.exemption.is_none() && state.locking_rollout(request).is_some();
+        if is_locked || impact.refusal(true).is_some() || state.require_applicable(request, now).is_err() {
+            return Some("needs no further approval, but cannot be applied now".to_owned());
         }
 
         let author = request.author.to_string();
@@ -106,21 +117,41 @@ impl Webhooks {
         Some(format!("now waits for {name} to apply it"))
     }
 
-    /// Those whose approval would count, in words.
-    async fn approvers(&self, request: &ChangeRequest, impact: &Impact) -> String {
-        let lists = impact
-            .demands
-            .iter()
-            .filter(|demand| demand.missing() > 0)
-            .map(|demand| demand.approvers.as_ref());
-        let Some(lists) = lists.collect::<Option<Vec<_>>>().filter(|lists| !lists.is_empty()) else {
-            return "anyone else who may approve it".to_owned();
+    /// Policies that ask different people are named one by one, because each of them must be met.
+    async fn missing_approvals(&self, request: &ChangeRequest, impact: &Impact) -> String {
+        let approvals = |count: u32| {
+            let more = if request.approvals.is_empty() { "" } else { " more" };
+            format!("{count}{more} approval{}", if count == 1 { "" } else { "s" })
         };
+        let unmet: Vec<_> = impact.demands.iter().filter(|demand| demand.missing() > 0).collect();
+        let first_list = unmet.first().and_then(|demand| demand.approvers.as_ref());
+        if unmet.iter().all(|demand| demand.approvers.as_ref() == first_list) {
+            let from = self.approvers(request, first_list).await;
+            return format!("needs {} from {from}", approvals(impact.approvals_needed));
+        }
+        if unmet.len() > POLICIES_MAX {
+            return format!("needs approvals for {} environments", unmet.len());
+        }
 
+        let mut parts = Vec::new();
+        for demand in unmet {
+            let from = self.approvers(request, demand.approvers.as_ref()).await;
+            parts.push(format!(
+                "{} for {} from {from}",
+                approvals(demand.missing()),
+                demand.environment.name
+            ));
+        }
+        format!("needs {}", parts.join(", and "))
+    }
+
+    /// Those of a policy's approvers whose approval is still to come, in words.
+    async fn approvers(&self, request: &ChangeRequest, listed: Option<&BTreeSet<UserId>>) -> String {
+        let Some(listed) = listed else { return "anyone else who may approve it".to_owned() };
         let can_help = |user: &&UserId| {
             !request.excluded.contains(*user) && request.approvals.iter().all(|given| given.user != **user)
         };
-        let users: BTreeSet<UserId> = lists.into_iter().flatten().filter(can_help).cloned().collect();
+        let users: BTreeSet<UserId> = listed.iter().filter(can_help).cloned().collect();
         let mut names = Vec::new();
         if let Some(directory) = self.users.as_ref().filter(|_| users.len() <= APPROVERS_MAX) {
             names.extend(directory.names(&users).await.into_values().filter(|name| !name.is_empty()));
@@ -149,16 +180,28 @@ fn keys(state: &State, webhook: &Webhook, request: &ChangeRequest) -> BTreeSet<S
         .collect()
 }
 
+/// `reached` are the environments that the message names.
 async fn layer_effect(
     view: &View,
     id: &ConfigId,
+    reached: &[EnvironmentName],
     revision: Revision,
     kind: &str,
 ) -> Result<Option<LayerEffect>, Error> {
     let instant = Instant { revision, time: None };
-    if kind == ChangeAction::ConfigDelete.as_str() {
-        return Ok(past(view, id, instant, None, &mut 0).await?.map(|_| LayerEffect::Inherited));
+    if kind != ChangeAction::ConfigDelete.as_str() {
+        let layer = history::layer_at(view, id, instant, &mut 0).await?;
+        return Ok(layer.filter(|layer| layer.mode == LayerMode::Hide).map(|_| LayerEffect::Hidden));
     }
-    let layer = history::layer_at(view, id, instant, &mut 0).await?;
-    Ok(layer.filter(|layer| layer.mode == LayerMode::Hide).map(|_| LayerEffect::Hidden))
+
+    if past(view, id, instant, None, &mut 0).await?.is_some() {
+        return Ok(Some(LayerEffect::Inherited));
+    }
+    for heir in reached.iter().filter(|name| **name != id.environment) {
+        let of_heir = ConfigId { environment: heir.clone(), ..id.clone() };
+        if past(view, &of_heir, instant, None, &mut 0).await?.is_some() {
+            return Ok(Some(LayerEffect::KeptByHeir));
+        }
+    }
+    Ok(None)
 }
