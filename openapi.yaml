@@ -5514,15 +5514,15 @@ components:
       type: object
       description: |-
         A value before and after a change. A secret is `"(secret)"` or `"(secret changed)"`, and the value that it replaces
-        is `"(hidden)"`.
+        is `"(hidden)"`. If two long texts begin alike, `…` takes the place of their common start.
       required: [pointer]
       properties:
         after:
           type: string
-          description: The first 200 characters of the later JSON text; absent if the value was removed.
+          description: At most 200 characters of the later JSON text; absent if the value was removed.
         before:
           type: string
-          description: The first 200 characters of the earlier JSON text; absent if the value was added.
+          description: At most 200 characters of the earlier JSON text; absent if the value was added.
         pointer: {type: string, description: The first 200 characters of the JSON Pointer.}
     Cluster:
       type: object

@@ -68,6 +68,19 @@ async fn the_first_values_are_listed_and_all_are_counted() {
 }
 
 #[tokio::test]
+async fn a_long_text_is_shown_where_it_differs() {
+    let project = project().await;
+    for port in [80, 81] {
+        put(&project, "default/db", &json!({ "content": format!("{}port {port}", "é".repeat(300)) })).await;
+    }
+    let start = "é".repeat(34);
+    assert_eq!(
+        lines(&effects(&project, "").await[..1], &["/values/0/before", "/values/0/after"]),
+        [format!(r#"…{start}port 80" …{start}port 81""#)]
+    );
+}
+
+#[tokio::test]
 async fn a_secret_is_masked_and_so_is_the_value_that_it_replaces() {
     let project = project().await;
     put(&project, "default/db", &json!({ "content": { "pin": "plain" } })).await;

@@ -206,6 +206,14 @@ async fn the_alerts_are_those_of_the_callers_projects_and_environments() {
     let open = ["0 lab emergency_change", "0 prod emergency_change", "2 prod emergency_change"];
     assert_eq!(company.read(&user, "alerts?state=open", &fields).await, open);
     assert!(company.read(&user, "alerts?state=resolved", &fields).await.is_empty());
+
+    let desk = Desk::new().await;
+    let permissions = ["config:document:read", "config:document:write", "change:emergency:write"];
+    let (id, pipeline) = desk.key(&permissions).await;
+    pipeline.put("prod/own", &json!(2), "?emergency=outage").send().await.is(200);
+    let (owner, _) = desk.user("admin").await;
+    let alerts = singly(&owner.client, "/api/v1/alerts?state=open").await;
+    assert_eq!(alerts[0]["names"][format!("api-key:{id}")], "ci");
 }
 
 #[tokio::test]

@@ -26,17 +26,17 @@ impl ReaderEffectBody {
 }
 
 /// A value before and after a change. A secret is `"(secret)"` or `"(secret changed)"`, and the value that it replaces
-/// is `"(hidden)"`.
+/// is `"(hidden)"`. If two long texts begin alike, `…` takes the place of their common start.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[non_exhaustive]
 pub struct ChangedValueBody {
     /// The first 200 characters of the JSON Pointer.
     pub pointer: String,
-    /// The first 200 characters of the earlier JSON text; absent if the value was added.
+    /// At most 200 characters of the earlier JSON text; absent if the value was added.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
-    /// The first 200 characters of the later JSON text; absent if the value was removed.
+    /// At most 200 characters of the later JSON text; absent if the value was removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }

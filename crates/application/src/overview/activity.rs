@@ -176,6 +176,11 @@ impl NewestChanges {
                     continue;
                 };
 
+                // Most configs are written once, and then have no older version to look for.
+                if version == Version(1) {
+                    continue;
+                }
+
                 let Reverse(end) = after.revision;
                 let is_behind = self.is_listed(&ActivityPosition::of(&id, end));
                 let end = Revision(end.0.saturating_sub(is_behind.into()));

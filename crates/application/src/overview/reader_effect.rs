@@ -1,6 +1,6 @@
 //! What a change in the activity did to the document that readers get, with the values before and after.
 
-use super::{compute, preview};
+use super::{PREVIEW_CHARS_MAX, compute, preview};
 use crate::documents::history::Instant;
 use crate::documents::masked_documents;
 use crate::error::Error;
@@ -14,6 +14,8 @@ use exact_json::{JsonNode, changes};
 
 /// Maximum number of values that one effect lists.
 const VALUES_MAX: usize = 5;
+/// Number of characters around the first difference that the previews of long values have at least.
+const CONTEXT_CHARS: usize = 40;
 
 /// What happened to the document of a config.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -37,7 +39,7 @@ pub struct ReaderEffect {
     pub(super) bytes: usize,
 }
 
-/// A value that differs. Each text is the start of the whole one.
+/// A value that differs. Each text may be cut at both ends.
 #[derive(Clone, Debug)]
 pub struct ChangedValue {
     pub pointer: String,
@@ -89,13 +91,28 @@ fn changed_values(before: Option<&Content>, after: Option<&Content>) -> Option<(
 
     let value = |(pointer, after, has_before): &(String, Option<String>, bool)| {
         let before = from.as_ref().filter(|_| *has_before).and_then(|from| value_at(from, pointer));
+        let before = before.map(JsonNode::text);
+        let skipped =
+            before.as_ref().zip(after.as_ref()).map_or(0, |(before, after)| common_start(before, after));
+        let shown = |text: &String| {
+            preview(&if skipped == 0 { text.clone() } else { format!("…{}", &text[skipped..]) })
+        };
         ChangedValue {
             pointer: preview(pointer),
-            before: before.map(|node| preview(&node.text())),
-            after: after.as_deref().map(preview),
+            before: before.as_ref().map(shown),
+            after: after.as_ref().map(shown),
         }
     };
     Some((places.iter().take(VALUES_MAX).map(value).collect(), places.len()))
+}
+
+/// The number of bytes at the start of two long texts that their previews leave out, so that they show the difference.
+fn common_start(before: &str, after: &str) -> usize {
+    let same = before.chars().zip(after.chars()).take_while(|(a, b)| a == b).count();
+    if same + CONTEXT_CHARS < PREVIEW_CHARS_MAX {
+        return 0;
+    }
+    before.chars().take(same - CONTEXT_CHARS).map(char::len_utf8).sum()
 }
 
 fn value_at<'a>(document: &'a JsonNode<'a>, pointer: &str) -> Option<&'a JsonNode<'a>> {

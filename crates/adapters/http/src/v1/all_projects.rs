@@ -130,6 +130,11 @@ async fn list_all_alerts(
 
     let mut alerts: Vec<_> = page.items.iter().map(alert_body).collect();
     add_names(&api, &ctx, None, freshness, &mut alerts).await;
+    for (shown, alert) in page.items.iter().zip(&mut alerts) {
+        // The name of an API key is only known within its project.
+        let project = Some(&shown.alert.id.project);
+        alert.names.extend(api.app.overview.key_names(&ctx, project, freshness, vec![&alert.actor]).await);
+    }
     let projects = page.items.iter().map(|shown| shown.alert.id.project.to_string());
     let items = projects.zip(alerts).map(|(project, alert)| ProjectAlertItem::new(project, alert)).collect();
 
