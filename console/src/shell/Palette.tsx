@@ -1,67 +1,55 @@
-// The command palette: finds keys, values and pages.
+// The command palette: finds pages, and keys and values in all projects, those of the current one first.
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useId, useState, type ReactElement, type ReactNode } from 'react';
 import { useLocation } from 'wouter';
-import { pagesOf, useProjects } from '../api/queries';
-import { request, type Schemas } from '../api/request';
-import { masked } from '../json/secret';
+import { useProjects } from '../api/queries';
 import { EnvironmentBadge } from '../ui/controls';
 import { Dialog, closeDialog } from '../ui/dialogs';
+import { counted } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { Failure } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { configHref } from './links';
 import { OWN_PAGES, PLATFORM_PAGES, projectPages } from './navigation';
+import { rowsOf, searchOthers, searchProject, type MatchRow, type SearchResult } from './search';
 
-const RESULTS_MAX = 30;
-/** Outside a project, the palette searches this many projects. */
-const PROJECTS_MAX = 10;
+const BADGES_MAX = 3;
+const KEYS = 'Arrows choose, Enter opens, Escape closes.';
 
 interface Entry {
   to: string;
   content: ReactNode;
 }
 
-function entriesOf(project: string, item: Schemas['SearchItem'], showsProject: boolean): Entry[] {
-  const entry = (environments: string[], at?: string, preview?: string): Entry => ({
-    // The last environment is the one nearest to production.
-    to: configHref({ project, environment: environments.at(-1) ?? '', key: item.key }, { at }),
+function entryOf({ place, environments, pointer, text }: MatchRow): Entry {
+  const hidden = environments.slice(0, -BADGES_MAX);
+  return {
+    to: configHref(place, { at: pointer }),
     content: (
       <>
         <code>
-          {showsProject && `${project}: `}
-          {item.key}
+          <span className="muted">{place.project}: </span>
+          {place.key}
         </code>
-        <code className="muted clipped">
-          {at} {preview}
-        </code>
+        <code className="muted clipped">{text}</code>
         <span className="row">
-          {environments.slice(-4).map((name) => (
+          {hidden.length > 0 && <small title={hidden.join(', ')}>+{hidden.length}</small>}
+          {environments.slice(-BADGES_MAX).map((name) => (
             <EnvironmentBadge key={name} name={name} />
           ))}
         </span>
       </>
     ),
-  });
-  const values = item.matches
-    .slice(0, 3)
-    .map((match) => entry(match.environments, match.pointer, masked(match.preview)));
-  return item.key_matches ? [entry(item.environments)] : values;
+  };
 }
 
-async function search(projects: string[], q: string, signal: AbortSignal): Promise<Entry[]> {
-  const found: Entry[] = [];
-  for (const project of projects) {
-    const call = request('get', '/projects/{project}/search', {
-      path: { project },
-      query: { q, page_size: RESULTS_MAX },
-    });
-    for await (const page of pagesOf(call)) {
-      found.push(...page.body.items.flatMap((item) => entriesOf(project, item, projects.length > 1)));
-      if (found.length >= RESULTS_MAX || signal.aborted) return found;
-    }
-  }
-  return found;
+function summaryOf(results: SearchResult[]): string {
+  const items = results.flatMap((result) => result.items);
+  const projects = new Set(items.map(({ project }) => project)).size;
+  const found = `${counted(items.length, 'config')} in ${counted(projects, 'project')}`;
+  if (results.some(({ isCut }) => isCut))
+    return `These are only the first ${found}. Type more, or use guardian search --all-projects.`;
+  return items.length > 0 ? `Found in ${found}. ${KEYS}` : 'No config of your projects contains this text.';
 }
 
 export function Palette({ project }: { project?: string }): ReactElement {
@@ -72,16 +60,21 @@ export function Palette({ project }: { project?: string }): ReactElement {
   const [isChosen, setChosen] = useState(false);
   const projects = useProjects();
   const names = (projects.data ?? []).map(({ name }) => name);
-  const scope = project ? [project] : names.slice(0, PROJECTS_MAX);
   const typed = text.trim();
   const settled = useDebounced(typed, isChosen ? 0 : 150);
-  const results = useQuery({
-    queryKey: ['search', scope, settled],
-    queryFn: ({ signal }) => search(scope, settled, signal),
-    enabled: settled !== '',
-    gcTime: 0,
+  const options = { enabled: settled !== '', gcTime: 0 };
+  const own = useQuery({
+    ...options,
+    queryKey: ['search', 'own', project, settled],
+    queryFn: ({ signal }) => (project ? searchProject(project, settled, signal) : { items: [], isCut: false }),
   });
-  const isSearching = typed !== '' && (typed !== settled || results.isPending || (!project && projects.isPending));
+  const others = useQuery({
+    ...options,
+    queryKey: ['search', 'others', project, settled],
+    queryFn: ({ signal }) => searchOthers(project, settled, signal),
+  });
+  const isSearching = typed !== '' && (typed !== settled || own.isPending || others.isPending || projects.isPending);
+  const error = own.error ?? others.error;
   const pages = [
     ...(project ? projectPages(project) : []),
     ...OWN_PAGES,
@@ -89,7 +82,6 @@ export function Palette({ project }: { project?: string }): ReactElement {
     ...names.map((name) => ({ name: `Project ${name}`, icon: 'folder' as const, path: `/projects/${name}` })),
   ]
     .filter(({ name }) => name.toLowerCase().includes(typed.toLowerCase()))
-    .slice(0, RESULTS_MAX)
     .map(({ name, icon, path }) => ({
       to: path,
       content: (
@@ -99,10 +91,14 @@ export function Palette({ project }: { project?: string }): ReactElement {
         </>
       ),
     }));
-  const found = (typed && results.data) || [];
-  const entries = [...found, ...pages];
-  // Enter may come before the results, and then waits for them.
-  const target = isChosen && !isSearching ? (entries[index]?.to ?? '') : undefined;
+  const results = typed && !own.isPending ? [own.data, others.data] : [];
+  const [near = [], far = []] = results.map((result) => result?.items.flatMap(rowsOf).map(entryOf));
+  // The matches of other projects may be hundreds, so they follow the pages.
+  const entries = [...near, ...pages, ...far];
+  // Enter may come before the results, and then waits until its row is certain.
+  const hasOwn = typed === settled && !own.isPending && !projects.isPending;
+  const isCertain = !isSearching || (hasOwn && index < entries.length);
+  const target = isChosen && isCertain ? (entries[index]?.to ?? '') : undefined;
   useEffect(() => {
     if (target === undefined) return;
     setChosen(false);
@@ -113,7 +109,6 @@ export function Palette({ project }: { project?: string }): ReactElement {
   useEffect(() => {
     document.getElementById(`${id}-${index}`)?.scrollIntoView({ block: 'nearest' });
   }, [id, index]);
-  const where = project ?? (names.length > PROJECTS_MAX ? `the first ${PROJECTS_MAX} projects` : 'your projects');
   return (
     <Dialog title="Search" kind="palette">
       <input
@@ -137,7 +132,7 @@ export function Palette({ project }: { project?: string }): ReactElement {
           else if (entries.length > 0) setIndex((index + step + entries.length) % entries.length);
         }}
       />
-      {results.error && <Failure error={results.error} />}
+      {error && <Failure error={error} />}
       <ul role="listbox" id={id} aria-label="Results" hidden={entries.length === 0}>
         {entries.map(({ to, content }, at) => (
           <li
@@ -156,12 +151,12 @@ export function Palette({ project }: { project?: string }): ReactElement {
       </ul>
       <p className="muted" role="status">
         {isSearching
-          ? `Searching ${where}…`
-          : found.length >= RESULTS_MAX
-            ? 'These are the first results. Type more to narrow them.'
-            : entries.length === 0
-              ? `Nothing in ${where} contains this text.`
-              : `Searches ${where}. Arrows choose, Enter opens, Escape closes.`}
+          ? 'Searching all your projects…'
+          : error
+            ? 'The search has failed, so results may be missing.'
+            : typed
+              ? summaryOf(results.flatMap((result) => result ?? []))
+              : `Searches all your projects. ${KEYS}`}
       </p>
     </Dialog>
   );
