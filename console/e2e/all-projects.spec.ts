@@ -1,6 +1,7 @@
 // What covers all of a user's projects.
 import type { Cluster } from './kit/cluster';
-import { expect, openAs, test } from './kit/test';
+import { expectFitsDarkPhone, test } from './kit/rollouts';
+import { button, confirm, expect, link, openAs } from './kit/test';
 
 /** A user who has a role in each of these new projects, whose `prod` inherits from `default`. */
 async function createCompany(cluster: Cluster, user: string, roles: Record<string, string>): Promise<void> {
@@ -43,4 +44,61 @@ test('the palette finds every use of a host in 30 projects, and says what it cut
   await expect(options.last()).toContainText('and 15+ more matches in this config');
   await page.keyboard.press('Enter');
   await expect(page).toHaveURL(/team-11\/config\?env=prod&key=service-0/);
+});
+
+test('the home page leads from trouble to its undo, and sends no request for a row', async ({
+  page,
+  demo,
+  instances,
+}) => {
+  await createCompany(demo, 'responder', { 'co-busy': 'admin', 'co-foreign': 'viewer', 'co-sick': 'admin' });
+  const write = (project: string, key: string, items: number, query = '') =>
+    demo.api('PUT', `/projects/${project}/environments/prod/configs/${key}?overwrite=true${query}`, {
+      content: { items },
+      message: `Allow ${items}`,
+    });
+  await putAll(demo, 'co-foreign', 10, { on: true });
+  await write('co-sick', 'limits', 10);
+  await instances.start(demo, '/projects/co-sick', 2);
+  await write('co-sick', 'limits', 500);
+  const plan = encodeURIComponent(JSON.stringify({ stages: [{ percent: 50, bake_seconds: 600 }] }));
+  await write('co-foreign', 'staged', 1, `&propose=true&plan=${plan}`);
+  await demo.api('POST', '/projects/co-foreign/changes/1/apply');
+  await demo.api('PUT', '/projects/co-busy/environments/prod/policy', { approvals: 1 });
+  await write('co-busy', 'proposed', 2, '&propose=true');
+  await expect.poll(async () => (await demo.api('GET', '/projects/co-sick/alerts')).items.length).toBe(1);
+  await write('co-busy', 'urgent', 3, '&emergency=Outage');
+
+  const urls: string[] = [];
+  page.on('request', (request) => urls.push(request.url()));
+  await openAs(page, demo, 'responder', '/');
+  const rows = (name: string) => page.getByRole('region', { name }).getByRole('listitem');
+  await expect(rows('Needs attention')).toHaveText([/^co-sick.*Instances reject/, /^co-busy.*Emergency change/]);
+  await expect(rows('Rollouts in progress')).toHaveText([/^co-foreign.*Allow 1/]);
+  await expect(rows('Waiting for you')).toHaveText([/^co-busy.*Allow 2.*Waits for your approval/]);
+  await expect(rows('Last changes')).toHaveCount(10);
+  await expect(button(rows('Last changes').last(), 'Undo')).toHaveAccessibleDescription(/config:document:write/);
+  await expect(link(rows('Projects'), 'co-foreign')).toBeVisible();
+  await button(page, 'Show more').click();
+  await expect(rows('Last changes')).toHaveCount(16);
+  expect(urls.filter((url) => /\/api\/v1\/.*(projects\/|project=)/.test(url))).toEqual([]);
+
+  await button(page, 'Acknowledge alert 1 of co-sick').click();
+  await expect(rows('Needs attention').first()).toContainText('acknowledged');
+  await button(page, 'Find and undo').click();
+  await expectFitsDarkPhone(page);
+  await button(page, 'Undo the change of limits in prod').click();
+  await expect(page.getByRole('dialog')).toHaveAccessibleName('co-sick: Undo a change of limits in prod');
+  await confirm(page, 'Undo the change');
+  await expect(rows('Last changes').first()).toContainText(/^co-sick.*Undo revision/);
+
+  await button(rows('Last changes').filter({ hasText: 'urgent' }), 'Undo').click();
+  await expect(page.getByRole('radio', { name: 'As an emergency change' })).toBeVisible();
+  await page.keyboard.press('Escape');
+
+  // What cannot be read does not look healthy.
+  await page.route('**/api/v1/alerts?*', (route) => route.fulfill({ status: 500 }));
+  await page.reload();
+  await expect(page.getByText(/the alerts could not be fully checked/)).toBeVisible();
+  await expect(page.getByText('No alert is open')).toBeHidden();
 });

@@ -12,9 +12,8 @@ import { PageHead, PagedList } from '../ui/layout';
 import { Empty, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { useAuthors } from './authors';
-import { ChangeEntry } from './ChangeEntry';
+import { Changes } from './Changes';
 import { period } from './period';
-import { undo, undoAll } from './undo';
 
 const ACTIVITY = '/projects/{project}/activity';
 
@@ -81,36 +80,6 @@ function returnToTime(project: string, environments: Schemas['Environment'][], c
       });
     },
   });
-}
-
-function Entry({
-  project,
-  change,
-  viewer,
-  leadsOthers,
-}: {
-  project: string;
-  change: Schemas['ActivityItem'];
-  viewer: string;
-  /** Whether it is the first of several entries of one revision. */
-  leadsOthers: boolean;
-}): ReactElement {
-  const environment = change.environment ?? '';
-  const refusal = useWriteRefusal(project, environment);
-  if (!change.key) return <ChangeEntry change={change} />;
-  const place = { project, environment, key: change.key };
-  return (
-    <ChangeEntry change={change} seenFrom={{ ...place, environment: viewer || environment }}>
-      {leadsOthers && (
-        <Button refusal={refusal} onClick={() => undoAll(project, change)}>
-          Undo all of revision {change.revision}
-        </Button>
-      )}
-      <Button refusal={refusal} onClick={() => undo(place, change)}>
-        Undo
-      </Button>
-    </ChangeEntry>
-  );
 }
 
 export default function ActivityPage({ project }: { project: string }): ReactElement {
@@ -191,21 +160,7 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
             )
           }
         >
-          {(changes) => (
-            <ol className="panel" aria-label="Changes">
-              {changes.map((change, at) => (
-                <Entry
-                  key={`${change.revision}/${change.environment}/${change.key}`}
-                  project={project}
-                  change={change}
-                  viewer={environment}
-                  leadsOthers={
-                    changes[at - 1]?.revision !== change.revision && changes[at + 1]?.revision === change.revision
-                  }
-                />
-              ))}
-            </ol>
-          )}
+          {(changes) => <Changes changes={changes.map((change) => ({ ...change, project }))} viewer={environment} />}
         </PagedList>
       )}
     </>

@@ -9,6 +9,7 @@ import { InWords } from '../review/InWords';
 import { meaningOf, type Meaning } from '../review/meaning';
 import { isBuiltIn } from '../schemas/builtIn';
 import { configHref, useQueryString } from '../shell/links';
+import { ProjectLink } from '../shell/ProjectLink';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { Diff } from '../ui/Diff';
 import { author } from '../ui/format';
@@ -57,13 +58,14 @@ function kindOf({ kind, mode, from_environment, from_version, refreshed_segments
 }
 
 interface Props {
+  project: string;
   change: Schemas['ActivityItem'];
   /** The config whose differences are shown. */
   seenFrom?: ConfigPlace;
   children?: ReactNode;
 }
 
-export function ChangeEntry({ change, seenFrom, children }: Props): ReactElement {
+export function ChangeEntry({ project, change, seenFrom, children }: Props): ReactElement {
   const { get, set } = useQueryString();
   const { revision, key, base, message, kind, version } = change;
   const environment = change.environment ?? '';
@@ -75,6 +77,7 @@ export function ChangeEntry({ change, seenFrom, children }: Props): ReactElement
       <div className="page-head">
         <div>
           <div className="row">
+            <ProjectLink project={project} />
             <EnvironmentBadge name={environment} />
             {key && seenFrom && (
               <Link href={configHref({ ...seenFrom, environment })}>
@@ -87,7 +90,7 @@ export function ChangeEntry({ change, seenFrom, children }: Props): ReactElement
             {kind === 'delete' ? <Badge tone="bad">deleted</Badge> : kindOf(change)} by {author(change)} ·{' '}
             <When at={change.created_at} />
             {version > 0 && ` · v${version}`} · revision&nbsp;{revision}
-            <Passage review={change.review} />
+            <Passage project={project} review={change.review} />
           </small>
         </div>
         <div className="row">

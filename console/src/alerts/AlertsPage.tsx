@@ -2,10 +2,8 @@
 import type { ReactElement } from 'react';
 import { POLL_MS, usePaged } from '../api/queries';
 import { request, withQuery } from '../api/request';
-import { Gaps, RejectionRow } from '../attention/rows';
+import { RejectedKeys } from '../attention/RejectedKeys';
 import { SuspectChanges } from '../attention/SuspectChanges';
-import { leading } from '../fleet/readers';
-import { useFleets } from '../fleet/useFleets';
 import { useQueryString } from '../shell/links';
 import { Badge, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
@@ -15,29 +13,6 @@ import { Empty } from '../ui/states';
 import { ALERTS, messageOf, rejectingIn } from './kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from './parts';
 import './alerts.css';
-
-/** The alert names no key, since not everyone who sees it may read every config. */
-function RejectedKeys({ project, environment }: { project: string; environment: string }): ReactElement {
-  const [fleet] = useFleets(project, [environment]);
-  const { rejections = [], gap, isLoading } = fleet ?? {};
-  return (
-    <>
-      {rejections.length > 0 && (
-        <ul className="troubles" aria-label={`Rejected configs of ${environment}`}>
-          {leading(rejections).map((rejection) => (
-            <RejectionRow key={rejection.key} project={project} rejection={rejection} />
-          ))}
-        </ul>
-      )}
-      {gap ? (
-        <Gaps gaps={[{ subject: `the instances of ${environment}`, reason: gap }]} />
-      ) : (
-        rejections.length === 0 &&
-        !isLoading && <small>Right now, no live instance rejects a config that you may read.</small>
-      )}
-    </>
-  );
-}
 
 function Subject({ project, alert }: AlertProps): ReactElement {
   const environment = rejectingIn(alert);

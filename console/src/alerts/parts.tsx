@@ -2,9 +2,11 @@
 import { useMutation } from '@tanstack/react-query';
 import { Suspense, lazy, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useIsAcrossProjects } from '../api/grants';
 import { reload, useAutomaticEnvironments, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send, useActor } from '../api/session';
+import { ProjectLink } from '../shell/ProjectLink';
 import { Button, EnvironmentBadge } from '../ui/controls';
 import { announce, tell } from '../ui/dialogs';
 import { Failure } from '../ui/states';
@@ -21,6 +23,7 @@ export function AlertTitle({ project, alert }: AlertProps): ReactElement {
   const lead = leadOf(project, alert);
   return (
     <div className="row">
+      <ProjectLink project={project} />
       {lead ? <Link href={lead.cause}>{lead.title}</Link> : alert.kind}
       {alert.environment && <EnvironmentBadge name={alert.environment} />}
     </div>
@@ -30,9 +33,10 @@ export function AlertTitle({ project, alert }: AlertProps): ReactElement {
 /** The buttons for what to do next. Those of a change request need a request each, so only open alerts have them. */
 export function AlertSteps({ project, alert }: AlertProps): ReactNode {
   const lead = leadOf(project, alert);
+  const isBrief = useIsAcrossProjects();
   if (!lead || alert.state === 'resolved') return null;
   const link = <Button to={lead.cause}>{lead.step}</Button>;
-  if (!lead.hasSequel || !alert.change_request || alert.state !== 'open') return link;
+  if (isBrief || !lead.hasSequel || !alert.change_request || alert.state !== 'open') return link;
   return (
     <Suspense fallback={link}>
       <RequestSteps project={project} id={alert.change_request} fallback={link} />
@@ -49,11 +53,13 @@ export function Acknowledge({ project, alert }: AlertProps): ReactElement {
     onError: (error) => tell('The alert is not acknowledged', <Failure error={error} />),
     onSettled: reload,
   });
-  const isAutomatic = useAutomaticEnvironments(project).includes(alert.environment ?? '');
-  const needsOther = alert.kind === 'emergency_change' && alert.actor === actor && !isAutomatic;
+  const isBrief = useIsAcrossProjects();
+  const isAutomatic = useAutomaticEnvironments(isBrief ? undefined : project).includes(alert.environment ?? '');
+  // Without the policies, the server's answer tells.
+  const needsOther = alert.kind === 'emergency_change' && alert.actor === actor && !isAutomatic && !isBrief;
   return (
     <Button
-      aria-label={`Acknowledge alert ${alert.id}`}
+      aria-label={`Acknowledge alert ${alert.id}${isBrief ? ` of ${project}` : ''}`}
       aria-busy={sending.isPending}
       refusal={
         refusals('project:alert:acknowledge') ??

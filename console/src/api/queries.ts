@@ -9,7 +9,8 @@ import {
   type UseInfiniteQueryResult,
   type UseQueryResult,
 } from '@tanstack/react-query';
-import { useEffect } from 'react';
+import { use, useEffect } from 'react';
+import { AcrossProjects, grantsOf, refusalBy, type Grant, type Target } from './grants';
 import { request, withQuery, type ApiRequest, type Schemas } from './request';
 import { send, useActor, useSession } from './session';
 import { ApiError, hasCode, type Reply } from './transport';
@@ -146,16 +147,25 @@ export function usePolicies(project: string | undefined): UseQueryResult<Schemas
 }
 
 /** The environments whose policy is automatic and demands no approval. It is a hint: the server judges each change. */
-export function useAutomaticEnvironments(project: string): string[] {
+export function useAutomaticEnvironments(project: string | undefined): string[] {
   const policies = usePolicies(project).data ?? [];
   return policies
     .filter(({ automatic, approvals }) => automatic && approvals === 0)
     .map(({ environment }) => environment);
 }
 
+/** A list of the requests of all projects has at most so many, and does not say whether more exist. */
+export const INBOX_MAX = 200;
+
 /** The open change requests of all projects that wait for the user's approval. */
 export function useInbox(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
   return useRead(useActor().startsWith('user:') ? request('get', '/changes') : undefined, POLL_MS);
+}
+
+/** The user's own requests in all projects that can be applied now, and that no schedule will apply. */
+export function useReadyRequests(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
+  const call = request('get', '/changes', { query: { select: 'to_apply' } });
+  return useRead(useActor().startsWith('user:') ? call : undefined, POLL_MS);
 }
 
 export type Permission = Schemas['NewApiKey']['permissions'][number];
@@ -167,8 +177,6 @@ export type Refusals = (permission: Permission, use?: 'change') => string | unde
 
 export const CHECKING = 'Checking your rights…';
 
-type Target = { project?: string; environment?: string; key?: string };
-
 /** Sends no request: the notice above the pages of a project keeps this entry of the cache current. */
 function useIsSuspended(project = ''): boolean {
   const call = request('get', '/projects/{project}', { path: { project } });
@@ -178,10 +186,17 @@ function useIsSuspended(project = ''): boolean {
 export function useRefusals(target: Target = {}): Refusals {
   const call = request('get', '/auth/actions', { query: target });
   const isSuspended = useIsSuspended(target.project);
+  const grants = use(AcrossProjects);
   // The server's answer changes when a suspension begins or ends.
-  const actions = useQuery({ queryKey: isSuspended ? [call.url, 'suspended'] : [call.url], queryFn: () => send(call) });
-  return (permission, use) => {
-    if (isSuspended && (use === 'change' || permission === 'platform:quota:write')) return 'The project is suspended.';
+  const actions = useQuery({
+    queryKey: isSuspended ? [call.url, 'suspended'] : [call.url],
+    queryFn: () => send(call),
+    enabled: !grants,
+  });
+  return (permission, purpose) => {
+    if (grants) return refusalBy(grants, permission, target);
+    if (isSuspended && (purpose === 'change' || permission === 'platform:quota:write'))
+      return 'The project is suspended.';
     // If the check fails, the action itself shows what the server says.
     if (!actions.data) return actions.isError ? undefined : CHECKING;
     return actions.data.body.items.find((action) => action.permission === permission)?.reason ?? undefined;
@@ -196,18 +211,11 @@ export function useReviewRefusals(target: Target): (permission: Proposable) => s
   return (permission) => refusals('change:request:propose') && refusals(permission);
 }
 
-interface Grant {
-  permissions: string[];
-  environments?: string[] | null;
-  key_prefixes?: string[] | null;
-}
-
 /** The caller's roles in a project, or the caller's API key. */
 export function useGrants(project: string): Grant[] {
   const session = useSession();
   const caller = session.kind === 'open' ? session.caller : undefined;
-  const grants = !caller ? [] : 'user' in caller ? caller.grants : [caller.api_key];
-  return grants.filter((grant) => grant.project === project);
+  return (caller ? grantsOf(caller) : []).filter((grant) => grant.project === project);
 }
 
 /** Why the caller may change no config of a project or environment. Writers of only some keys find out for each one. */

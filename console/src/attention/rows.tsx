@@ -3,12 +3,14 @@ import { Fragment, Suspense, lazy, useState, type ReactElement, type ReactNode }
 import { Link } from 'wouter';
 import { messageOf } from '../alerts/kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from '../alerts/parts';
+import { useIsAcrossProjects } from '../api/grants';
 import { POLL_MS, useAll, useEnvironmentList, useRead, useReviewRefusals } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
 import { CHANGE, CHANGES, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
 import type { Rejection } from '../fleet/readers';
 import { chainOf } from '../matrix/cells';
 import { changeHref, configHref, fleetHref } from '../shell/links';
+import { ProjectLink } from '../shell/ProjectLink';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { actorName, sentence } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
@@ -30,7 +32,7 @@ interface RowProps {
   children: ReactNode;
 }
 
-function Row({ icon, tone, head, detail, below, children }: RowProps): ReactElement {
+export function Row({ icon, tone, head, detail, below, children }: RowProps): ReactElement {
   return (
     <li className={tone}>
       <Icon name={icon} />
@@ -134,6 +136,7 @@ export function RejectionRow({ project, rejection }: { project: string; rejectio
 function RequestHead({ change, children }: { change: ChangeRequest; children: ReactNode }): ReactElement {
   return (
     <div className="row">
+      <ProjectLink project={change.project} />
       <Link href={changeHref(change.project, change.id)}>
         #{change.id} {titleOf(change)}
       </Link>
@@ -144,7 +147,8 @@ function RequestHead({ change, children }: { change: ChangeRequest; children: Re
 
 export function RolloutRow({ change }: { change: ChangeRequest }): ReactElement {
   // A list has no progress, so it does not tell a paused rollout from a running one.
-  const { data, error } = useRead(request('get', CHANGE, { path: pathOf(change), query: { brief: true } }), POLL_MS);
+  const call = request('get', CHANGE, { path: pathOf(change), query: { brief: true } });
+  const { data, error } = useRead(useIsAcrossProjects() ? undefined : call, POLL_MS);
   const { phase, detail } = data?.body.rollout ?? {};
   const halts: Record<string, [state: string, step: string]> = {
     paused: ['Paused', 'Resume or abort'],

@@ -140,7 +140,7 @@ export async function undoRejected(place: ConfigPlace, isCause: boolean): Promis
       {changes.length > 0 && (
         <ol className="panel" aria-label="Changes that may be the cause">
           {changes.map((change) => (
-            <ChangeEntry key={change.revision} change={change} seenFrom={place}>
+            <ChangeEntry key={change.revision} project={place.project} change={change} seenFrom={place}>
               <Button onClick={() => void undo(place, change)}>Undo</Button>
             </ChangeEntry>
           ))}

@@ -1,5 +1,5 @@
 // Reads what may need attention in a project, and says which parts of it are unknown.
-import { POLL_MS, useAll, useEnvironmentList, useInbox, useRead } from '../api/queries';
+import { INBOX_MAX, POLL_MS, useAll, useEnvironmentList, useInbox, useRead } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { useActor } from '../api/session';
 import { ALERTS, rejectingIn } from '../alerts/kinds';
@@ -9,8 +9,6 @@ import { isProduction } from '../ui/format';
 
 /** The instances of further environments are only read if an alert says that they reject a config. */
 const WATCHED_MAX = 12;
-/** The server lists at most so many requests in an inbox. */
-const INBOX_MAX = 200;
 
 /** Something that could not be checked. */
 export interface Gap {

@@ -2,13 +2,12 @@
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
-import { changeHref, useProjectName } from '../shell/links';
+import { changeHref } from '../shell/links';
 import { Badge } from '../ui/controls';
 import { counted } from '../ui/format';
 
-export function Passage({ review }: { review?: Schemas['Review'] | null }): ReactNode {
-  const project = useProjectName();
-  if (!review || !project) return null;
+export function Passage({ project, review }: { project: string; review?: Schemas['Review'] | null }): ReactNode {
+  if (!review) return null;
   const { change_request: id, approved_by, emergency, without_stages } = review;
   return (
     <>
@@ -23,7 +22,7 @@ export function Passage({ review }: { review?: Schemas['Review'] | null }): Reac
       {emergency && (
         <>
           {' · '}
-          <Badge tone="bad">emergency</Badge> {emergency}
+          <Badge tone="warn">emergency</Badge> {emergency}
         </>
       )}
     </>

@@ -55,7 +55,7 @@ export function History({ place, source }: { place: ConfigPlace; source: ConfigS
       {(changes) => (
         <ol className="panel" aria-label="History">
           {changes.map((change) => (
-            <ChangeEntry key={change.revision} change={change} seenFrom={place}>
+            <ChangeEntry key={change.revision} project={place.project} change={change} seenFrom={place}>
               {action(change)}
             </ChangeEntry>
           ))}

@@ -26,7 +26,7 @@ function Origin({ place, change }: { place: ConfigPlace; change?: Schemas['Histo
       </Link>
       <small>
         {author(change)} · <When at={change.created_at} />
-        <Passage review={change.review} />
+        <Passage project={place.project} review={change.review} />
       </small>
     </>
   );

@@ -4,14 +4,15 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
+import { usePolicies } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { useActor } from '../api/session';
 import { ApiError, hasCode } from '../api/transport';
 import { offerStoppedSteps } from '../flags/offers';
 import type { Plan } from '../rollout/plan';
 import { LeftOut } from '../secrets/notices';
-import { changeHref } from '../shell/links';
-import { Button, Field } from '../ui/controls';
+import { ProjectName, changeHref, useProjectName } from '../shell/links';
+import { Button, Field, ProtectedEnvironments } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, closeDialog, conclude, goBack, showStep } from '../ui/dialogs';
 import { Failure, Loading, Notice } from '../ui/states';
@@ -250,6 +251,20 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   );
 }
 
+/** On a page that belongs to no project, the review takes the project from its request, and names it. */
+function ReviewInProject(change: Change & { opener?: number }): ReactElement {
+  const project = useProjectName() ? undefined : /^\/projects\/([^/?]+)/.exec(change.call().url)?.[1];
+  const policies = usePolicies(project).data ?? [];
+  if (!project) return <Review {...change} />;
+  return (
+    <ProjectName value={project}>
+      <ProtectedEnvironments value={policies.map(({ environment }) => environment)}>
+        <Review {...change} title={`${project}: ${change.title}`} />
+      </ProtectedEnvironments>
+    </ProjectName>
+  );
+}
+
 export function review(change: Change): void {
-  showStep((opener) => <Review {...change} opener={opener} />);
+  showStep((opener) => <ReviewInProject {...change} opener={opener} />);
 }

@@ -13,7 +13,7 @@ import { Frame } from './Frame';
 import { useProjectName, useQueryString } from './links';
 
 const Entrance = lazy(async () => ({ default: (await import('../sign-in/Entrance')).Entrance }));
-const ProjectsPage = lazy(async () => ({ default: (await import('./ProjectsPage')).ProjectsPage }));
+const HomePage = lazy(() => import('../home/HomePage'));
 const MatrixPage = lazy(async () => ({ default: (await import('../matrix/MatrixPage')).MatrixPage }));
 const ConfigPage = lazy(() => import('../config/ConfigPage'));
 const EditorPage = lazy(() => import('../editor/EditorPage'));
@@ -144,7 +144,7 @@ function Pages({ mustEnrol }: { mustEnrol: boolean }): ReactElement {
           ) : (
             <Switch>
               <Route path="/">
-                <ProjectsPage />
+                <HomePage />
               </Route>
               <Route path="/inbox">
                 <InboxPage />

@@ -1,4 +1,5 @@
 // The URLs of the console. Every state that is worth sharing is in the path or the query.
+import { createContext, use } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
 import type { ConfigPlace } from '../api/request';
@@ -37,9 +38,13 @@ export function fleetHref(project: string, values: Values): string {
   return href(`/projects/${project}/fleet`, values);
 }
 
-/** The project of the page that is shown. */
+/** The project of a part of a page that belongs to no project. */
+export const ProjectName = createContext<string | undefined>(undefined);
+
+/** The project of the page that is shown, or else of the surrounding part. */
 export function useProjectName(): string | undefined {
-  const name = useRoute('/projects/:project/*?')[1]?.project;
+  const ofPart = use(ProjectName);
+  const name = useRoute('/projects/:project/*?')[1]?.project ?? ofPart;
   return name && /^[a-z0-9-]+$/.test(name) ? name : undefined;
 }
 

@@ -59,7 +59,7 @@ export function projectPages(project: string): Destination[] {
 export const FIRST_PAGES = ['Get started', 'Configs', 'Flags', 'Access', 'Settings'];
 
 export const OWN_PAGES: Destination[] = [
-  { name: 'Projects', icon: 'folder', path: '/' },
+  { name: 'Home', icon: 'folder', path: '/' },
   { name: 'Inbox', icon: 'inbox', path: '/inbox', counts: 'inbox' },
 ];
 
