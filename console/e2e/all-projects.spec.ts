@@ -102,3 +102,29 @@ test('the home page leads from trouble to its undo, and sends no request for a r
   await expect(page.getByText(/the alerts could not be fully checked/)).toBeVisible();
   await expect(page.getByText('No alert is open')).toBeHidden();
 });
+
+test('a removed override is inherited again, and only a deletion is called one', async ({ page, demo }) => {
+  await createCompany(demo, 'repairer', { repaired: 'admin' });
+  const write = (place: string, timeout_ms: number) =>
+    demo.api('PUT', `/projects/repaired/environments/${place.replace('/', '/configs/')}?overwrite=true`, {
+      content: { timeout_ms },
+      mode: 'replace',
+    });
+  await write('default/db', 2029);
+  await write('prod/db', 2147);
+  await write('prod/lone', 7);
+  await openAs(page, demo, 'repairer', '/projects/repaired/config?env=prod&key=lone');
+  await button(page, 'Delete').click();
+  await confirm(page, 'Delete', 'Unused');
+  await page.goto(`${demo.url}/ui/projects/repaired/config?env=prod&key=db`);
+  await button(page, 'Remove own layer').click();
+  await confirm(page, 'Remove own layer', 'Repair');
+
+  for (const name of ['Activity', 'Home']) {
+    await link(page, name).click();
+    await expect(page.getByRole('heading', { name })).toBeVisible();
+    const changes = page.getByRole('list', { name: 'Changes' }).getByRole('listitem');
+    await expect(changes.nth(0)).toContainText(/timeout_ms 2147 → 2029.*inherited again by/);
+    await expect(changes.nth(1)).toContainText(/was \{"timeout_ms":7\}.*deleted by/);
+  }
+});

@@ -89,7 +89,10 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
   const prefix = useDebounced(get('prefix'), 150);
   const actor = get('actor');
   const { fault: dateFault, ...times } = period(get('from'), get('to'));
-  const call = request('get', ACTIVITY, { path: { project }, query: { environment, prefix, actor, ...times } });
+  const call = request('get', ACTIVITY, {
+    path: { project },
+    query: { environment, prefix, actor, ...times, include: 'values' },
+  });
   const fault = dateFault ?? prefixFault(prefix);
   const list = usePaged(fault ? undefined : call);
   const environments = useEnvironments(project);

@@ -1,4 +1,4 @@
-// One change in a list: who, when and why, and on request its differences.
+// One change in a list: its values, who, when and why, and on request its differences.
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
@@ -10,11 +10,13 @@ import { meaningOf, type Meaning } from '../review/meaning';
 import { isBuiltIn } from '../schemas/builtIn';
 import { configHref, useQueryString } from '../shell/links';
 import { ProjectLink } from '../shell/ProjectLink';
-import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
+import { Button, EnvironmentBadge, When } from '../ui/controls';
 import { Diff } from '../ui/Diff';
 import { author } from '../ui/format';
 import { Loaded } from '../ui/states';
+import { ChangedValues } from './ChangedValues';
 import { difference } from './difference';
+import { verbOf } from './effect';
 import './activity.css';
 
 /** The differences that a revision made to the document which an environment gets. */
@@ -42,18 +44,6 @@ function Differences({ place, revision }: { place: ConfigPlace; revision: number
         )
       }
     </Loaded>
-  );
-}
-
-function kindOf({ kind, mode, from_environment, from_version, refreshed_segments }: Schemas['HistoryItem']): string {
-  if (refreshed_segments?.length) return `changed with segment ${refreshed_segments.join(', ')}`;
-  if (mode === 'hide') return 'hidden';
-  if (kind === 'promote') return `promoted from ${from_environment}`;
-  if (kind === 'rollback') return `rolled back to v${from_version}`;
-  return (
-    { create: 'created', update: 'changed', patch: 'changed', delete: 'deleted', import: 'imported', base: 'set' }[
-      kind
-    ] ?? kind
   );
 }
 
@@ -86,9 +76,9 @@ export function ChangeEntry({ project, change, seenFrom, children }: Props): Rea
             )}
             <span className={message ? '' : 'muted'}>{message || fallback}</span>
           </div>
+          {change.effect && <ChangedValues effect={change.effect} reader={seenFrom?.environment ?? environment} />}
           <small>
-            {kind === 'delete' ? <Badge tone="bad">deleted</Badge> : kindOf(change)} by {author(change)} ·{' '}
-            <When at={change.created_at} />
+            {verbOf(change)} by {author(change)} · <When at={change.created_at} />
             {version > 0 && ` · v${version}`} · revision&nbsp;{revision}
             <Passage project={project} review={change.review} />
           </small>

@@ -18,7 +18,7 @@ import { Contracts } from './Contracts';
 import { CopyAndMove } from './copy';
 import { History } from './History';
 import { Readers, Rejections } from './instances';
-import { useSource, type ConfigSource } from './source';
+import { useIsOverride, useSource, type ConfigSource } from './source';
 import { TextView } from './TextView';
 import { Values } from './Values';
 import './config.css';
@@ -27,13 +27,13 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
   const { effective, own, precondition: headers } = source;
   const { project, environment, key } = place;
   const refusals = useReviewRefusals(place);
-  const isLayered = !effective || effective.meta.layers;
-  const removal = own?.meta.mode === 'hide' ? 'Stop hiding' : isLayered ? 'Remove own layer' : 'Delete';
+  const isOverride = useIsOverride(place, source);
+  const removal = own?.meta.mode === 'hide' ? 'Stop hiding' : isOverride ? 'Remove own layer' : 'Delete';
   const change = (submit: string, call: Parameters<typeof review>[0]['call']): void =>
     review({
       title: `${submit}: ${key} in ${environment}`,
       submit,
-      done: `${key} is changed in ${environment}.`,
+      done: `${key} is ${submit === 'Delete' ? 'deleted' : 'changed'} in ${environment}.`,
       call,
     });
   return (
@@ -45,7 +45,7 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
       {own && (
         <Button
           tone="danger"
-          refusal={refusals('config:document:delete')}
+          refusal={refusals('config:document:delete') ?? (isOverride === undefined && 'Checking the base…')}
           onClick={() => change(removal, () => request('delete', CONFIG, { path: place, headers }))}
         >
           {removal}

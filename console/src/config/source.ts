@@ -1,6 +1,6 @@
 // Everything about one config that its page and its editor need, with documents as text.
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
-import { unlessMissing } from '../api/queries';
+import { unlessMissing, useEnvironmentList } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { hasCode } from '../api/transport';
@@ -74,4 +74,23 @@ export function useSource(place: ConfigPlace): UseQueryResult<ConfigSource> {
     queryKey: [request('get', CONFIG, { path: place }).url, 'source'],
     queryFn: () => readSource(place),
   });
+}
+
+/**
+ * Whether the environment is known to inherit the config once its own layer is gone; nothing while that is checked. The
+ * layers of a config do not list a base document that the own layer replaces.
+ */
+export function useIsOverride(place: ConfigPlace, { effective, own }: ConfigSource): boolean | undefined {
+  const environments = useEnvironmentList(place.project);
+  const base = environments.data?.find(({ name }) => name === place.environment)?.base;
+  const layers = effective?.meta.layers?.length ?? 0;
+  const isOpen = !!own && layers === 1;
+  const inBase = { ...place, environment: base ?? '' };
+  const document = useQuery({
+    queryKey: [request('get', CONFIG, { path: inBase }).url, 'base'],
+    queryFn: () => readBase(inBase),
+    enabled: isOpen && !!base,
+  });
+  if (!isOpen) return layers > 1;
+  return environments.isLoading || document.isLoading ? undefined : !!document.data;
 }

@@ -19,7 +19,8 @@ import './home.css';
 const CHANGES_STEP = 10;
 
 function LastChanges(): ReactElement {
-  const list = usePaged(request('get', '/activity', { query: { page_size: CHANGES_STEP } }), { pollMs: POLL_MS });
+  const call = request('get', '/activity', { query: { include: 'values', page_size: CHANGES_STEP } });
+  const list = usePaged(call, { pollMs: POLL_MS });
   return (
     <Section title="Last changes">
       {hasCode(list.query.error, 'forbidden') ? (
