@@ -125,6 +125,8 @@ test('two users protect production, propose, approve and schedule, and a webhook
   await expect(region(ben, 'Discussion')).toContainText('Checked with the box office');
   await expect(region(ben, 'Approvals')).toContainText('1 of 1');
   await expect.poll(content).toEqual({ items: 10, seconds: 5 });
+  await link(ben, /^Inbox\s*1$/).click();
+  await link(region(ben, 'Ready for you to apply'), 'Larger groups').click();
   await button(ben, 'Apply').click();
   await button(ben.getByRole('dialog'), 'Apply').click();
   await expect(head(ana)).toContainText('Applied');
@@ -133,9 +135,8 @@ test('two users protect production, propose, approve and schedule, and a webhook
   // The window has begun, so the cluster applies the request once it is approved.
   await ben.goto(`${demo.url}/ui${editor('prod')}`);
   await reviewItems(ben, 30);
-  await field(ben, 'At a later time').check();
-  await field(ben, 'Not before').fill(local(Date.now()));
-  await confirm(ben, 'Schedule', 'For the festival');
+  await field(ben, 'Apply when approved').check();
+  await confirm(ben, 'Propose', 'For the festival');
   await expect(ben.getByText('Scheduled for')).toBeVisible();
   await link(ana, 'Change requests').click();
   await link(ana, 'For the festival').click();

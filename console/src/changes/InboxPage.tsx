@@ -1,18 +1,20 @@
-// The change requests of all projects that wait for the user's approval, and the user's stopped schedules.
+// The change requests of all projects that wait for the user: to be approved, applied, or scheduled again.
 import { useQueries } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { allOf, useInbox, useProjects } from '../api/queries';
+import { INBOX_MAX, allOf, useInbox, useProjects, useReadyRequests } from '../api/queries';
 import { request } from '../api/request';
 import { useActor } from '../api/session';
 import { hasCode } from '../api/transport';
 import { ownStopped } from '../flags/stopped';
 import { PageHead, Section } from '../ui/layout';
-import { Empty, Loaded, Notice } from '../ui/states';
+import { Empty, Failure, Loaded, Notice } from '../ui/states';
 import { CHANGES } from './change';
 import { ChangeList } from './ChangeList';
 
 export default function InboxPage(): ReactElement {
   const inbox = useInbox();
+  const ready = useReadyRequests();
+  const toApply = ready.data?.body.items ?? [];
   const actor = useActor();
   const isUser = actor.startsWith('user:');
   const projects = useProjects();
@@ -25,12 +27,14 @@ export default function InboxPage(): ReactElement {
   const stopped = lists.flatMap(({ data = [] }) => ownStopped(data, actor));
   const reads = [projects, ...lists];
   const failure = reads.find(({ error }) => error && !hasCode(error, 'forbidden'))?.error;
-  const hasNoneStopped = stopped.length === 0 && reads.every(({ isLoading }) => !isLoading);
+  const hasNoOwn =
+    ready.isSuccess && toApply.length + stopped.length === 0 && reads.every(({ isLoading }) => !isLoading);
+  const isCut = [inbox, ready].some(({ data }) => (data?.body.items.length ?? 0) >= INBOX_MAX);
   return (
     <>
       <PageHead
         title="Inbox"
-        summary="The change requests that wait for your approval, and your stopped schedules, in all projects."
+        summary="The change requests that wait for your approval, and your own that are ready or have stopped, in all projects."
       />
       {isUser ? (
         <Loaded query={inbox}>
@@ -38,9 +42,10 @@ export default function InboxPage(): ReactElement {
             items.length > 0 ? (
               <ChangeList changes={items} namesProject />
             ) : (
-              hasNoneStopped && (
+              hasNoOwn && (
                 <Empty title="Nothing waits for you">
-                  A request appears here while your approval would count, or when a schedule of yours has stopped.
+                  A request appears here while your approval would count, and when one of yours is ready or its schedule
+                  has stopped.
                 </Empty>
               )
             )
@@ -48,6 +53,18 @@ export default function InboxPage(): ReactElement {
         </Loaded>
       ) : (
         <Empty title="An API key has no inbox">Only users approve changes. Sign in as a user.</Empty>
+      )}
+      {ready.error && <Failure error={ready.error} retry={ready.refetch} />}
+      {toApply.length > 0 && (
+        <Section
+          title="Ready for you to apply"
+          summary="These requests of yours change nothing until somebody applies them."
+        >
+          <ChangeList changes={toApply} namesProject />
+        </Section>
+      )}
+      {isCut && (
+        <Notice tone="warn">Each list has only its first {INBOX_MAX} requests. Their projects list all.</Notice>
       )}
       {failure && <Notice tone="warn">Stopped schedules may be missing here: {failure.message}</Notice>}
       {stopped.length > 0 && (

@@ -178,7 +178,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       >
         {note}
         {described?.note}
-        <OriginTerms origin={origin} way={way.choice.name} bypass={bypass} onBypass={setBypass} isLocked={isLocked} />
+        <OriginTerms origin={origin} way={way} bypass={bypass} onBypass={setBypass} isLocked={isLocked} />
         <LeftOut secrets={dryRunQuery.data?.result.secrets_left_out} />
         {dryRunQuery.error ? (
           <>

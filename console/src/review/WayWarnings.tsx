@@ -14,7 +14,7 @@ import type { Way } from './ways';
 
 export function WayWarnings({ way, call, result }: { way: Way; call: ApiRequest; result: DryRun }): ReactElement {
   const isRequest = 'propose' in way.query;
-  const isScheduled = way.choice.name === 'schedule';
+  const { isScheduled } = way;
   const terms = JSON.stringify({ ...way.query, propose: undefined });
   const settled = useDebounced(terms, 400);
   const dryRunQuery = useQuery({

@@ -10,6 +10,8 @@ export interface Choice {
   from: string;
   until: string;
   reason: string;
+  /** When the user chose "Apply when approved". It is the start of the schedule, and stays the same for a retry. */
+  appliesFrom?: string;
   isStaged?: boolean;
   /** The plan, once the user has edited it. */
   plan?: Plan;

@@ -7,9 +7,9 @@ import { useProjectName } from '../shell/links';
 import { At, Checkbox } from '../ui/controls';
 import { sentence } from '../ui/format';
 import { Notice } from '../ui/states';
-import type { WayName } from './choice';
 import type { Bypass } from './dryRun';
 import { keptTerms, type Terms } from './terms';
+import type { Way } from './ways';
 
 export interface Origin {
   change?: ChangeRequest;
@@ -29,7 +29,7 @@ export function useOrigin(id?: number): Origin {
 
 interface Props {
   origin: Origin;
-  way: WayName;
+  way: Way;
   bypass: Bypass;
   onBypass: (next: Bypass) => void;
   isLocked: boolean;
@@ -49,7 +49,7 @@ export function OriginTerms({ origin: { change, kept, error }, way, bypass, onBy
   const others = bypass.waive.filter((consumer) => !waive.includes(consumer));
   return (
     <>
-      {not_before && way !== 'schedule' && (
+      {not_before && way.choice.name !== 'schedule' && (kept.not_before || !way.isScheduled) && (
         <Notice tone="warn">
           #{id} was scheduled for <At time={not_before} />
           {kept.not_before ? '. This change gives up that time.' : ', which has passed. This change is not scheduled.'}

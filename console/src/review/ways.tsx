@@ -4,7 +4,7 @@ import { useRefusals } from '../api/queries';
 import { FIRST_PLAN, type Plan } from '../rollout/plan';
 import { otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
-import { At, Field } from '../ui/controls';
+import { At, Checkbox, Field } from '../ui/controls';
 import { counted, localTime } from '../ui/format';
 import { Notice } from '../ui/states';
 import { heldWay, offeredWays, type Choice, type WayName } from './choice';
@@ -26,6 +26,10 @@ export interface Way {
   /** The parameters that the change gets. */
   query: object;
   replaces?: number;
+  /** Whether the change is proposed, and has to wait for an approval. */
+  awaitsApproval: boolean;
+  /** Whether the cluster will apply the request by itself. */
+  isScheduled: boolean;
   /** Whether the change can have a plan. */
   isPlannable: boolean;
   plan?: Plan;
@@ -93,10 +97,12 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     not_after: exactTime(choice.until, kept.not_after),
   };
   const proposal = { propose: true, replaces, ...terms, not_after: kept.not_after };
+  const awaitsApproval = name === 'propose' && (!!verdict?.isProposal || !!impact?.approvals_needed);
+  const appliesFrom = awaitsApproval ? choice.appliesFrom : undefined;
   const query = {
     now: {},
     start: proposal,
-    propose: proposal,
+    propose: { ...proposal, not_before: appliesFrom },
     schedule: { ...proposal, ...times },
     emergency: { emergency: choice.reason.trim() },
   }[choice.name];
@@ -106,6 +112,8 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     choose: (next) => onChoice({ ...choice, ...next }),
     query,
     replaces,
+    awaitsApproval,
+    isScheduled: name === 'schedule' || !!appliesFrom,
     isPlannable,
     plan,
     demanding: demands.map(({ environment }) => environment),
@@ -174,6 +182,13 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
           </label>
         ))}
       </div>
+      {way.awaitsApproval && (
+        <Checkbox
+          label="Apply when approved"
+          checked={!!choice.appliesFrom}
+          onChange={({ target }) => choose({ appliesFrom: target.checked ? new Date().toISOString() : undefined })}
+        />
+      )}
       {isEmergencyBarred && <small>An emergency change has no stages. To make one, turn the stages off first.</small>}
       {choice.name === 'emergency' && way.skipped.length > 0 && (
         <Notice tone="warn">This skips {way.skipped.join(' and ')}: every instance gets the change at once.</Notice>

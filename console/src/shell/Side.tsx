@@ -1,7 +1,16 @@
 // The navigation beside the pages. A project without configs shows only the pages of its first steps.
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
-import { CHECKING, POLL_MS, useInbox, useProjects, useRead, useRefusals } from '../api/queries';
+import {
+  CHECKING,
+  INBOX_MAX,
+  POLL_MS,
+  useInbox,
+  useProjects,
+  useRead,
+  useReadyRequests,
+  useRefusals,
+} from '../api/queries';
 import { request } from '../api/request';
 import { Button } from '../ui/controls';
 import { Icon } from '../ui/Icon';
@@ -12,18 +21,19 @@ interface Page {
   next_page_token: string;
 }
 
-function Count({ page }: { page?: Page }): ReactNode {
-  if (!page?.items.length) return null;
+function Count({ count, isCut }: { count: number; isCut: boolean }): ReactNode {
+  if (count === 0) return null;
   return (
     <span className="count">
-      {page.items.length}
-      {page.next_page_token && '+'}
+      {count}
+      {isCut && '+'}
     </span>
   );
 }
 
 function InboxCount(): ReactElement {
-  return <Count page={useInbox().data?.body} />;
+  const lists = [useInbox(), useReadyRequests()].map(({ data }) => data?.body.items ?? []);
+  return <Count count={lists.flat().length} isCut={lists.some(({ length }) => length >= INBOX_MAX)} />;
 }
 
 function useOpenAlerts(project: string): Page | undefined {
@@ -32,7 +42,8 @@ function useOpenAlerts(project: string): Page | undefined {
 }
 
 function AlertCount({ project }: { project: string }): ReactElement {
-  return <Count page={useOpenAlerts(project)} />;
+  const page = useOpenAlerts(project);
+  return <Count count={page?.items.length ?? 0} isCut={!!page?.next_page_token} />;
 }
 
 const isAt = (here: string, { path, also }: Destination): boolean =>
