@@ -9594,7 +9594,9 @@ components:
         values:
           type: array
           items: {$ref: '#/components/schemas/ChangedValue'}
-          description: The first five values that differ. A document that was created or removed is one value.
+          description: |-
+            The first five values that differ. A document that was created or removed is one value, and so is a list whose
+            length has changed.
     Readers:
       type: object
       description: The readers that a change reaches.

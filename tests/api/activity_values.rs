@@ -59,7 +59,10 @@ async fn the_first_values_are_listed_and_all_are_counted() {
     let values = newest["values"].as_array().expect("values");
     assert_eq!(
         values[..2],
-        [json!({ "pointer": "/a~1b/1", "after": "9" }), json!({ "pointer": "/gone", "before": "true" })]
+        [
+            json!({ "pointer": "/a~1b", "before": "[1,2,3]", "after": "[1,9,2,3]" }),
+            json!({ "pointer": "/gone", "before": "true" })
+        ]
     );
     assert_eq!(
         lines(&values[2..], &["/pointer", "/before", "/after"]),

@@ -12,7 +12,8 @@ pub struct ReaderEffectBody {
     /// `created`, `changed`, `removed`, `unchanged`, or `inherited` if the own layer was deleted and readers get the
     /// document of the base. Later releases may add kinds.
     pub kind: String,
-    /// The first five values that differ. A document that was created or removed is one value.
+    /// The first five values that differ. A document that was created or removed is one value, and so is a list whose
+    /// length has changed.
     pub values: Vec<ChangedValueBody>,
     /// The number of values that differ.
     pub value_count: usize,

@@ -124,6 +124,6 @@ async fn each_policy_names_its_approvers_and_nobody_is_asked_for_a_refused_apply
     policy("us", "?emergency=stricter", json!({ "approvals": 1, "min_plan": stages })).await;
     let approval = json!({ "digest": request["digest"] });
     approver.client.post(&project.path("/changes/1/approvals")).json(&approval).send().await.is(200);
-    let approved = message(&hook, 1).await;
-    assert!(approved.ends_with("which needs no further approval, but cannot be applied now."), "{approved}");
+    let second = message(&hook, 1).await;
+    assert!(second.ends_with("which needs no further approval, but cannot be applied now."), "{second}");
 }

@@ -8,9 +8,9 @@ use crate::layers::past;
 use crate::ports::View;
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{ChangeKind, ConfigId, ConfigRevision, Content, Revision};
-use exact_json::{JsonNode, changes};
+use exact_json::JsonNode;
+use std::collections::BTreeMap;
 
 /// Maximum number of values that one effect lists.
 const VALUES_MAX: usize = 5;
@@ -80,30 +80,71 @@ pub(super) async fn reader_effect(
 /// The first values that differ, and the number of all.
 fn changed_values(before: Option<&Content>, after: Option<&Content>) -> Option<(Vec<ChangedValue>, usize)> {
     let (from, to) = masked_documents(before, after).ok()?;
-    let places: Vec<(String, Option<String>, bool)> = match (&from, &to) {
-        (None, None) => Vec::new(),
-        (Some(from), Some(to)) => {
-            let found = changes(from, to, DOCUMENT_BYTES_MAX).into_iter();
-            found.map(|change| (change.path, change.value, change.op != "add")).collect()
-        }
-        _ => vec![(String::new(), to.as_ref().map(JsonNode::text), true)],
-    };
+    let mut found = ValueComparison::default();
+    found.compare(from.as_ref(), to.as_ref());
+    Some((found.values, found.count))
+}
 
-    let value = |(pointer, after, has_before): &(String, Option<String>, bool)| {
-        let before = from.as_ref().filter(|_| *has_before).and_then(|from| value_at(from, pointer));
-        let before = before.map(JsonNode::text);
+#[derive(Default)]
+struct ValueComparison {
+    /// The place that is being compared.
+    pointer: String,
+    values: Vec<ChangedValue>,
+    count: usize,
+}
+
+impl ValueComparison {
+    /// A list whose length has changed counts as one value. Compared by position, items that have only moved would seem to
+    /// be changed or removed.
+    fn compare(&mut self, from: Option<&JsonNode<'_>>, to: Option<&JsonNode<'_>>) {
+        match (from, to) {
+            (Some(JsonNode::Object(from)), Some(JsonNode::Object(to))) => {
+                let mut added: BTreeMap<_, _> =
+                    to.iter().map(|member| (member.name(), &member.value)).collect();
+                for member in from {
+                    let later = added.remove(&member.name());
+                    self.compare_below(&member.name(), Some(&member.value), later);
+                }
+                for (name, value) in added {
+                    self.compare_below(&name, None, Some(value));
+                }
+            }
+            (Some(JsonNode::Array(from)), Some(JsonNode::Array(to))) if from.len() == to.len() => {
+                for (index, (earlier, later)) in from.iter().zip(to).enumerate() {
+                    self.compare_below(&index.to_string(), Some(earlier), Some(later));
+                }
+            }
+            (Some(JsonNode::Scalar(from)), Some(JsonNode::Scalar(to))) if from == to => {}
+            (None, None) => {}
+            _ => self.add(from, to),
+        }
+    }
+
+    fn compare_below(&mut self, token: &str, from: Option<&JsonNode<'_>>, to: Option<&JsonNode<'_>>) {
+        let length = self.pointer.len();
+        self.pointer.push('/');
+        self.pointer.push_str(&token.replace('~', "~0").replace('/', "~1"));
+        self.compare(from, to);
+        self.pointer.truncate(length);
+    }
+
+    fn add(&mut self, from: Option<&JsonNode<'_>>, to: Option<&JsonNode<'_>>) {
+        self.count += 1;
+        if self.count > VALUES_MAX {
+            return;
+        }
+
+        let (before, after) = (from.map(JsonNode::text), to.map(JsonNode::text));
         let skipped =
             before.as_ref().zip(after.as_ref()).map_or(0, |(before, after)| common_start(before, after));
-        let shown = |text: &String| {
-            preview(&if skipped == 0 { text.clone() } else { format!("…{}", &text[skipped..]) })
-        };
-        ChangedValue {
-            pointer: preview(pointer),
-            before: before.as_ref().map(shown),
-            after: after.as_ref().map(shown),
-        }
-    };
-    Some((places.iter().take(VALUES_MAX).map(value).collect(), places.len()))
+        let shown =
+            |text: String| preview(&if skipped == 0 { text } else { format!("…{}", &text[skipped..]) });
+        self.values.push(ChangedValue {
+            pointer: preview(&self.pointer),
+            before: before.map(shown),
+            after: after.map(shown),
+        });
+    }
 }
 
 /// The number of bytes at the start of two long texts that their previews leave out, so that they show the difference.
@@ -113,15 +154,4 @@ fn common_start(before: &str, after: &str) -> usize {
         return 0;
     }
     before.chars().take(same - CONTEXT_CHARS).map(char::len_utf8).sum()
-}
-
-fn value_at<'a>(document: &'a JsonNode<'a>, pointer: &str) -> Option<&'a JsonNode<'a>> {
-    pointer.split('/').skip(1).try_fold(document, |node, token| match node {
-        JsonNode::Object(members) => {
-            let name = token.replace("~1", "/").replace("~0", "~");
-            members.iter().find(|member| member.name() == name).map(|member| &member.value)
-        }
-        JsonNode::Array(items) => items.get(token.parse::<usize>().ok()?),
-        JsonNode::Scalar(_) => None,
-    })
 }
