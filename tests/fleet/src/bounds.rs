@@ -5,12 +5,12 @@ use crate::summary::SeedRun;
 use crate::workload::QUIET_HARMS;
 
 /// The shares in 10,000 scenarios of each family, which `docs/testing.md` has.
-const FALSE_ABORT_RATE: f64 = 64.0 / 5167.0;
-const STOPPED_HARM_RATE: f64 = 2059.0 / 2321.0;
+const FALSE_ABORT_RATE: f64 = 42.0 / 5153.0;
+const STOPPED_HARM_RATE: f64 = 2159.0 / 2434.0;
 /// Most of this harm shows only to clients with measures, so it has a bound of its own.
-const STOPPED_QUIET_HARM_RATE: f64 = 1502.0 / 2512.0;
-const ROUTE_FALSE_ABORT_RATE: f64 = 27.0 / 1239.0;
-const STOPPED_ROUTE_HARM_RATE: f64 = 674.0 / 761.0;
+const STOPPED_QUIET_HARM_RATE: f64 = 1479.0 / 2413.0;
+const ROUTE_FALSE_ABORT_RATE: f64 = 155.0 / 6189.0;
+const STOPPED_ROUTE_HARM_RATE: f64 = 3364.0 / 3811.0;
 /// A sample may miss these shares by so many standard deviations.
 const DEVIATIONS_MAX: f64 = 4.0;
 
