@@ -35,6 +35,11 @@ test('a flag beyond the first page is found by its text, its state and its age',
   await expect(page.getByText('No flag matches')).toBeVisible();
   await link(page, 'Flags').click();
   await expect(field(page, 'Filter')).toHaveValue('');
+
+  await page.goto(`${demo.url}/ui${root}/flags?prefix=flag-15`);
+  await expect(status(page)).toHaveText('Found 10 of 60 flags.');
+  await field(page, 'Filter').fill('');
+  await expect(status(page)).toHaveText('More than 50 flags. The first 50 are shown.');
 });
 
 test('a ticket number finds an ended request beyond the first page', async ({ page, demo }) => {
