@@ -1,4 +1,4 @@
--- All tables and columns of format version 6. This file is extended until the format is released.
+-- All tables and columns of format version 6.
 
 -- The cluster that the audit log follows, and when it last used this database; NULL until a cluster has a leader.
 ALTER TABLE audit_chain ADD COLUMN used_by TEXT;

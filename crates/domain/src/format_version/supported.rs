@@ -17,7 +17,9 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 ///
 /// Version 5 adds measures, segments and hand-overs.
 ///
-/// These are released, and never change. Version 6 is open: every new command, stored field or permission belongs to it.
+/// Version 6 adds automatic policies, kills and rollbacks without stages, routes, untested guards and skipped bakes.
+///
+/// All six are closed: every new command, stored field or permission needs version 7.
 pub const FORMAT_VERSION_MAX: u32 = 6;
 
 /// The default format version for commands and rows that do not specify a version.
