@@ -1,4 +1,4 @@
-"""Builds the program of this tree and that of an earlier release, unless a variable names one, and earlier SDKs."""
+"""Builds the program of this tree and that of an earlier release, unless a variable names one, and its clients."""
 import os
 import shutil
 import subprocess
@@ -34,15 +34,21 @@ def former_program(commit: str | None = None) -> Path:
 
 def former_drivers(commit: str | None = None) -> dict[str, Path]:
     """The conformance drivers on the SDKs of a commit, by language. The default is the newest release."""
-    commit = resolve(commit)
-    source = HOME / f"sdks-{commit[:12]}"
-    if not source.exists():
-        unpack(commit, HOME / "source")
-        (HOME / "source").rename(source)
+    source = former_source(commit)
 
     # Built each time, because the drivers need files in the cache, which may have been deleted.
     subprocess.run([source / "scripts/sdks", "build", *LANGUAGES], check=True)
     return {language: source / "target/sdks" / language / "driver" for language in LANGUAGES}
+
+
+def former_source(commit: str | None = None) -> Path:
+    """The files of a commit, unpacked once. The default is the newest release."""
+    commit = resolve(commit)
+    source = HOME / f"source-{commit[:12]}"
+    if not source.exists():
+        unpack(commit, HOME / "source")
+        (HOME / "source").rename(source)
+    return source
 
 
 def resolve(commit: str | None) -> str:
