@@ -61,16 +61,20 @@ class Node:
         if self.process.wait(WAIT_S) != 0:
             raise SystemExit(f"the node stopped with {self.process.returncode}")
 
-    def is_settled(self) -> bool:
-        """Whether the node is ready and the audit has all its changes."""
+    def is_ready(self) -> bool:
         if self.process.poll() is not None:
             raise SystemExit(f"the node exited with {self.process.returncode}")
         try:
-            ready = self.api.raw("GET", "/readyz", None, {}).status == 200
+            return self.api.raw("GET", "/readyz", None, {}).status == 200
         except ConnectionError:
             return False
+
+    def is_settled(self) -> bool:
+        """Whether the node is ready and the audit has all its changes."""
+        if not self.is_ready():
+            return False
         metrics = self.api.raw("GET", "/metrics", None, self.api.authorised(None)).text
-        return ready and "guardian_audit_lag_revisions 0" in metrics.splitlines()
+        return "guardian_audit_lag_revisions 0" in metrics.splitlines()
 
     def checkpoint_time(self) -> int:
         return (self.folder / "data/state.redb").stat().st_mtime_ns

@@ -6,6 +6,7 @@ mod compare;
 mod format_3;
 mod format_4;
 mod format_5;
+mod format_6;
 mod keys;
 mod migrated;
 mod node;
