@@ -39,7 +39,10 @@ def replace_everything(installation, database, writer, leaked):
     run(DATABASE)
     for step in (1, 2, 3):
         run(AUTHORITIES)
-        installation.wait_for_log("certificate replaced", step)
+        # Each step logs one line for the authority, and another for the member's certificate.
+        installation.wait_for_log("certificate replaced", 2 * step)
+        if step == 2:
+            installation.wait_for_log("certificate for clients replaced", 1)
 
     run(NEW_KEYS)
     installation.rolling_restart(["signing-1", "cluster-1"])
