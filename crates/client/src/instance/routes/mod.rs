@@ -1,6 +1,6 @@
 //! Counts the results of an application by route, as `sdks/conformance/routes.md` describes. It knows no framework.
 //!
-//! [`RouteTable`] has the rules. It does no I/O, and takes the time as milliseconds of a steady clock.
+//! `RouteTable` has the rules. It does no I/O, and takes the time as milliseconds of a steady clock.
 
 mod call;
 mod changes;

@@ -196,7 +196,7 @@ impl RolloutPlan {
             || (name.is_all_requests() && kind != RunKind::Failure && self.ignore_routes.is_some())
     }
 
-    /// Whether it has members that [`Self::keep_ignored_of`] would keep.
+    /// Whether it has `ignore` or `ignore_routes`.
     pub fn ignores_anything(&self) -> bool {
         self.ignore.is_some() || self.ignore_routes.is_some()
     }
