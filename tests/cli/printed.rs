@@ -3,14 +3,18 @@
 
 use crate::shell::Shell;
 
-/// Replacements for text that differs from run to run. In tables, a replacement is as long as the original
-/// text, so that the columns stay aligned.
+/// Replacements for text that differs from run to run. In tables, a replacement keeps the columns aligned.
 const FILTERS: &[(&str, &str)] = &[
     (
         r"[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}",
         "<--------------- id --------------->",
     ),
-    (r"\b\d+s ago", "0s ago"),
+    // An age has one or two digits, depending on the speed of the machine. The second digit widens the column WHEN,
+    // and so moves the place at which a long message is cut.
+    (r"\b\d+[sm] ago {2,3}", "0s ago   "),
+    (r"\b\d+[sm] ago", "0s ago"),
+    (r"WHEN {4,5}", "WHEN     "),
+    (r"(a first message that) .*…", "$1 <cut>…"),
     (r"cli-[a-z0-9-]+", "<project>"),
     (r"127\.0\.0\.1:\d{5}", "127.0.0.1:<port>"),
     (r"dev-[a-z0-9]+", "<cluster>"),
@@ -27,6 +31,10 @@ fn check(name: &str, shell: &Shell, commands: &[&[&str]]) {
             let output = process.env("COLUMNS", width).output().expect("guardian can be run");
             let out = String::from_utf8_lossy(&output.stdout);
             let err = String::from_utf8_lossy(&output.stderr);
+            // The filters hide where a line is cut.
+            for line in out.lines().filter(|line| line.ends_with('…')) {
+                assert_eq!(line.chars().count().to_string(), width, "a cut line fills the width: {line}");
+            }
             texts.push(format!("[{width}] $ guardian {}\n{out}{err}", command.join(" ")));
         }
     }
