@@ -6,8 +6,6 @@ info:
 
     Every error response is a problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for a body.
 
-    Deprecated, but still supported: leading zeros in a version, in `If-Match` or in a path. The column `at` of the audit as CSV. Most operations ignore `Accept`; do not rely on this.
-
     Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,
     `RateLimit-Policy` and `traceresponse`.
     Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
@@ -27,7 +25,7 @@ info:
     - operations with the header `Idempotency-Key`: `invalid_parameter`, `invalid_idempotency_key`, `idempotency_key_reused`, `disk_full`, `read_only`, `project_suspended`, `upgrade_incomplete`, `outcome_unknown`
     - operations with a body: `invalid_json`, `request_timeout`, `body_too_large`, `unsupported_media_type`, `invalid_body`, `unknown_field`, `nesting_too_deep`
   license: {name: Apache-2.0, identifier: Apache-2.0}
-  version: 0.5.0
+  version: 0.6.0
 servers: [{url: /, description: The node that serves this document}]
 paths:
   /.well-known/jwks.json:
@@ -726,11 +724,6 @@ paths:
         description: '`true`: keep the current session. Its access token becomes invalid, so refresh the session.'
         schema: {type: boolean}
         example: true
-      - name: keep_present
-        in: query
-        description: Use `except_current` instead.
-        deprecated: true
-        schema: {type: boolean}
       responses:
         '200': {$ref: '#/components/responses/RevokedSessionsResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '400 `invalid_name`; 404 `session_not_found`'}
@@ -1111,7 +1104,9 @@ paths:
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       responses:
-        '200': {$ref: '#/components/responses/GroupMemberListResponse'}
+        '200':
+          description: A page of users
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupMemberList'}}}
         default: {$ref: '#/components/responses/Refusal', description: '404 `group_not_found`'}
   /api/v1/groups/{group}/members/{user}:
     put:
@@ -1134,45 +1129,6 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
-  /api/v1/groups/{group}/people:
-    get:
-      tags: [users]
-      summary: List the users of a group
-      description: Use `list_group_members` instead.
-      operationId: list_group_people
-      parameters:
-      - $ref: '#/components/parameters/GroupPath'
-      - $ref: '#/components/parameters/PageSizeQuery'
-      - $ref: '#/components/parameters/PageTokenQuery'
-      responses:
-        '200': {$ref: '#/components/responses/GroupMemberListResponse'}
-        default: {$ref: '#/components/responses/Refusal', description: '404 `group_not_found`'}
-      deprecated: true
-  /api/v1/groups/{group}/people/{user}:
-    put:
-      tags: [users]
-      summary: Add a user to a group
-      description: Use `add_group_member` instead.
-      operationId: add_group_person
-      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/UserPath'}]
-      responses:
-        '204': {$ref: '#/components/responses/NoContent', description: Added}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
-      deprecated: true
-    delete:
-      tags: [users]
-      summary: Remove a user from a group
-      description: Use `remove_group_member` instead.
-      operationId: remove_group_person
-      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/UserPath'}]
-      responses:
-        '204': {$ref: '#/components/responses/NoContent', description: Removed}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
-      deprecated: true
   /api/v1/invitations:
     get:
       tags: [users]
@@ -1760,7 +1716,7 @@ paths:
       summary: Submit a change request
       description: |-
         The operations are checked as a transaction, and stored. Any other change becomes a request with its parameter
-        `propose=true`. Needs format version 3.
+        `propose=true`.
       operationId: submit_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1899,7 +1855,7 @@ paths:
       description: |-
         Makes a new request of the caller with the same content, and withdraws the proposal. The caller must be a user who
         could have proposed it. The new request meets the policies like any other, and neither the caller nor the creator of
-        the assistant's key can approve it. Needs format version 6.
+        the assistant's key can approve it.
       operationId: confirm_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1969,7 +1925,7 @@ paths:
       summary: Retry a change request
       description: |-
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
-        carry over only after an automatic abort, within the window of the first request. Needs format version 4.
+        carry over only after an automatic abort, within the window of the first request.
         `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
         changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
         repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
@@ -2134,9 +2090,7 @@ paths:
           description: A page of enrolled instances
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/EnrolledInstanceList'}}}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+        default: {$ref: '#/components/responses/Refusal', description: '409 `enrolment_unavailable`'}
   /api/v1/projects/{project}/enrolled-instances/{instance}:
     delete:
       tags: [api-keys]
@@ -2274,7 +2228,7 @@ paths:
         in: header
         description: The expected version in quotes, or `*` for any version
         required: true
-        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -2308,7 +2262,7 @@ paths:
       description: |-
         In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
         removes the binding. Configs that already have the binding do not change and are not in the results. At most 2,000
-        configs (128 before format version 3) and 8 MiB may change; see `batch` for more.
+        configs and 8 MiB may change; see `batch` for more.
         Needs read and write permission on all selected configs.
       operationId: bind_configs
       parameters:
@@ -2379,7 +2333,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}:
     get:
       tags: [configs]
@@ -2419,7 +2373,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
     put:
       tags: [configs]
       summary: Write a config
@@ -2591,7 +2545,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}:
     get:
       tags: [fleet]
@@ -2616,7 +2570,7 @@ paths:
       description: |-
         From then on, a change is refused if the consumer could not read the effective document. The present document and
         its candidates must satisfy the schema; the config need not exist yet. Keywords that check nothing are listed in
-        `warnings`. Needs format version 3.
+        `warnings`.
       operationId: put_contract
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2676,16 +2630,6 @@ paths:
         example: 2
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
-      - name: from
-        in: query
-        description: Use `from_version` instead.
-        deprecated: true
-        schema: {type: integer, format: int64, minimum: 0}
-      - name: to
-        in: query
-        description: Use `to_version` instead.
-        deprecated: true
-        schema: {type: integer, format: int64, minimum: 1}
       responses:
         '200':
           description: The differences
@@ -2746,7 +2690,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryVersion'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`; 404 `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`; 404 `version_not_found`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback:
     post:
       tags: [configs]
@@ -2847,7 +2791,7 @@ paths:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/instances:
     get:
       tags: [fleet]
@@ -2913,7 +2857,7 @@ paths:
       summary: Report the state of an instance
       description: |-
         Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
-        memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
+        memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys.
       operationId: report_instance
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2930,9 +2874,7 @@ paths:
             Guardian-Report-Version: {$ref: '#/components/headers/Guardian-Report-Version'}
             Guardian-Restart: {$ref: '#/components/headers/Guardian-Restart'}
             Guardian-Routes: {$ref: '#/components/headers/Guardian-Routes'}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
+        default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`; 504 `outcome_unknown`'}
     delete:
       tags: [fleet]
       summary: Say goodbye, or forget an instance
@@ -2952,9 +2894,7 @@ paths:
         example: 7f3a9c
       responses:
         '204': {$ref: '#/components/responses/NoContent', description: The instance has left}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 409 `upgrade_incomplete`; 422 `invalid_body`; 504 `outcome_unknown`
+        default: {$ref: '#/components/responses/Refusal', description: '422 `invalid_body`; 504 `outcome_unknown`'}
   /api/v1/projects/{project}/environments/{environment}/policy:
     get:
       tags: [changes]
@@ -2978,7 +2918,7 @@ paths:
       summary: Set the policy of an environment
       description: |-
         From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
-        present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+        present policy protects itself: unless the new one is at least as strict, it must be proposed.
         A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
       operationId: put_policy
       parameters:
@@ -2987,7 +2927,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected version in quotes; `"0"` if there must be no policy
-        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -3023,7 +2963,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected version in quotes
-        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -3050,7 +2990,7 @@ paths:
       description: |-
         In one transaction, returns all configs to their state at a revision. Configs that were created since then are
         deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
-        2,000 configs (128 before format version 3) and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
+        2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
         effects first, and `expected_revision` to make exactly those changes.
       operationId: rollback_environment
       parameters:
@@ -3147,7 +3087,7 @@ paths:
           content: {text/event-stream: {schema: {$ref: '#/components/schemas/WatchEvent'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/events:
     get:
       tags: [configs]
@@ -3191,7 +3131,7 @@ paths:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/import:
     post:
       tags: [transfer]
@@ -3248,7 +3188,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `upgrade_incomplete`; 412 `version_conflict`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
   /api/v1/projects/{project}/join-tokens:
     get:
       tags: [api-keys]
@@ -3266,9 +3206,7 @@ paths:
           description: A page of join tokens
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/JoinTokenList'}}}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+        default: {$ref: '#/components/responses/Refusal', description: '409 `enrolment_unavailable`'}
     post:
       tags: [api-keys]
       summary: Create a join token
@@ -3308,7 +3246,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/JoinToken'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `join_token_not_found`; 409 `enrolment_unavailable`, `upgrade_incomplete`
+          description: 404 `join_token_not_found`; 409 `enrolment_unavailable`
     delete:
       tags: [api-keys]
       summary: Delete a join token
@@ -3453,7 +3391,7 @@ paths:
       summary: Promote changes
       description: |-
         Copies the changes in `from` since the last promotion into `to`. This is a three-way merge: values changed only in
-        `to` are kept. A promotion is one transaction of at most 2,000 configs (128 before format version 3) and 8 MiB;
+        `to` are kept. A promotion is one transaction of at most 2,000 configs and 8 MiB;
         see `batch` for more. It is refused if both environments changed a
         value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
         see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.
@@ -3487,7 +3425,7 @@ paths:
       description: |-
         Permanently removes up to 1000 deleted configs with their history, and frees their share of the history quotas. The
         state of their environments before the newest purged deletion can then no longer be listed or restored. New configs
-        there start above the purged versions. Needs format version 3.
+        there start above the purged versions.
       operationId: purge_deleted
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3530,7 +3468,7 @@ paths:
     put:
       tags: [projects]
       summary: Set the purge policy
-      description: Configs that were deleted longer ago than the policy allows are purged within a minute. Needs format version 3.
+      description: Configs that were deleted longer ago than the policy allows are purged within a minute.
       operationId: put_purge_policy
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3633,7 +3571,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected newest version in quotes, or `*` for any version
-        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -3669,7 +3607,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected newest version in quotes, or `*` for any version
-        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -3830,7 +3768,7 @@ paths:
     put:
       tags: [projects]
       summary: Set the secret policy
-      description: A secret value past the maximum age opens an alert, and stays valid. Needs format version 4.
+      description: A secret value past the maximum age opens an alert, and stays valid.
       operationId: put_secret_policy
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3885,7 +3823,7 @@ paths:
       description: |-
         Applies all operations at one revision, or none. In a refusal, `operation` is the failed operation's index. With
         `validation_failed`, each of the `errors` has the index of its operation. The documents can have up to 8 MiB, and
-        the body 10 MiB. More than 128 operations need format version 3.
+        the body 10 MiB.
       operationId: transact
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3924,9 +3862,7 @@ paths:
           description: A page of trust rules
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/TrustRuleList'}}}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+        default: {$ref: '#/components/responses/Refusal', description: '409 `enrolment_unavailable`'}
     post:
       tags: [api-keys]
       summary: Create a trust rule
@@ -3968,7 +3904,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/TrustRule'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `trust_rule_not_found`; 409 `enrolment_unavailable`, `upgrade_incomplete`
+          description: 404 `trust_rule_not_found`; 409 `enrolment_unavailable`
     delete:
       tags: [api-keys]
       summary: Delete a trust rule
@@ -4029,13 +3965,13 @@ paths:
           description: The webhooks
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/WebhookList'}}}
-        default: {$ref: '#/components/responses/Refusal', description: '409 `upgrade_incomplete`'}
+        default: {$ref: '#/components/responses/Refusal'}
     post:
       tags: [webhooks]
       summary: Create a webhook
       description: |-
         It receives the events from now on: at least once, in order, signed as in Standard Webhooks. The caller must be
-        allowed to read all that it covers. Only this response contains the `secret`. Needs format version 3.
+        allowed to read all that it covers. Only this response contains the `secret`.
       operationId: create_webhook
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -4069,9 +4005,7 @@ paths:
           description: The webhook
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/Webhook'}}}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`
+        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`'}
     delete:
       tags: [webhooks]
       summary: Delete a webhook
@@ -4122,7 +4056,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/WebhookAttemptList'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`; 503 `identity_unavailable`
+          description: 404 `webhook_not_found`; 503 `identity_unavailable`
   /api/v1/projects/{project}/webhooks/{webhook}/redeliver:
     post:
       tags: [webhooks]
@@ -4135,7 +4069,7 @@ paths:
         '200': {$ref: '#/components/responses/WebhookAttemptResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `webhook_not_found`, `event_not_found`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
+          description: 404 `webhook_not_found`, `event_not_found`; 504 `outcome_unknown`
   /api/v1/projects/{project}/webhooks/{webhook}/rotate:
     post:
       tags: [webhooks]
@@ -4181,9 +4115,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/WebhookPath'}]
       responses:
         '200': {$ref: '#/components/responses/WebhookAttemptResponse'}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
+        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`; 504 `outcome_unknown`'}
   /api/v1/roles:
     get:
       tags: [users]
@@ -4381,7 +4313,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/UserLock'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`; 422 `invalid_body`
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 422 `invalid_body`
   /api/v1/users/{user}/offboarding:
     post:
       tags: [users]
@@ -4399,7 +4331,7 @@ paths:
         '200': {$ref: '#/components/responses/OffboardingResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`, `last_administrator`
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `last_administrator`
   /api/v1/users/{user}/offboarding/preview:
     post:
       tags: [users]
@@ -4414,9 +4346,7 @@ paths:
         required: true
       responses:
         '200': {$ref: '#/components/responses/OffboardingResponse', description: The plan}
-        default:
-          $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`
+        default: {$ref: '#/components/responses/Refusal', description: '403 `beyond_own_rights`; 404 `user_not_found`'}
   /api/v1/users/{user}/password-reset:
     post:
       tags: [users]
@@ -4457,7 +4387,7 @@ paths:
         '200': {$ref: '#/components/responses/UpdatedUserResponse', description: What is left of the user}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `taken`, `last_administrator`, `upgrade_incomplete`; 422 `invalid_body`
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `taken`, `last_administrator`; 422 `invalid_body`
   /api/v1/users/{user}/second-factor:
     delete:
       tags: [users]
@@ -4772,7 +4702,7 @@ components:
       description: The format version that the cluster uses.
       required: [active_version]
       properties: {active_version: {type: integer, format: int32, description: The active format version., minimum: 0}}
-      example: {active_version: 2}
+      example: {active_version: 7}
     ActivityItem:
       allOf:
       - $ref: '#/components/schemas/HistoryItem'
@@ -4936,9 +4866,9 @@ components:
           description: The revision that created the API key or last rotated its secret.
           minimum: 0
         withheld:
-          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
-          items: {type: string}
           type: array
+          items: {type: string}
+          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: system
@@ -5072,7 +5002,6 @@ components:
       - revision
       - detail
       - head
-      - at
       properties:
         action: {type: string, description: What was done., example: auth.login}
         actor: {type: string, description: 'The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'}
@@ -5095,7 +5024,6 @@ components:
           minimum: 0
         trace_id: {type: string, description: The id of the trace.}
         user_agent: {type: string}
-        at: {type: string, format: date-time, description: 'Use `created_at` instead.', deprecated: true}
       example:
         action: config.put
         actor: api-key:0198c0de
@@ -5111,7 +5039,6 @@ components:
         revision: 1042
         trace_id: 0af7651916cd43dd8448eb211c80319c
         user_agent: curl/8.5
-        at: 2026-11-21T09:30:00.125Z
     AuditRecordList:
       type: object
       description: A page of a list.
@@ -5617,7 +5544,7 @@ components:
           minimum: 0
         term: {type: integer, format: int64, description: The election term., minimum: 0}
       example:
-        active_version: 2
+        active_version: 7
         audit_head: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         cluster_id: prod
         leader_id: '4611686018427387904'
@@ -5629,7 +5556,7 @@ components:
           name: node1
           peer_addr: 10.0.0.1:9080
           reachable: true
-          release: 0.1.0
+          release: 0.6.0
           role: leader
           voter: true
         node_id: '4611686018427387904'
@@ -5683,13 +5610,13 @@ components:
         measures:
           type: array
           items: {$ref: '#/components/schemas/MeasureResult'}
-          description: 'The cohort beside the stable instances. Empty with `signals: false`, and for requests from before format version 5.'
+          description: 'The cohort beside the stable instances. Empty with `signals: false`, and if no measures were stored with the request.'
         name:
           type: string
           description: The `service` label, or else the credential; `others` for single instances and small groups.
         routes_untested:
           type: boolean
-          description: Whether its cohort counts work, but has only older clients, which report no routes.
+          description: Whether its cohort counts work, but has only minimal clients, which report no routes.
         share: {type: integer, format: int32, description: How many of them the present stage takes., minimum: 0}
         signals: {type: array, items: {$ref: '#/components/schemas/Signal'}, description: Its error rates.}
         untested: {type: boolean, description: 'Whether all of them are sick, and none has taken the change.'}
@@ -6098,11 +6025,11 @@ components:
           description: The latest log lines, oldest first, without the access log. At most 256 KiB.
         settings: {type: object, description: The settings by section. Values that may contain a secret are hidden.}
         version: {type: string, description: The version of the program.}
-      example: {log: [INFO node started], settings: {http: {watchers_max: 10000}}, version: 0.1.0}
+      example: {log: [INFO node started], settings: {http: {watchers_max: 10000}}, version: 0.6.0}
     Diff:
       type: object
       description: The differences between two versions of a config.
-      required: [from_version, to_version, from_exists, to_exists, patch, text, text_truncated, from, to]
+      required: [from_version, to_version, from_exists, to_exists, patch, text, text_truncated]
       properties:
         from_exists:
           type: boolean
@@ -6125,8 +6052,6 @@ components:
         text_truncated: {type: boolean, description: Whether the text was truncated after 1 MiB.}
         to_exists: {type: boolean, description: Whether the second version has a document.}
         to_version: {type: integer, format: int64, description: The second version., minimum: 0}
-        from: {type: integer, format: int64, description: 'Use `from_version` instead.', minimum: 0, deprecated: true}
-        to: {type: integer, format: int64, description: 'Use `to_version` instead.', minimum: 0, deprecated: true}
       example:
         from_exists: true
         from_version: 3
@@ -6142,8 +6067,6 @@ components:
         text_truncated: false
         to_exists: true
         to_version: 4
-        from: 3
-        to: 4
     DiffOperation:
       type: object
       description: One operation of a difference.
@@ -6544,19 +6467,13 @@ components:
     Group:
       type: object
       description: A group.
-      required: [name, display_name, parent, created_at, label]
+      required: [name, display_name, parent, created_at]
       properties:
         created_at: {type: string, format: date-time, description: When the group was created.}
         display_name: {type: string}
         name: {type: string, description: The name in paths.}
         parent: {type: [string, 'null'], description: The parent group.}
-        label: {type: string, description: 'Use `display_name` instead.', deprecated: true}
-      example:
-        created_at: 2026-11-20T08:00:00.000Z
-        display_name: On call
-        name: on-call
-        parent: engineering
-        label: On call
+      example: {created_at: '2026-11-20T08:00:00.000Z', display_name: On call, name: on-call, parent: engineering}
     GroupList:
       type: object
       description: A page of a list.
@@ -6580,6 +6497,7 @@ components:
     GroupPut:
       type: object
       description: The new state of a group.
+      required: [display_name]
       properties:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
         parent:
@@ -6588,18 +6506,8 @@ components:
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
           x-omitempty: true
-        label:
-          type: string
-          maxLength: 100
-          minLength: 1
-          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
-          description: Use `display_name` instead.
-          deprecated: true
       additionalProperties: false
       example: {display_name: On call, parent: engineering}
-      if: {required: [label]}
-      then: {not: {required: [display_name]}}
-      else: {required: [display_name]}
     Guard:
       type: object
       description: The time after the last stage in which a failure undoes the change.
@@ -7138,7 +7046,7 @@ components:
         sdk:
           type: [string, 'null']
           description: |-
-            The client and its version, such as `rust/0.3.0`, in at most 64 bytes. A client that sends it must send
+            The client and its version, such as `rust/0.6.0`, in at most 64 bytes. A client that sends it must send
             `pending` too.
           maxLength: 64
           minLength: 1
@@ -7198,7 +7106,7 @@ components:
     Invitation:
       type: object
       description: An invitation, without its token.
-      required: [id, email, role, created_by, created_at, expires_at, invited_by]
+      required: [id, email, role, created_by, created_at, expires_at]
       properties:
         created_at: {type: string, format: date-time, description: When the invitation was created.}
         created_by: {type: string, description: The actor that created the invitation.}
@@ -7206,7 +7114,6 @@ components:
         expires_at: {type: string, format: date-time, description: When the invitation expires.}
         id: {type: string}
         role: {oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]}
-        invited_by: {type: string, description: 'Use `created_by` instead.', deprecated: true}
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: user:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
@@ -7214,7 +7121,6 @@ components:
         expires_at: 2026-11-27T08:00:00.000Z
         id: 0198c0de
         role: {project: demo, role: editor}
-        invited_by: user:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
     InvitationList:
       type: object
       description: A page of a list.
@@ -7279,10 +7185,7 @@ components:
       required: [items, unreported]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Job'}, description: 'Sorted by job, then by member.'}
-        unreported:
-          type: array
-          items: {type: string}
-          description: The names of the members that did not respond, or whose release does not report jobs.
+        unreported: {type: array, items: {type: string}, description: The names of the members that did not respond.}
       example:
         items:
         - failures: 0
@@ -7453,10 +7356,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/PlatformKeyAge'}
           description: The API keys of the platform. Empty if the caller may not list them.
-        unreported:
-          type: array
-          items: {type: string}
-          description: The names of the members that did not respond, or whose release does not report its keys.
+        unreported: {type: array, items: {type: string}, description: The names of the members that did not respond.}
       example:
         kinds:
         - differing_members: []
@@ -7626,7 +7526,7 @@ components:
         unreported_members:
           type: integer
           format: int64
-          description: 'The number of members whose refusals are missing: they do not respond, or run an older release.'
+          description: The number of members whose refusals are missing, because they do not respond.
           minimum: 0
       example: {items: [], unreported_members: 0}
     LimitedPrincipal:
@@ -7836,7 +7736,7 @@ components:
         name: node1
         peer_addr: 10.0.0.1:9080
         reachable: true
-        release: 0.1.0
+        release: 0.6.0
         role: leader
         voter: true
     MemberChange:
@@ -8681,7 +8581,7 @@ components:
     Organisation:
       type: object
       description: An organisation.
-      required: [name, display_name, second_factor_required, created_at, label]
+      required: [name, display_name, second_factor_required, created_at]
       properties:
         created_at: {type: string, format: date-time, description: When the organisation was created.}
         display_name: {type: string}
@@ -8689,13 +8589,7 @@ components:
         second_factor_required:
           type: boolean
           description: Whether users with a role in the organisation need a second factor.
-        label: {type: string, description: 'Use `display_name` instead.', deprecated: true}
-      example:
-        created_at: 2026-11-20T08:00:00.000Z
-        display_name: Acme
-        name: acme
-        second_factor_required: true
-        label: Acme
+      example: {created_at: '2026-11-20T08:00:00.000Z', display_name: Acme, name: acme, second_factor_required: true}
     OrganisationList:
       type: object
       description: A page of a list.
@@ -8706,23 +8600,14 @@ components:
     OrganisationPut:
       type: object
       description: The new state of an organisation.
+      required: [display_name]
       properties:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
         second_factor_required:
           type: boolean
           description: Whether users with a role in the organisation need a second factor.
-        label:
-          type: string
-          maxLength: 100
-          minLength: 1
-          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
-          description: Use `display_name` instead.
-          deprecated: true
       additionalProperties: false
       example: {display_name: Acme, second_factor_required: true}
-      if: {required: [label]}
-      then: {not: {required: [display_name]}}
-      else: {required: [display_name]}
     OverdueSecret:
       type: object
       description: A secret value that is past the maximum age.
@@ -9186,7 +9071,7 @@ components:
           description: The revision of a promotion's plan (`version_conflict`).
           minimum: 0
         expected_version:
-          type: [integer, 'null']
+          type: integer
           format: int64
           description: The version that the client expected (`version_conflict`, `schema_version_conflict`).
           minimum: 0
@@ -9278,11 +9163,8 @@ components:
             of lines that an import refused (`import_refused`), or of conflicts (`promotion_conflicts`).
           minimum: 0
         type: {type: string, description: 'A relative reference, `/problems/<code>`.'}
-        updated_at:
-          type: [string, 'null']
-          format: date-time
-          description: When the config last changed (`version_conflict`).
-        updated_by: {type: [string, 'null'], description: 'The actor of the last change (`version_conflict`).'}
+        updated_at: {type: string, format: date-time, description: 'When the config last changed (`version_conflict`).'}
+        updated_by: {type: string, description: 'The actor of the last change (`version_conflict`).'}
         used: {type: integer, format: int64, description: 'The current usage (`quota_exceeded`).', minimum: 0}
         used_by:
           type: array
@@ -9327,9 +9209,9 @@ components:
         updated_at: {type: string, format: date-time, description: When the project was last changed.}
         usage: {$ref: '#/components/schemas/Usage', description: 'The usage; only when one project is read.'}
         withheld:
-          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
-          items: {type: string}
           type: array
+          items: {type: string}
+          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
       example:
         created_at: 2026-11-20T08:00:00.000Z
         display_name: Demo
@@ -9891,15 +9773,13 @@ components:
     RevokedSessions:
       type: object
       description: The number of revoked sessions.
-      required: [revoked, ended]
-      properties:
-        revoked: {type: integer, format: int64, description: The number of sessions., minimum: 0}
-        ended: {type: integer, format: int64, description: 'Use `revoked` instead.', minimum: 0, deprecated: true}
-      example: {revoked: 2, ended: 2}
+      required: [revoked]
+      properties: {revoked: {type: integer, format: int64, description: The number of sessions., minimum: 0}}
+      example: {revoked: 2}
     RoleMember:
       type: object
       description: A granted role.
-      required: [subject, email, name, role, environments, key_prefixes, created_by, created_at, given_by, given_at]
+      required: [subject, email, name, role, environments, key_prefixes, created_by, created_at]
       properties:
         created_at: {type: string, format: date-time, description: When the role was granted.}
         created_by: {type: string, description: The actor that granted the role.}
@@ -9912,8 +9792,6 @@ components:
         name: {type: [string, 'null'], description: 'The display name of the user; `null` for a group.'}
         role: {type: string}
         subject: {type: string, description: 'The subject: the id of a user, or `group:` and the name of a group.'}
-        given_by: {type: string, description: 'Use `created_by` instead.', deprecated: true}
-        given_at: {type: string, format: date-time, description: 'Use `created_at` instead.', deprecated: true}
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: system
@@ -9923,8 +9801,6 @@ components:
         name: Ann
         role: editor
         subject: 0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
-        given_by: system
-        given_at: 2026-11-20T08:00:00.000Z
     RoleMemberList:
       type: object
       description: A page of a list.
@@ -9991,7 +9867,7 @@ components:
           type: string
           description: |-
             A stable code for what it waits for, or for why Guardian stopped it, such as `baking` or `error_rate`. Absent
-            just after a step, without a leader, after any other end, and after an end before format version 5. Later
+            just after a step, without a leader, after any other end, and if no code was stored with the end. Later
             releases may add codes.
         revision:
           type: integer
@@ -10489,10 +10365,7 @@ components:
           items: {$ref: '#/components/schemas/Seed'}
           description: The seeds of the projects that have one, sorted by project.
         state: {type: string, description: 'Its state, as in `members`.'}
-        unreported:
-          type: array
-          items: {type: string}
-          description: The names of the members that did not respond, or whose release has no secret values.
+        unreported: {type: array, items: {type: string}, description: The names of the members that did not respond.}
       example:
         current_root_key: file:6f1c0a52d3b49e87
         member: node1
@@ -10597,8 +10470,6 @@ components:
       - last_used_at
       - idle_expires_at
       - expires_at
-      - present
-      - used_at
       properties:
         address: {type: string, description: The client address at sign-in.}
         created_at: {type: string, format: date-time, description: When the session started.}
@@ -10610,8 +10481,6 @@ components:
         last_used_at: {type: string, format: date-time, description: When the session was last refreshed.}
         method: {type: string, description: 'The sign-in method: `password`, `password+totp`, `oidc:<provider>`.'}
         user_agent: {type: string, description: The user agent at sign-in.}
-        present: {type: boolean, description: 'Use `current` instead.', deprecated: true}
-        used_at: {type: string, format: date-time, description: 'Use `last_used_at` instead.', deprecated: true}
       example:
         address: 192.0.2.7
         created_at: 2026-11-20T08:00:00.000Z
@@ -10623,8 +10492,6 @@ components:
         last_used_at: 2026-11-21T09:30:00.125Z
         method: password
         user_agent: curl/8.5
-        present: true
-        used_at: 2026-11-21T09:30:00.125Z
     SessionList:
       type: object
       description: A page of a list.
@@ -10896,7 +10763,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/TransactionOperation'}
           description: |-
-            1 to 2,000 operations (128 before format version 3), each on a different config. All of them see the state before
+            1 to 2,000 operations, each on a different config. All of them see the state before
             the transaction.
           maxItems: 2000
           minItems: 1
@@ -11577,9 +11444,6 @@ components:
       content:
         application/octet-stream: {schema: {type: string, format: binary}}
         application/x-ndjson: {schema: {$ref: '#/components/schemas/ExportLine'}}
-    GroupMemberListResponse:
-      description: A page of users
-      content: {application/json: {schema: {$ref: '#/components/schemas/GroupMemberList'}}}
     HealthResponse:
       description: The process works
       content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
@@ -11838,7 +11702,7 @@ components:
       name: If-Match
       in: header
       description: The expected version in quotes, or `*` for any version
-      schema: {type: string, pattern: '^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
+      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
       example: '*'
     IfNoneMatchHeader:
       name: If-None-Match
@@ -12013,7 +11877,7 @@ components:
       in: header
       description: The expected version in quotes, or `*` for any version
       required: true
-      schema: {type: string, pattern: '^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
+      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
       example: '*'
     ResourceQuery:
       name: resource

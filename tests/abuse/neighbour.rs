@@ -2,9 +2,10 @@
 //! long its reads and writes take.
 
 use crate::test_bed::{OWN, PASSWORD, ROOT, TestBed};
+use parking_lot::Mutex;
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use testkit::Project;
 use tokio::task::JoinSet;
@@ -90,7 +91,7 @@ impl Neighbour {
                 fail(&noted, format!("the neighbour failed: {error}"));
             }
         }
-        let mut sample = std::mem::take(&mut *noted.lock().unwrap_or_else(PoisonError::into_inner));
+        let mut sample = std::mem::take(&mut *noted.lock());
         sample.times.sort_unstable();
         sample
     }
@@ -115,7 +116,7 @@ impl Neighbour {
             let done = self.send(request).await;
             let took = began.elapsed();
             match done {
-                Ok(_) => noted.lock().unwrap_or_else(PoisonError::into_inner).times.push(took),
+                Ok(_) => noted.lock().times.push(took),
                 Err(why) => fail(&noted, format!("after {} ms: {why}", took.as_millis())),
             }
             tokio::time::sleep(PACE).await;
@@ -129,7 +130,7 @@ impl Neighbour {
             let began = Instant::now();
             let live = fresh.get(format!("{node}/livez")).timeout(REQUEST_WITHIN).send().await;
             {
-                let mut sample = noted.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut sample = noted.lock();
                 sample.live_max = sample.live_max.max(began.elapsed());
             }
             if !matches!(&live, Ok(answer) if answer.status() == 200) {
@@ -244,5 +245,5 @@ fn client() -> reqwest::Client {
 }
 
 fn fail(noted: &SharedSample, why: String) {
-    noted.lock().unwrap_or_else(PoisonError::into_inner).failures.push(why);
+    noted.lock().failures.push(why);
 }

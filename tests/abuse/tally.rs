@@ -1,7 +1,7 @@
 //! Counts of the responses to the attacker.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of kinds of responses shown.
 const SHOWN_MAX: usize = 6;
@@ -35,6 +35,6 @@ impl Tally {
     }
 
     fn all(&self) -> MutexGuard<'_, BTreeMap<String, u64>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -4,8 +4,9 @@ use crate::change_fixture::{READ, each};
 use crate::fleet_fixture::{Farm, INSTANCES, assert_mentions, zone_held};
 use crate::protection_paths::put;
 use axum::{Router, routing};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
 
@@ -21,7 +22,7 @@ async fn endpoint() -> (String, Arc<Mutex<Vec<Value>>>) {
     let received = Arc::new(Mutex::new(Vec::new()));
     let bodies = received.clone();
     let receive = move |body: String| {
-        bodies.lock().expect("no panic").push(serde_json::from_str(&body).expect("JSON"));
+        bodies.lock().push(serde_json::from_str(&body).expect("JSON"));
         std::future::ready(())
     };
     tokio::spawn(axum::serve(listener, Router::new().route("/", routing::post(receive))).into_future());
@@ -56,7 +57,7 @@ async fn steps_and_contracts_reach_webhooks_and_reports_cost_no_revision() {
     farm.desk.delete(contract).send().await.is(204);
 
     let mut events = until("the events are delivered", EVENTUALLY, async || {
-        let events = received.lock().expect("no panic").clone();
+        let events = received.lock().clone();
         events.iter().any(|event| event["type"] == "contract.delete").then_some(events)
     })
     .await;

@@ -5,10 +5,11 @@ use axum::body::{Body, to_bytes};
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use testkit::{DevCluster, guardian, until};
 use tokio::net::TcpListener;
 
@@ -25,7 +26,7 @@ async fn forward(State(proxy): State<LossyProxy>, request: Request) -> Response 
     let (head, body) = request.into_parts();
     let key = head.headers.get("idempotency-key").and_then(|key| key.to_str().ok()).unwrap_or_default();
     let (is_lost, lost_count) = {
-        let mut lost = proxy.lost.lock().expect("no handler has panicked");
+        let mut lost = proxy.lost.lock();
         (key.starts_with("dev-") && lost.insert(key.to_owned()), lost.len())
     };
 
@@ -80,7 +81,7 @@ async fn the_demo_is_made_once_although_responses_are_lost() {
     })
     .await;
 
-    assert!(proxy.lost.lock().expect("no handler has panicked").len() > 20);
+    assert!(proxy.lost.lock().len() > 20);
     let company = include_str!("../../crates/server/admin/src/dev/company.json");
     let company: Value = serde_json::from_str(company).expect("JSON");
     let planned = |name: &str| company[name].as_array().expect("a list").len();

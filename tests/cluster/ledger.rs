@@ -1,10 +1,10 @@
 //! A record of what clients observed of one config, compared with the cluster's history.
 
 use domain::Digest;
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use testkit::Project;
 
 /// The record of one config, whose documents contain unique serial numbers.
@@ -145,6 +145,6 @@ impl Ledger {
     }
 
     fn seen(&self) -> MutexGuard<'_, Observations> {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner)
+        self.seen.lock()
     }
 }

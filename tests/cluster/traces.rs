@@ -18,8 +18,9 @@ use opentelemetry_proto::tonic::collector::trace::v1::{
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::metrics::v1::{ResourceMetrics, metric, number_data_point};
 use opentelemetry_proto::tonic::resource::v1::Resource;
+use parking_lot::Mutex;
 use prost::Message as _;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use testkit::{Options, Project, TestCluster, until, within};
 use tokio::net::TcpListener;
@@ -62,7 +63,7 @@ impl Receiver {
     }
 
     fn store(&self, request: ExportTraceServiceRequest) {
-        let mut all = self.0.lock().expect("no panics");
+        let mut all = self.0.lock();
         for from in request.resource_spans {
             let node = node_name(from.resource);
             all.extend(from.scope_spans.into_iter().flat_map(|scope| scope.spans).map(|span| ExportedSpan {
@@ -80,7 +81,7 @@ impl Receiver {
         let mut spans = Vec::new();
         let mut missing = Vec::new();
         let complete = within(EXPORTED_WITHIN, async || {
-            spans.clone_from(&*self.0.lock().expect("no panics"));
+            spans.clone_from(&*self.0.lock());
             spans.retain(|span| span.trace == id.to_be_bytes());
             let has =
                 |(node, name): (&str, &str)| spans.iter().any(|span| span.node == node && span.name == name);
@@ -181,7 +182,7 @@ impl MetricsService for MetricsReceiver {
         request: Request<ExportMetricsServiceRequest>,
     ) -> Result<Response<ExportMetricsServiceResponse>, Status> {
         assert_eq!(request.metadata().get("token").expect("the header"), "a b");
-        *self.0.lock().expect("no panics") = request.into_inner().resource_metrics;
+        *self.0.lock() = request.into_inner().resource_metrics;
         Ok(Response::new(ExportMetricsServiceResponse::default()))
     }
 }
@@ -195,8 +196,7 @@ async fn metrics_are_exported_without_a_scrape() {
         let http = receiver.clone();
         let receive = move |headers: axum::http::HeaderMap, body: Bytes| async move {
             assert_eq!(headers["token"], "a b");
-            *http.0.lock().expect("no panics") =
-                ExportMetricsServiceRequest::decode(body).expect("OTLP").resource_metrics;
+            *http.0.lock() = ExportMetricsServiceRequest::decode(body).expect("OTLP").resource_metrics;
         };
         let grpc = Routes::new(MetricsServiceServer::new(receiver.clone())).into_axum_router();
         tokio::spawn(axum::serve(listener, grpc.route("/v1/metrics", post(receive))).into_future());
@@ -211,7 +211,7 @@ async fn metrics_are_exported_without_a_scrape() {
         let env = env.map(|(name, value)| (name, value.to_owned())).into();
         let cluster = TestCluster::with(Options { nodes: 1, env, ..Options::default() }).await;
         until(protocol, EXPORTED_WITHIN, async || {
-            let export = receiver.0.lock().expect("no panics").pop()?;
+            let export = receiver.0.lock().pop()?;
             assert_eq!(node_name(export.resource), cluster.node(0).name());
             let found = export.scope_metrics[0]
                 .metrics

@@ -19,8 +19,9 @@ use domain::access::authorize_somewhere;
 use domain::{
     Content, Permission, ProjectName, ResourceKind, Revision, SchemaId, SchemaVersion, State, Timestamp,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// Maximum number of steps in a plan.
 pub const PLAN_STEPS_MAX: usize = 1000;
@@ -209,7 +210,7 @@ struct PlanEngine {
 
 impl PlanEngine {
     fn planned(&self) -> MutexGuard<'_, BTreeMap<SchemaId, Arc<dyn Validator>>> {
-        self.planned.lock().unwrap_or_else(PoisonError::into_inner)
+        self.planned.lock()
     }
 }
 

@@ -1,9 +1,9 @@
 //! A cache whose size is limited for each project first. It is for values that never change, so it has no invalidation.
 
 use domain::ProjectName;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::mem::take;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// When a project reaches its limit, the less recently used half of its entries is dropped. When the node reaches its
 /// limit, the project that uses the most is dropped.
@@ -79,7 +79,7 @@ impl<K: Clone + Ord, V: Clone, const PROJECT_BYTES_MAX: usize, const NODE_BYTES_
     }
 
     fn lock(&self) -> MutexGuard<'_, CachedProjects<K, V>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

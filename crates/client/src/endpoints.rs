@@ -2,10 +2,10 @@
 
 use crate::node_failures::NodeFailures;
 use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION};
+use parking_lot::Mutex;
 use reqwest::header::HeaderMap;
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -70,11 +70,11 @@ impl Endpoints {
     }
 
     pub(crate) fn note_contact(&self) {
-        *self.last_contact.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        *self.last_contact.lock() = Instant::now();
     }
 
     pub(crate) fn last_contact(&self) -> Instant {
-        *self.last_contact.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.last_contact.lock()
     }
 
     pub(crate) fn urls(&self) -> &[String] {

@@ -9,8 +9,8 @@ use crate::disposition::{AttemptFailure, Disposition};
 use crate::nodes::{Extra, Nodes};
 use crate::request::Request;
 use guardian_api::Code;
+use parking_lot::Mutex;
 use reqwest::Method;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -54,7 +54,7 @@ impl SlashCheck {
 
     async fn probe(&self, nodes: &Nodes, extra: Extra<'_>) -> Result<(), AttemptFailure> {
         let (at, _) = nodes.endpoints.current();
-        let passed = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let passed = *self.0.lock();
         if passed.is_some_and(|(endpoint, when)| endpoint == at && when.elapsed() < PASSED_FOR) {
             return Ok(());
         }
@@ -62,7 +62,7 @@ impl SlashCheck {
         let Err(failure) = nodes.attempt(&request, extra, &ApiResponse::read).await else { return Ok(()) };
         match (failure.code(), failure) {
             (Some(Code::RouteNotFound), _) => {
-                *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((at, Instant::now()));
+                *self.0.lock() = Some((at, Instant::now()));
                 Ok(())
             }
             (Some(Code::MethodNotAllowed), AttemptFailure::Refused { proxy, .. }) => {

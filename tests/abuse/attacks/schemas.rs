@@ -108,12 +108,12 @@ pub async fn register(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<S
     let all = Arc::new(all);
     let nodes = bed.http.clone();
     let project = bed.hostile.clone();
-    let made = Arc::new(std::sync::Mutex::new(std::collections::BTreeSet::<String>::new()));
+    let made = Arc::new(parking_lot::Mutex::new(std::collections::BTreeSet::<String>::new()));
     flood(4, &tally, &stop, move |worker, turn| {
         let at = usize::try_from(worker + 4 * (turn / 2)).unwrap_or_default() % all.len();
         let (name, schema) = &all[at];
         let node = &nodes[usize::try_from(worker).unwrap_or_default() % nodes.len()];
-        let fresh = made.lock().is_ok_and(|mut made| made.insert(name.clone()));
+        let fresh = made.lock().insert(name.clone());
         let request = if fresh || turn % 2 == 0 {
             http.post(format!("http://{node}{}", project.path("/schemas")))
                 .json(&json!({ "name": name, "schema": schema }))

@@ -7,9 +7,10 @@ use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{IntoResponse as _, Response};
 use axum::{Json, Router};
 use guardian_client::CallPrecondition;
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 use std::future::pending;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use testkit::until;
 use tokio::net::TcpListener;
 
@@ -101,7 +102,7 @@ impl ApiServer {
     }
 
     pub fn objects(&self) -> MutexGuard<'_, Objects> {
-        self.0.lock().expect("no panic")
+        self.0.lock()
     }
 
     pub async fn has(&self, text: &str) {

@@ -1,10 +1,11 @@
 //! Everything that the cluster stored or sent, and the search through it.
 
 use super::needles::{Meaning, Needles};
+use parking_lot::{Mutex, MutexGuard};
 use reqwest::header::HeaderMap;
 use std::collections::BTreeSet;
 use std::io::Read as _;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 const ZSTD_MAGIC: &[u8] = &[0x28, 0xb5, 0x2f, 0xfd];
 const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b, 0x08];
@@ -84,7 +85,7 @@ impl Evidence {
     }
 
     fn exhibits(&self) -> MutexGuard<'_, Vec<Exhibit>> {
-        self.0.lock().expect("no panic")
+        self.0.lock()
     }
 }
 

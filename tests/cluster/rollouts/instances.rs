@@ -1,8 +1,9 @@
 //! Applications that take part in rollouts over plain HTTP, and remember every document that they got.
 
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use testkit::Project;
 
@@ -61,7 +62,7 @@ impl Applications {
     }
 
     pub fn lock(&self) -> MutexGuard<'_, Vec<ApplicationState>> {
-        self.0.lock().expect("no panic")
+        self.0.lock()
     }
 
     /// Each application reads its configs from this node, which needs no leader, and reports to it.

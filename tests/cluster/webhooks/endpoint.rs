@@ -4,9 +4,10 @@ use super::RETRIED_WITHIN;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::{Router, routing};
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use testkit::until;
 use tokio::net::TcpSocket;
 use tokio::sync::watch;
@@ -74,7 +75,7 @@ impl Endpoint {
     }
 
     pub fn listen(&self) {
-        let socket = self.socket.lock().expect("no panic").take().expect("the endpoint is down");
+        let socket = self.socket.lock().take().expect("the endpoint is down");
         let router = Router::new().route(PATH, routing::post(receive)).with_state(self.recorder.clone());
         tokio::spawn(axum::serve(socket.listen(64).expect("a listener"), router).into_future());
     }
@@ -89,7 +90,7 @@ impl Endpoint {
 
     /// All requests in the order of their arrival.
     pub fn received(&self) -> Vec<Received> {
-        self.recorder.received.lock().expect("no panic").clone()
+        self.recorder.received.lock().clone()
     }
 
     /// Waits until an event of this config key is accepted. Returns the accepted events in order, without repetitions:
@@ -127,7 +128,7 @@ async fn receive(
     // The server drops this future when the node closes the connection.
     let pending = Arc::new(());
     let at = {
-        let mut received = recorder.received.lock().expect("no panic");
+        let mut received = recorder.received.lock();
         received.push(Received {
             headers: headers.collect(),
             body,
@@ -137,7 +138,7 @@ async fn receive(
         received.len() - 1
     };
     let status = *recorder.status.subscribe().wait_for(Option::is_some).await.expect("the sender is alive");
-    recorder.received.lock().expect("no panic")[at].status = status;
+    recorder.received.lock()[at].status = status;
     let status = StatusCode::from_u16(status.expect("it is set")).expect("a status");
     (status, if status == StatusCode::NO_CONTENT { "" } else { RESPONSE })
 }

@@ -17,7 +17,8 @@ use domain::{
     RequestTerms, ReviewOutcome, Revision,
 };
 use futures::executor::block_on;
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::time::Duration;
 
 const NEW_VALUE: &str = "2";
@@ -71,7 +72,7 @@ struct NodeReplica {
 #[async_trait::async_trait]
 impl StateReader for NodeReplica {
     async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError> {
-        let held = self.held.lock().expect("not poisoned").clone();
+        let held = self.held.lock().clone();
         match held {
             Some(view) => Ok(view),
             None => self.source.view(freshness).await,
@@ -95,7 +96,7 @@ impl Node {
     }
 
     fn hold(&self, view: Option<View>) {
-        *self.replica.held.lock().expect("not poisoned") = view;
+        *self.replica.held.lock() = view;
     }
 }
 

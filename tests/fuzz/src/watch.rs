@@ -2,9 +2,10 @@
 
 use crate::files::save;
 use crate::{print, settings};
+use parking_lot::Mutex;
 use std::process;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -28,7 +29,7 @@ impl Watch {
         thread::spawn(move || {
             while !over.load(Ordering::Relaxed) {
                 thread::sleep(PAUSE);
-                let held = current.lock().unwrap_or_else(PoisonError::into_inner);
+                let held = current.lock();
                 if let Some((since, input)) = &*held
                     && since.elapsed() > INPUT_TIME_MAX
                 {
@@ -45,7 +46,7 @@ impl Watch {
 
     /// Starts the time limit of this input.
     pub(crate) fn begins(&self, input: &[u8]) {
-        *self.current.lock().unwrap_or_else(PoisonError::into_inner) = Some((Instant::now(), input.to_vec()));
+        *self.current.lock() = Some((Instant::now(), input.to_vec()));
     }
 }
 

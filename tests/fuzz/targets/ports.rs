@@ -12,7 +12,8 @@ use domain::{
     ApiKeyId, Content, Digest, EnvironmentId, MemberId, Outcome, Proposal, RequestId, SchemaId,
     SchemaVersion, Timestamp,
 };
-use std::sync::{Arc, PoisonError, RwLock};
+use parking_lot::RwLock;
+use std::sync::Arc;
 
 /// All ports of an application at once.
 pub struct ReplaceablePorts(RwLock<Ports>);
@@ -24,7 +25,7 @@ impl ReplaceablePorts {
 
     /// Replaces the implementation for all holders.
     pub fn replace(&self, ports: Ports) {
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = ports;
+        *self.0.write() = ports;
     }
 
     /// A `Ports` in which every port delegates to this object.
@@ -42,7 +43,7 @@ impl ReplaceablePorts {
     }
 
     fn now(&self) -> Ports {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.read().clone()
     }
 }
 

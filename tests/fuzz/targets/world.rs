@@ -13,11 +13,12 @@ use axum::body::Body;
 use domain::{Row, State};
 use http::{HeaderName, HeaderValue, Method, Uri};
 use http_body_util::BodyExt as _;
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use testkit::{Answer, api_spec};
 use tokio::runtime::Runtime;
@@ -71,7 +72,7 @@ impl HttpObserver for LastRoute {
     fn started(&self) {}
 
     fn finished(&self, request: &FinishedRequest<'_>) {
-        request.route.clone_into(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        request.route.clone_into(&mut self.0.lock());
     }
 }
 
@@ -191,7 +192,7 @@ impl World {
             let request = format!("{} {}", request.method, request.target);
             Answer { request, status: parts.status.as_u16(), headers: parts.headers, body }
         });
-        let route = self.seen.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let route = self.seen.0.lock().clone();
         judge(&request.method, &route, &answer);
         let after = self.test.borrow().node.state();
         // Activating the active version succeeds without a change.

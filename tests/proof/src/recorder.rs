@@ -3,7 +3,8 @@
 use crate::client::Focus;
 use crate::event::{Event, Outcome};
 use crate::operation::Operation;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::{Mutex, MutexGuard};
+use std::sync::Arc;
 
 /// Records the operations of all clients of a run. Clones write to the same history.
 #[derive(Clone, Debug, Default)]
@@ -135,6 +136,6 @@ impl Recorder {
     }
 
     fn history(&self) -> MutexGuard<'_, History> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -12,11 +12,12 @@ use application::ports::{
 };
 use async_trait::async_trait;
 use domain::{ClusterId, LogPosition, Timestamp};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 const BACKUP_EVERY_MS: i64 = 6000;
@@ -58,7 +59,7 @@ impl SimBackups {
     }
 
     fn files(&self) -> MutexGuard<'_, BTreeMap<BackupName, (Timestamp, LogPosition)>> {
-        self.files.lock().unwrap_or_else(PoisonError::into_inner)
+        self.files.lock()
     }
 
     async fn call(&self) -> io::Result<()> {
@@ -119,7 +120,7 @@ impl BackupStore for SimBackups {
         };
         if (after, head.1.revision.0) != (name.after, name.revision) {
             let wrong = format!("{name} has the changes after {after:?} up to {}", head.1.revision);
-            self.violations.lock().unwrap_or_else(PoisonError::into_inner).push(wrong);
+            self.violations.lock().push(wrong);
         }
         self.files().insert(name.clone(), head);
         self.written.fetch_add(1, Ordering::Relaxed);

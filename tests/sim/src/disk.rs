@@ -1,11 +1,12 @@
 //! A simulated disk with one file. A power cut loses, tears or reorders unsynced writes.
 
+use parking_lot::{Mutex, MutexGuard};
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use redb::StorageBackend;
 use std::io;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// Sector size in bytes; a write may be torn between two sectors.
 const SECTOR_BYTES: usize = 512;
@@ -111,7 +112,7 @@ impl Disk {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }
 

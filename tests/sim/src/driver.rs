@@ -245,8 +245,7 @@ impl Driver<'_> {
             let members = self.nemesis.member_machines();
             self.compare_hashes(&members);
         }
-        let backups =
-            self.backups.violations.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+        let backups = self.backups.violations.lock().clone();
         // The drill comes last, so that it does not hide whether the checkers find a planted fault.
         let drilled = stage.stale_members.faults.take();
         for violation in stage.large.violations.take().into_iter().chain(backups).chain(drilled) {

@@ -2,12 +2,13 @@
 
 use crate::disk::{Crash, Disk, OpenDisk};
 use adapter_raft::store::disk_engine::{SegmentFile, SegmentFolder};
+use parking_lot::{Mutex, MutexGuard};
 use rand::rngs::StdRng;
 use redb::StorageBackend;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// The size at which a segment is full, in bytes. Small, so that every run fills and compacts segments.
 pub const SEGMENT_BYTES: u64 = 16 * 1024;
@@ -33,7 +34,7 @@ impl HistoryDisk {
     }
 
     fn files(&self) -> MutexGuard<'_, BTreeMap<u32, Disk>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

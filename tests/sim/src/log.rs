@@ -7,6 +7,7 @@ use adapter_raft::log_store::OnFatal;
 use adapter_raft::type_config::{LogEntry, LogId, TypeConfig, Vote};
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
+use parking_lot::{Mutex, MutexGuard};
 use planted::Fault;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
@@ -14,7 +15,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::io;
 use std::ops::RangeBounds;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Notify, oneshot};
 
@@ -147,7 +148,7 @@ impl LogDisk {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }
 
@@ -183,7 +184,7 @@ impl SimLog {
     }
 
     fn queue(&self) -> MutexGuard<'_, Vec<Waiter>> {
-        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
+        self.queue.lock()
     }
 
     fn write(&self, records: impl IntoIterator<Item = LogRecord>, waiter: Option<Waiter>) -> io::Result<()> {

@@ -26,11 +26,12 @@ use domain::{ApiKeyId, ClusterId, KeyLabel, NewApiKey, Permission, Timestamp};
 use futures::FutureExt as _;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::sync::Notify;
 use turmoil::net::{TcpListener, TcpStream};
@@ -184,7 +185,7 @@ impl Machine {
 
     /// The running core, if a process runs.
     pub fn node(&self) -> Option<Arc<RaftNode>> {
-        self.node.lock().unwrap_or_else(PoisonError::into_inner).upgrade()
+        self.node.lock().upgrade()
     }
 
     /// Erases the machine's state. No process may be running.
@@ -207,7 +208,7 @@ impl Machine {
 
     /// Takes the fatal error of the process.
     pub fn take_fatal(&self) -> Option<String> {
-        self.fatal.lock().unwrap_or_else(PoisonError::into_inner).take()
+        self.fatal.lock().take()
     }
 
     /// Runs one process. Never returns by itself: the simulation ends it.
@@ -217,7 +218,7 @@ impl Machine {
         }
         self.stopped.store(false, Ordering::Relaxed);
         if let Err(error) = self.serve().await {
-            let mut fatal = self.fatal.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut fatal = self.fatal.lock();
             fatal.get_or_insert(format!("{error:#}"));
         }
         std::future::pending().await
@@ -225,7 +226,7 @@ impl Machine {
 
     async fn serve(&self) -> anyhow::Result<()> {
         let node = RaftNode::start_on(&self.disks, self.config()).await.context("the node did not start")?;
-        *self.node.lock().unwrap_or_else(PoisonError::into_inner) = Arc::downgrade(&node);
+        *self.node.lock() = Arc::downgrade(&node);
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, HTTP_PORT)).await?;
         let app = self.application(&node);
         node.exchange_fleet(app.exchange.clone());
@@ -254,7 +255,7 @@ impl Machine {
         let fatal = self.fatal.clone();
         let plan = &self.plan;
         let on_fatal: OnFatal = Arc::new(move |error| {
-            fatal.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(format!("{error}"));
+            fatal.lock().get_or_insert(format!("{error}"));
         });
         NodeConfig {
             cluster_id: plan.cluster_id.clone(),

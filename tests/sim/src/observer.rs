@@ -1,8 +1,8 @@
 //! Counts the events that the Raft core reports, to show which situations a run covered.
 
 use adapter_raft::observe::{AppendSize, Observer};
+use parking_lot::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 
 /// Counters over all processes of a node.
 #[derive(Debug, Default)]
@@ -19,7 +19,7 @@ pub struct NodeCounters {
 impl NodeCounters {
     /// The latest vote, as term and candidate, that any process of the node granted.
     pub fn answered_vote(&self) -> (u64, u64) {
-        *self.answered.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.answered.lock()
     }
 }
 
@@ -45,7 +45,7 @@ impl Observer for NodeCounters {
     }
 
     fn stands_by_vote(&self, term: u64, candidate: u64) {
-        let mut answered = self.answered.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut answered = self.answered.lock();
         *answered = (*answered).max((term, candidate));
     }
 }

@@ -6,10 +6,10 @@ use async_trait::async_trait;
 use backup_files::BackupFiles;
 use domain::{LogPosition, Timestamp};
 use futures::future::try_join_all;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Number of heads that are read at the same time.
 const READ_AT_ONCE: usize = 16;
@@ -33,7 +33,7 @@ impl FileStore {
     }
 
     fn known(&self) -> MutexGuard<'_, BTreeMap<BackupName, BackupHead>> {
-        self.heads.lock().unwrap_or_else(PoisonError::into_inner)
+        self.heads.lock()
     }
 
     async fn copy(&self, name: &BackupName, mut content: Box<dyn BackupContent>) -> io::Result<u64> {

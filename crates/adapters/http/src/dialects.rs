@@ -19,8 +19,9 @@ use drop_in::{
     BODY_BYTES_MAX, DropInCall, DropInDialect, DropInError, DropInHead, DropInHost, DropInWatcher,
 };
 use http::Method;
+use parking_lot::Mutex;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The routes of the dialects.
@@ -95,7 +96,7 @@ struct RequestHost<'a> {
 
 impl RequestHost<'_> {
     fn take_reserved(&self) -> Option<(ReservedBytes, usize)> {
-        self.reserved.lock().unwrap_or_else(PoisonError::into_inner).take()
+        self.reserved.lock().take()
     }
 }
 
@@ -113,7 +114,7 @@ impl DropInHost for RequestHost<'_> {
         if ResponseBudget::counts(bytes) {
             let reserving = self.api.response_budget.reserve(self.actor, self.info.tenant(), bytes);
             let reserved = reserving.await.map_err(of_host)?;
-            *self.reserved.lock().unwrap_or_else(PoisonError::into_inner) = Some((reserved, bytes));
+            *self.reserved.lock() = Some((reserved, bytes));
         }
         Ok(())
     }

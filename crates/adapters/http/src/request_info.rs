@@ -11,7 +11,8 @@ use domain::{Actor, Digest, RequestId};
 use guardian_api::{MANAGEMENT, PURPOSE_HEADER};
 use http::header::USER_AGENT;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use parking_lot::Mutex;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// The trace header (W3C Trace Context).
@@ -117,13 +118,13 @@ impl RequestInfo {
 
     /// Keeps the slot until [`Self::release_slot`].
     pub(crate) fn keep_slot(&self, slot: RequestSlot) {
-        *self.slot.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
+        *self.slot.lock() = Some(slot);
     }
 
     /// Releases the slot now. `self` is dropped too late: the access log keeps it until the client has read the
     /// response.
     pub(crate) fn release_slot(&self) {
-        drop(self.slot.lock().unwrap_or_else(PoisonError::into_inner).take());
+        drop(self.slot.lock().take());
     }
 
     /// The origin of the request, for the audit.

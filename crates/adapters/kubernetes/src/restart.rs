@@ -163,8 +163,9 @@ mod tests {
     use axum::extract::{Path, State};
     use axum::routing::{get, post};
     use axum::{Json, Router};
+    use parking_lot::Mutex;
     use std::collections::BTreeMap;
-    use std::sync::{Arc, Mutex};
+    use std::sync::Arc;
     use tokio::net::TcpListener;
 
     /// The pods by name, and the evicted pods in the order of their eviction.
@@ -190,12 +191,12 @@ mod tests {
         State(pods): State<SharedPods>,
         Path(name): Path<String>,
     ) -> std::result::Result<Json<Value>, StatusCode> {
-        pods.lock().expect("no panic").all.get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
+        pods.lock().all.get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
     }
 
     /// The new pod is ready immediately.
     async fn evict(State(pods): State<SharedPods>, Path(name): Path<String>) -> Json<Value> {
-        let mut pods = pods.lock().expect("no panic");
+        let mut pods = pods.lock();
         pods.all.insert(name.clone(), pod("new", "True"));
         pods.evicted.push(name);
         Json(json!({}))
@@ -206,8 +207,7 @@ mod tests {
         let pods = SharedPods::default();
         let all =
             [("g-0", "old", "True"), ("g-1", "old", "False"), ("g-2", "new", "True"), ("g-3", "old", "True")];
-        pods.lock().expect("no panic").all =
-            all.map(|(name, revision, ready)| (name.to_owned(), pod(revision, ready))).into();
+        pods.lock().all = all.map(|(name, revision, ready)| (name.to_owned(), pod(revision, ready))).into();
         let router = Router::new()
             .route("/apis/apps/v1/namespaces/test/statefulsets/g", get(set))
             .route("/api/v1/namespaces/test/pods/{name}", get(read))
@@ -220,10 +220,10 @@ mod tests {
         let account = ServiceAccount::new(http, url, "test".to_owned(), "token".to_owned());
         let mut rollout = PodRestarts { account, name: "g", timeout: Duration::from_secs(30) };
         assert_eq!(rollout.run(|_| ()).await.expect("all pods are updated"), 3);
-        assert_eq!(pods.lock().expect("no panic").evicted, ["g-1", "g-3", "g-0"]);
+        assert_eq!(pods.lock().evicted, ["g-1", "g-3", "g-0"]);
         assert_eq!(rollout.run(|_| ()).await.expect("nothing is outdated"), 0);
         // Simulates an earlier run that ended while waiting for this pod.
-        pods.lock().expect("no panic").all.insert("g-2".to_owned(), pod("new", "False"));
+        pods.lock().all.insert("g-2".to_owned(), pod("new", "False"));
         rollout.timeout = Duration::ZERO;
         let failed = rollout.run(|_| ()).await.expect_err("a pod is not ready").to_string();
         assert!(failed.starts_with("g-2 did not become ready"), "{failed}");

@@ -6,9 +6,10 @@ use crate::signed::{SignedFault, verify};
 use application::enrolment::{ForeignFault, ForeignTokens};
 use async_trait::async_trait;
 use domain::TrustTerms;
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 use url::{Host, Url};
@@ -57,7 +58,7 @@ impl WorkloadIssuers {
     /// The keys of an issuer. They are fetched if they are older than `age_max`; concurrent callers share the fetch.
     async fn keys(&self, issuer: &str, age_max: Duration) -> Result<Arc<KeySet>, ForeignFault> {
         let slot = {
-            let mut issuers = self.issuers.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut issuers = self.issuers.lock();
             if issuers.len() >= ISSUERS_MAX && !issuers.contains_key(issuer) {
                 issuers.clear();
             }

@@ -4,6 +4,7 @@
 use crate::InstanceCa;
 use crate::certificate::{self, Certificate, CertificateError};
 use domain::{Digest, KeyRef, Timestamp};
+use parking_lot::RwLock;
 use rustls::crypto::aws_lc_rs;
 use rustls::server::WebPkiClientVerifier;
 use rustls::{RootCertStore, ServerConfig, SupportedProtocolVersion};
@@ -12,7 +13,7 @@ use rustls_pki_types::{CertificateDer, PrivateKeyDer};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The protocols for ALPN, in the order of preference.
@@ -138,7 +139,7 @@ impl ClientTls {
     /// From now on, also accepts the client certificates of this authority.
     pub fn accept_instances(&self, authority: Arc<InstanceCa>) -> Result<(), ClientTlsError> {
         let loaded = self.rules.load(Some(authority))?;
-        *self.loaded.write().unwrap_or_else(PoisonError::into_inner) = loaded;
+        *self.loaded.write() = loaded;
         Ok(())
     }
 
@@ -168,7 +169,7 @@ impl ClientTls {
                 expires_at = certificate::format_time(new.not_after),
                 "certificate for clients replaced"
             );
-            *self.loaded.write().unwrap_or_else(PoisonError::into_inner) = new;
+            *self.loaded.write() = new;
         }
         Ok(())
     }
@@ -187,6 +188,6 @@ impl ClientTls {
     }
 
     fn loaded(&self) -> LoadedTls {
-        self.loaded.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.loaded.read().clone()
     }
 }

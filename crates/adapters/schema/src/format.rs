@@ -6,9 +6,10 @@ use crate::program::{FormatCheck, KeywordCheck, KeywordRule};
 use crate::value::{Json, member};
 use domain::Dialect;
 use jsonschema::Validator;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 
 /// The formats that are checked, in dialects that define them. Other formats are annotations only.
 pub const FORMATS: [&str; 19] = [
@@ -73,7 +74,7 @@ fn library(schema: &Value, dialect: Dialect) -> Option<Arc<Validator>> {
     type ValidatorCache = Mutex<BTreeMap<(String, u8), Arc<Validator>>>;
     static MADE: LazyLock<ValidatorCache> = LazyLock::new(ValidatorCache::default);
     let key = (schema.to_string(), crate::keywords::age(dialect));
-    let mut made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut made = MADE.lock();
     if let Some(known) = made.get(&key) {
         return Some(known.clone());
     }

@@ -9,13 +9,14 @@ use crate::row::SqlRow;
 use crate::settings::{ANSWER_SLACK, DatabaseSettings, DatabaseTarget};
 use crate::statement::{Statement, Value};
 use limiter::{Limiter, LimiterRules};
+use parking_lot::Mutex;
 use secrecy::SecretString;
 use sqlx::ConnectOptions;
 use sqlx::sqlite::{
     SqliteConnectOptions, SqliteJournalMode, SqlitePool, SqlitePoolOptions, SqliteSynchronous,
 };
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
 
@@ -127,7 +128,7 @@ impl Database {
     async fn prepare(&self) -> Result<(), OpenError> {
         let prepare = async || {
             if self.migrate {
-                let url = self.url.lock().unwrap_or_else(PoisonError::into_inner).clone();
+                let url = self.url.lock().clone();
                 migrations::migrate(&DatabaseSettings { url, ..self.settings.clone() }).await?;
             }
             migrations::check(&mut self.any_writer().await?).await
@@ -168,7 +169,7 @@ impl Database {
             return Err(OpenError::Settings("a change to or from a SQLite file needs a restart"));
         };
         pool.reconfigure(postgres_options(&settings)?);
-        *self.url.lock().unwrap_or_else(PoisonError::into_inner) = settings.url;
+        *self.url.lock() = settings.url;
         Ok(())
     }
 

@@ -3,11 +3,12 @@
 use crate::error::{OpenError, SqlError};
 use crate::repair::APPLICATION_NAME;
 use crate::settings::DatabaseSettings;
+use parking_lot::Mutex;
 use secrecy::ExposeSecret as _;
 use sqlx::postgres::{PgConnectOptions, PgPool, PgPoolOptions};
 use sqlx::{ConnectOptions as _, Connection as _, PgConnection};
 use std::str::FromStr as _;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
@@ -57,7 +58,7 @@ impl PostgresPool {
             // The check below takes the place of the pool's own ping, so it costs no further round trip.
             .test_before_acquire(false)
             .before_acquire(move |connection, about| {
-                let moved_at = *moved.lock().unwrap_or_else(PoisonError::into_inner);
+                let moved_at = *moved.lock();
                 let is_current = moved_at.is_none_or(|at| about.age < at.elapsed());
                 Box::pin(async move { Ok(is_current && can_write(connection).await?) })
             });
@@ -74,7 +75,7 @@ impl PostgresPool {
         let moves = place(&self.connections.connect_options()) != place(&new);
         self.connections.set_connect_options(new);
         if moves {
-            *self.moved_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+            *self.moved_at.lock() = Some(Instant::now());
         }
     }
 

@@ -1,8 +1,8 @@
 //! Metrics of scheduled backups.
 
 use crate::register::{MetricsResult, Registry, counter, gauge, set};
+use parking_lot::Mutex;
 use prometheus::{IntCounter, IntGauge};
-use std::sync::{Mutex, PoisonError};
 
 /// The state of scheduled backups. Times are in seconds since 1970.
 #[derive(Clone, Copy, Debug, Default)]
@@ -75,7 +75,7 @@ impl Backups {
         self.recovery_point.set(gauges.complete_up_to);
         set(&self.increment_interval, gauges.increment_seconds);
         set(&self.foreign, gauges.of_others as u64);
-        let failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
+        let failures = self.failures.lock();
         failures.inc_by(gauges.failures.saturating_sub(failures.get()));
     }
 }

@@ -1,8 +1,8 @@
 //! Metrics of caches.
 
 use crate::register::{MetricsResult, Registry, counters};
+use parking_lot::Mutex;
 use prometheus::{IntCounter, IntCounterVec};
-use std::sync::{Mutex, PoisonError};
 
 #[derive(Debug)]
 pub(crate) struct CacheMetrics {
@@ -25,7 +25,7 @@ impl CacheMetrics {
 
     /// Sets the totals since the start of the process.
     pub(crate) fn report(&self, cache: &'static str, hits: u64, misses: u64) {
-        let _one_at_a_time = self.reporting.lock().unwrap_or_else(PoisonError::into_inner);
+        let _one_at_a_time = self.reporting.lock();
         let raise = |counter: IntCounter, total: u64| counter.inc_by(total.saturating_sub(counter.get()));
         raise(self.requests.with_label_values(&[cache, "hit"]), hits);
         raise(self.requests.with_label_values(&[cache, "miss"]), misses);

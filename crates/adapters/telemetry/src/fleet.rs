@@ -1,8 +1,8 @@
 //! Metrics of instances, rollouts and contracts.
 
 use crate::register::{MetricsResult, Registry, counters, gauge, gauges, set};
+use parking_lot::Mutex;
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec};
-use std::sync::{Mutex, PoisonError};
 
 const INSTANCE_STATES: &[&str] = &["current", "behind", "rejected", "lost"];
 const REPORT_RESULTS: &[&str] = &["changed", "repeated", "refused"];
@@ -64,7 +64,7 @@ impl FleetMetrics {
             set(&self.contracts.with_label_values(&[state]), count);
         }
         set(&self.rollouts, now.rollouts);
-        let reports = self.reports.lock().unwrap_or_else(PoisonError::into_inner);
+        let reports = self.reports.lock();
         for (result, total) in REPORT_RESULTS.iter().zip(now.reports) {
             let counter = reports.with_label_values(&[result]);
             counter.inc_by(total.saturating_sub(counter.get()));

@@ -1,9 +1,9 @@
 //! Metrics of HTTP requests. Every label has a bounded set of values, whatever clients send.
 
 use crate::register::{MetricsResult, Registry, counters, gauge, histograms};
+use parking_lot::RwLock;
 use prometheus::{Histogram, HistogramVec, IntCounter, IntCounterVec, IntGauge};
 use std::collections::HashMap;
-use std::sync::{PoisonError, RwLock};
 
 /// The route label of a request that matches no route template.
 pub const UNMATCHED_ROUTE: &str = "unmatched";
@@ -72,7 +72,7 @@ impl Http {
         let method = METHODS.iter().find(|known| **known == method).copied().unwrap_or(OTHER_METHOD);
         let status = if (100..600).contains(&status) { status } else { 0 };
         let route = if route.starts_with('/') { route } else { UNMATCHED_ROUTE };
-        let routes = self.routes.read().unwrap_or_else(PoisonError::into_inner);
+        let routes = self.routes.read();
         let counted = routes.get(route).is_some_and(|series| count(series, method, status, seconds));
         drop(routes);
         if !counted {
@@ -82,7 +82,7 @@ impl Http {
 
     /// Counts a request whose series may not exist yet.
     fn first(&self, method: &'static str, route: &str, status: u16, seconds: f64) {
-        let mut routes = self.routes.write().unwrap_or_else(PoisonError::into_inner);
+        let mut routes = self.routes.write();
         let is_known = routes.len() < ROUTES_MAX || routes.contains_key(route);
         let route = if is_known { route } else { UNMATCHED_ROUTE };
         let series = routes.entry(route.to_owned()).or_default();

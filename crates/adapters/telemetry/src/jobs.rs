@@ -1,8 +1,8 @@
 //! Metrics of background jobs and of limiters. The label is `name`, because Prometheus uses `job` itself.
 
 use crate::register::{MetricsResult, Registry, counters, gauges, set};
+use parking_lot::Mutex;
 use prometheus::{IntCounterVec, IntGaugeVec};
-use std::sync::{Mutex, PoisonError};
 
 /// The status of one job.
 #[derive(Clone, Copy, Debug)]
@@ -75,7 +75,7 @@ impl JobMetrics {
     }
 
     pub(crate) fn job(&self, job: JobGauges<'_>) {
-        let runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        let runs = self.runs.lock();
         for (result, total) in [("ok", job.successes), ("failed", job.failures)] {
             let counter = runs.with_label_values(&[job.name, result]);
             counter.inc_by(total.saturating_sub(counter.get()));

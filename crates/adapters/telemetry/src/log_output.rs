@@ -2,8 +2,8 @@
 //! for each would be the largest single cost of a read. Any other line is written at once, after the collected ones.
 
 use crate::access_format::ACCESS;
+use parking_lot::Mutex;
 use std::io::{self, Write};
-use std::sync::{Mutex, PoisonError};
 use tracing::Metadata;
 use tracing_subscriber::fmt::MakeWriter;
 
@@ -38,12 +38,12 @@ impl MakeWriter<'_> for LogOutput {
 
 impl Write for LogOutput {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        let mut collected = COLLECTED.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut collected = COLLECTED.lock();
         collected.add(line, self.may_wait, &mut io::stderr()).map(|()| line.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        COLLECTED.lock().unwrap_or_else(PoisonError::into_inner).flush(&mut io::stderr())
+        COLLECTED.lock().flush(&mut io::stderr())
     }
 }
 

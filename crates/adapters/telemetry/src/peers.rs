@@ -1,9 +1,9 @@
 //! Metrics of the other members, by name. Only the leader reports them.
 
 use crate::register::{MetricsResult, Registry, gauges, histograms, set};
+use parking_lot::Mutex;
 use prometheus::{HistogramVec, IntGaugeVec};
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 /// The buckets range from a member on the same machine to a member on another continent.
 const BUCKETS_SECONDS: [f64; 12] =
@@ -43,7 +43,7 @@ impl PeerMetrics {
 
     /// Reports the lag of each peer, and removes the series of members that are not in `peers`.
     pub(crate) fn report(&self, peers: &[(String, u64)]) {
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.known.lock();
         let now: BTreeSet<String> = peers.iter().map(|(name, _)| name.clone()).collect();
         for gone in known.difference(&now) {
             // Fails if there is no such series.

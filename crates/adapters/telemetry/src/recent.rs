@@ -1,8 +1,8 @@
 //! Keeps the newest log lines in memory, for diagnostics.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::VecDeque;
 use std::io;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The filter for stored lines, independent of the filter of the log. It excludes the access log, which would push out
 /// all other lines within seconds.
@@ -13,7 +13,7 @@ const BYTES_MAX: usize = 256 * 1024;
 static RECENT: Mutex<RecentLines> = Mutex::new(RecentLines::new());
 
 fn recent() -> MutexGuard<'static, RecentLines> {
-    RECENT.lock().unwrap_or_else(PoisonError::into_inner)
+    RECENT.lock()
 }
 
 /// The newest lines of the log, the oldest first, without the access log. At most 256 KiB.

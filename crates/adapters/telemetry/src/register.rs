@@ -2,12 +2,12 @@
 //! and dashboards.
 
 use operating_system::metrics::process_collector;
+use parking_lot::Mutex;
 use prometheus::core::{Collector, MetricVec, MetricVecBuilder};
 use prometheus::{
     Histogram, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts,
     TextEncoder,
 };
-use std::sync::{Mutex, PoisonError};
 
 /// A metric could not be registered or rendered: a bug in this crate.
 #[derive(Debug, thiserror::Error)]
@@ -58,7 +58,7 @@ impl Registry {
 
     /// The declarations, in the order of registration.
     pub(crate) fn declared(&self) -> Vec<MetricInfo> {
-        self.declared.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.declared.lock().clone()
     }
 
     /// The present values of all metrics.
@@ -78,7 +78,7 @@ impl Registry {
     ) -> MetricsResult<C> {
         let collector = made?;
         self.metrics.register(Box::new(collector.clone()))?;
-        self.declared.lock().unwrap_or_else(PoisonError::into_inner).push(declaration);
+        self.declared.lock().push(declaration);
         Ok(collector)
     }
 }

@@ -1,8 +1,8 @@
 //! Metrics of secret values and their keys.
 
 use crate::register::{MetricsResult, Registry, counters, gauges, set};
+use parking_lot::Mutex;
 use prometheus::{IntCounterVec, IntGaugeVec};
-use std::sync::{Mutex, PoisonError};
 
 const KEY_STATES: &[&str] = &["usable", "unusable"];
 const SEED_STATES: &[&str] = &["open", "pending", "memory_only", "unavailable"];
@@ -60,7 +60,7 @@ impl SecretMetrics {
         for (state, count) in SEED_STATES.iter().zip(now.seeds) {
             set(&self.seeds.with_label_values(&[state]), count);
         }
-        let reveals = self.reveals.lock().unwrap_or_else(PoisonError::into_inner);
+        let reveals = self.reveals.lock();
         for (result, total) in REVEAL_RESULTS.iter().zip(now.reveals) {
             let counter = reveals.with_label_values(&[result]);
             counter.inc_by(total.saturating_sub(counter.get()));

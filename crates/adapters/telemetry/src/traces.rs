@@ -286,7 +286,8 @@ mod tests {
     use super::*;
     use opentelemetry_sdk::error::OTelSdkResult;
     use opentelemetry_sdk::trace::{Sampler, SpanData};
-    use std::sync::{Arc, Mutex};
+    use parking_lot::Mutex;
+    use std::sync::Arc;
     use tracing_subscriber::layer::SubscriberExt as _;
 
     /// An exporter that stores the spans in memory.
@@ -295,7 +296,7 @@ mod tests {
 
     impl opentelemetry_sdk::trace::SpanExporter for MemoryExporter {
         async fn export(&self, mut batch: Vec<SpanData>) -> OTelSdkResult {
-            self.0.lock().expect("no test panics inside").append(&mut batch);
+            self.0.lock().append(&mut batch);
             Ok(())
         }
     }
@@ -308,7 +309,7 @@ mod tests {
         let tracer = provider.tracer("test");
         let subscriber = tracing_subscriber::registry().with(layer(tracer.clone()));
         tracing::subscriber::with_default(subscriber, || work(&tracer));
-        std::mem::take(&mut *kept.0.lock().expect("no test panics inside"))
+        std::mem::take(&mut *kept.0.lock())
     }
 
     const CLIENT: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";

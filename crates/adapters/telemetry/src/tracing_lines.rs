@@ -4,8 +4,9 @@ use crate::access_format::AccessFormat;
 use crate::log_output::LogOutput;
 use crate::recent::{self, RecentWriter};
 use crate::traces::{self, Traces};
+use parking_lot::Mutex;
 use std::str::FromStr;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::OnceLock;
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::Registry;
 use tracing_subscriber::filter::LevelFilter;
@@ -86,14 +87,14 @@ static CURRENT: OnceLock<Current> = OnceLock::new();
 
 /// The current filter; `None` if logging is not set up.
 pub fn log_filter() -> Option<String> {
-    CURRENT.get().map(|current| current.filter.lock().unwrap_or_else(PoisonError::into_inner).clone())
+    CURRENT.get().map(|current| current.filter.lock().clone())
 }
 
 /// Replaces the filter.
 pub fn set_log_filter(filter: &str) -> Result<(), TracingError> {
     let parsed = parse(filter)?;
     let current = CURRENT.get().ok_or(TracingError::NotSet)?;
-    let mut known = current.filter.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut known = current.filter.lock();
     current.handle.reload(parsed).map_err(|_gone| TracingError::NotSet)?;
     filter.clone_into(&mut known);
     Ok(())
@@ -162,15 +163,16 @@ where
 #[cfg(test)]
 mod tests {
     use super::*;
+    use parking_lot::Mutex;
     use std::io;
-    use std::sync::{Arc, Mutex, PoisonError};
+    use std::sync::Arc;
 
     #[derive(Clone, Default)]
     struct Lines(Arc<Mutex<Vec<u8>>>);
 
     impl io::Write for Lines {
         fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).extend_from_slice(bytes);
+            self.0.lock().extend_from_slice(bytes);
             Ok(bytes.len())
         }
 
@@ -187,7 +189,7 @@ mod tests {
             tracing::info!(revision = 7, "line\nbreak \u{1b}[31m");
             tracing::debug!("hidden");
         });
-        let bytes = lines.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let bytes = lines.0.lock().clone();
         String::from_utf8(bytes).expect("log lines are UTF-8")
     }
 
@@ -209,7 +211,7 @@ mod tests {
                 tracing::info_span!("request").in_scope(|| tracing::info!(target: "access", code = ""));
             });
             let without_times = |lines: Lines| {
-                let text = String::from_utf8(lines.0.lock().expect("no panic").clone()).expect("UTF-8");
+                let text = String::from_utf8(lines.0.lock().clone()).expect("UTF-8");
                 let parts = text.lines().map(|line| line.split_once('Z').expect("a time"));
                 parts.map(|(time, rest)| time.replace(char::is_numeric, "0") + rest).collect::<Vec<_>>()
             };

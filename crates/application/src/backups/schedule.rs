@@ -12,7 +12,8 @@ use crate::ports::{
 use async_trait::async_trait;
 use backup_names::{chain, superseded};
 use domain::{ClusterId, LogPosition, Timestamp};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::{Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The leader checks that its files still exist once in this number of increment intervals: every minute by default.
@@ -74,7 +75,7 @@ impl ScheduledBackups {
     }
 
     fn known(&self) -> MutexGuard<'_, (BackupProgress, BackupFigures)> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+        self.known.lock()
     }
 
     /// Reads or changes the progress of this term; `None` if the files are not read in it.

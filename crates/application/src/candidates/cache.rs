@@ -6,8 +6,9 @@ use crate::ports::View;
 use domain::{
     ChangeRequest, ChangeRequestId, Commit, ConfigKey, EnvironmentName, Event, ProjectName, Revision, State,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// Maximum size of the stored commands behind the cached candidates, in bytes. Beyond it, the project that has the most
 /// loses its entries. The quota of change requests limits each project to half of this.
@@ -153,6 +154,6 @@ impl CandidateCache {
     }
 
     fn slots(&self) -> MutexGuard<'_, Slots> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -13,7 +13,7 @@ use domain::{
 };
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 /// The candidates of one instance in one environment, in the order of their requests. Their keys are disjoint.
 #[derive(Clone, Debug, Default)]
@@ -100,7 +100,7 @@ impl Candidates {
         let slot = self.cache.slot(request, start);
         // Another reader may hold the lock while it derives the candidate. For a large one, that wait belongs on a
         // blocking thread.
-        if let Some(ready) = slot.try_lock().ok().and_then(|ready| ready.clone()) {
+        if let Some(ready) = slot.try_lock().and_then(|ready| ready.clone()) {
             return Ok(ready);
         }
 
@@ -111,7 +111,7 @@ impl Candidates {
         let merged = if is_layered { domain::limits::DOCUMENT_BYTES_MAX } else { 0 };
         let bytes = usize::try_from(request.body_bytes).unwrap_or(usize::MAX).max(merged);
         let derive = move || {
-            let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut slot = slot.lock();
             if let Some(ready) = &*slot {
                 return (Ok(ready.clone()), false);
             }

@@ -2,8 +2,9 @@
 
 use crate::ports::Validator;
 use domain::{Digest, ProjectName};
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// Maximum number of compiled contracts of one project.
 const PROJECT_CONTRACTS_MAX: usize = 256;
@@ -18,11 +19,11 @@ pub(super) struct ContractCache(Mutex<Validators>);
 
 impl ContractCache {
     pub(super) fn get(&self, project: &ProjectName, digest: &Digest) -> Option<Arc<dyn Validator>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(project)?.get(digest).cloned()
+        self.0.lock().get(project)?.get(digest).cloned()
     }
 
     pub(super) fn keep(&self, project: &ProjectName, digest: Digest, validator: Arc<dyn Validator>) {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.0.lock();
         if all.values().map(BTreeMap::len).sum::<usize>() >= NODE_CONTRACTS_MAX {
             let largest = all.iter().max_by_key(|(_, own)| own.len()).map(|(name, _)| name.clone());
             all.retain(|name, _| Some(name) != largest.as_ref());

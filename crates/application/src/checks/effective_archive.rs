@@ -6,8 +6,9 @@ use crate::secrets::{Opener, redacted};
 use domain::{
     AuditEntry, ConfigId, ConfigRevision, Content, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
 };
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// An archive that returns the current effective document of a config, whichever version is requested. Validators read
 /// this archive on their own threads, so the documents are merged and opened on those threads.
@@ -26,7 +27,7 @@ impl EffectiveArchive {
 
     /// Removes what the violations of a document of this archive say about its secrets.
     pub(crate) fn redacted(&self, id: &ConfigId, violations: Vec<Violation>) -> Vec<Violation> {
-        match self.opened.lock().unwrap_or_else(PoisonError::into_inner).get(id) {
+        match self.opened.lock().get(id) {
             Some(places) => redacted(places, violations),
             None => violations,
         }
@@ -40,7 +41,7 @@ impl Archive for EffectiveArchive {
         if let Some(content) = content.filter(|content| content.has_secrets()) {
             *content = self.opener.open(id, content).map_err(|error| ArchiveError(Box::new(error)))?;
             let places = Content::empty().with_secrets(content.secrets().to_vec());
-            self.opened.lock().unwrap_or_else(PoisonError::into_inner).insert(id.clone(), places);
+            self.opened.lock().insert(id.clone(), places);
         }
         Ok(config)
     }

@@ -9,10 +9,11 @@ use super::usage::{UsageBucket, UsageLog};
 use crate::debug::debug_by_name;
 use crate::fleet::{FleetPeer, FleetTable, PullCursor, locked};
 use domain::{Actor, ChangeRequestId, Timestamp};
+use parking_lot::Mutex;
 use rollout_rules::SteadyTime;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 
 /// Maximum number of lost members that one pull names.
 const LOST_MAX: usize = 16;

@@ -11,10 +11,11 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::request::Env;
 use domain::{Actor, ChangeRequestId, CohortTag, Ending, EnvironmentId, InstanceName, Revision, State};
+use parking_lot::{Mutex, MutexGuard};
 use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RuleSet, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// After this time, a node no longer waits for the tables of its peers.
@@ -73,7 +74,7 @@ pub struct WatcherMark {
 }
 
 pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }
 
 impl FleetTable {

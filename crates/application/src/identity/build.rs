@@ -30,7 +30,8 @@ use crate::commit::Committer;
 use crate::last_use::ConfigUses;
 use crate::node_ports::Ports;
 use crate::replica::LocalReplica;
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 
 /// The parts that several services use.
 struct Parts {
@@ -53,11 +54,7 @@ impl Parts {
             log: ports.audit.clone(),
             observer: ports.observer.clone(),
             queue: Arc::default(),
-            personal: Arc::new(PersonalValues::new(
-                replica.clone(),
-                ports.audit.clone(),
-                ports.opaque.clone(),
-            )),
+            personal: Arc::new(PersonalValues::new(ports.audit.clone(), ports.opaque.clone())),
         };
 
         let locks = UserLocks {

@@ -1,8 +1,9 @@
 //! A cache of users' rights. Used when the rights in an access token are too old, or did not fit into the token.
 
 use domain::{Epoch, Timestamp, UserId, UserRights};
+use parking_lot::Mutex;
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// Maximum number of users in the cache. `CACHED_GRANTS_MAX` limits the total number of their grants.
 pub(super) const CACHED_USERS_MAX: usize = 10_000;
@@ -17,7 +18,7 @@ pub(super) struct GrantCache(Mutex<HashMap<(UserId, Epoch), CachedRights>>);
 impl GrantCache {
     /// The user's cached rights, if they were resolved after `since` and belong to this token epoch.
     pub(super) fn get(&self, user: &UserId, epoch: Epoch, since: Timestamp) -> Option<Arc<UserRights>> {
-        let cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = self.0.lock();
         let (found_at, user_rights) = cache.get(&(user.clone(), epoch))?;
         (*found_at > since).then(|| user_rights.clone())
     }
@@ -25,7 +26,7 @@ impl GrantCache {
     /// Stores rights that were resolved at the time `at`. If the cache is full, removes entries older than `since`, and
     /// then all entries if it is still full.
     pub(super) fn put(&self, user: UserId, user_rights: Arc<UserRights>, at: Timestamp, since: Timestamp) {
-        let mut cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cache = self.0.lock();
         let is_full = |cache: &HashMap<(UserId, Epoch), CachedRights>| {
             let grants: usize = cache.values().map(|(_, user_rights)| user_rights.grants.len()).sum();
             cache.len() >= CACHED_USERS_MAX || grants + user_rights.grants.len() > CACHED_GRANTS_MAX
@@ -52,7 +53,7 @@ mod tests {
             let user = UserId::parse(&format!("u{n}")).expect("an id");
             cache.put(user, Arc::new(UserRights::default()), Timestamp(1), Timestamp(0));
         }
-        assert!(cache.0.lock().expect("not poisoned").len() <= CACHED_USERS_MAX);
+        assert!(cache.0.lock().len() <= CACHED_USERS_MAX);
         let last = UserId::parse(&format!("u{CACHED_USERS_MAX}")).expect("an id");
         assert!(cache.get(&last, Epoch(0), Timestamp(0)).is_some());
         assert!(cache.get(&last, Epoch(1), Timestamp(0)).is_none(), "resolved at another epoch");
@@ -69,10 +70,6 @@ mod tests {
             let user = UserId::parse(&format!("many{n}")).expect("an id");
             cache.put(user, user_rights.clone(), Timestamp(1), Timestamp(0));
         }
-        assert_eq!(
-            cache.0.lock().expect("not poisoned").len(),
-            1,
-            "the cache is emptied when it reaches its limit of grants"
-        );
+        assert_eq!(cache.0.lock().len(), 1, "the cache is emptied when it reaches its limit of grants");
     }
 }

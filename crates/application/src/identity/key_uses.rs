@@ -5,9 +5,10 @@ use crate::error::Error;
 use crate::ports::identity::KeyUseStore;
 use crate::request::Env;
 use domain::{ApiKey, KeyRef, Timestamp};
+use parking_lot::RwLock;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 /// The accuracy, in milliseconds. A use is ignored if the last recorded use is more recent than this.
 const ACCURACY_MS: i64 = 300_000;
@@ -42,10 +43,10 @@ impl KeyUses {
     pub fn record(&self, key: &KeyRef) -> bool {
         let at = self.env.clock.now();
         let fresh = |last: &Use| (at.0 - last.at.0).abs() < ACCURACY_MS;
-        if self.recorded.read().unwrap_or_else(PoisonError::into_inner).get(key).is_some_and(fresh) {
+        if self.recorded.read().get(key).is_some_and(fresh) {
             return false;
         }
-        let mut recorded = self.recorded.write().unwrap_or_else(PoisonError::into_inner);
+        let mut recorded = self.recorded.write();
         let room = key.project.is_none() || recorded.len() < RECORDED_MAX;
         match recorded.entry(key.clone()) {
             Entry::Vacant(entry) if room => drop(entry.insert(Use { at, saved: false })),
@@ -61,7 +62,7 @@ impl KeyUses {
         let mut saved = 0;
         loop {
             let batch: Vec<(KeyRef, Timestamp)> = {
-                let recorded = self.recorded.read().unwrap_or_else(PoisonError::into_inner);
+                let recorded = self.recorded.read();
                 let unsaved = recorded.iter().filter(|(_, last)| !last.saved).take(BATCH);
                 unsaved.map(|(key, last)| (key.clone(), last.at)).collect()
             };
@@ -70,13 +71,13 @@ impl KeyUses {
             }
             self.store.save(&batch).await?;
             saved += batch.len();
-            let mut recorded = self.recorded.write().unwrap_or_else(PoisonError::into_inner);
+            let mut recorded = self.recorded.write();
             for (key, at) in batch {
                 recorded.entry(key).and_modify(|last| last.saved |= last.at == at);
             }
         }
         let old = Timestamp(self.env.clock.now().0 - ACCURACY_MS);
-        let mut recorded = self.recorded.write().unwrap_or_else(PoisonError::into_inner);
+        let mut recorded = self.recorded.write();
         recorded.retain(|_, last| !last.saved || last.at >= old);
         Ok(saved)
     }
@@ -103,7 +104,7 @@ impl KeyUses {
             }
         };
         let stored: BTreeMap<_, _> = stored.into_iter().collect();
-        let recorded = self.recorded.read().unwrap_or_else(PoisonError::into_inner);
+        let recorded = self.recorded.read();
         let of = |key: &ApiKey| {
             let recorded = recorded.get(&key.key).map(|last| last.at);
             stored.get(&key.key.id).copied().max(recorded)

@@ -16,7 +16,8 @@ use crate::ports::{Freshness, Overload, View};
 use crate::replica::LocalReplica;
 use crate::request::Origin;
 use domain::{Actor, Epoch, RightsVersion, UserId};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::{Mutex, MutexGuard};
+use std::sync::Arc;
 
 /// Maximum number of attempts to bring the database to the version of the state. An attempt is repeated only if another
 /// node changes the version meanwhile.
@@ -213,7 +214,7 @@ impl UserLocks {
     }
 
     fn seen(&self) -> MutexGuard<'_, Option<RightsVersion>> {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner)
+        self.seen.lock()
     }
 }
 

@@ -10,11 +10,12 @@ use crate::replica::LocalReplica;
 use crate::request::AddressBook;
 use domain::limits::PERSONAL_FORMAT_VERSION;
 use domain::{Digest, Timestamp, UserId};
+use parking_lot::{Mutex, MutexGuard};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 /// The member of a record's details that has the digests, by the names of their fields.
 pub(super) const DIGESTS: &str = "personal";
@@ -118,7 +119,7 @@ impl PersonalValues {
     }
 
     fn waiting(&self) -> MutexGuard<'_, BTreeMap<Digest, PersonalValue>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        self.waiting.lock()
     }
 }
 

@@ -22,11 +22,12 @@ use domain::{
     AuditEntry, ChainAnchor, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, ResourceKind,
     Revision, State, Timestamp,
 };
+use parking_lot::{Mutex, MutexGuard};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of revisions that are copied in one transaction.
 const PROJECTION_BATCH_MAX: usize = 500;
@@ -105,7 +106,7 @@ impl Projector {
     }
 
     fn stopped(&self) -> MutexGuard<'_, Option<StoppedAudit>> {
-        self.stopped.lock().unwrap_or_else(PoisonError::into_inner)
+        self.stopped.lock()
     }
 
     /// Copies missing revisions, at most one batch of 500, and returns whether there may be more. Must be

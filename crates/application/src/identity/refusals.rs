@@ -12,9 +12,9 @@
 
 use crate::ports::identity::NewAuditRecord;
 use domain::Timestamp;
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// How refusals are grouped.
 #[derive(Clone, Copy, Debug)]
@@ -146,7 +146,7 @@ impl Refusals {
 }
 
 fn lock(groups: &Mutex<RefusalGroups>) -> MutexGuard<'_, RefusalGroups> {
-    groups.lock().unwrap_or_else(PoisonError::into_inner)
+    groups.lock()
 }
 
 /// Adds the number of refusals to a record.

@@ -1,9 +1,10 @@
 //! The status of the jobs of one node, and the signals that wake them.
 
 use domain::Timestamp;
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::{Poll, Waker};
 
 /// The status of a job. Members send it to each other, so fields are only added, each with a default.
@@ -99,7 +100,7 @@ impl JobBoard {
     }
 
     fn entries(&self) -> MutexGuard<'_, BTreeMap<&'static str, BoardEntry>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -6,9 +6,10 @@
 
 use crate::ports::identity::{ConfigUseKind, UseDay};
 use domain::{EnvironmentId, KeyFilter, Timestamp};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// An instance has this long from the start of a watch to name its keys, in milliseconds.
 const NAMING_MS: i64 = 90_000;
@@ -71,7 +72,7 @@ impl UseFollowers {
     }
 
     fn table(&self) -> MutexGuard<'_, FollowerTable> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

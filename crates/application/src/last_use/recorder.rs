@@ -11,9 +11,10 @@ use crate::replica::LocalReplica;
 use crate::request::RequestContext;
 use domain::limits::LAST_USE_FORMAT_VERSION;
 use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, KeyFilter, ProjectName, State};
+use parking_lot::{RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::Duration;
 
 /// Maximum number of uses that are saved in one transaction.
@@ -256,10 +257,10 @@ impl ConfigUses {
     }
 
     fn notes(&self) -> RwLockReadGuard<'_, UseNotes> {
-        self.notes.read().unwrap_or_else(PoisonError::into_inner)
+        self.notes.read()
     }
 
     fn notes_mut(&self) -> RwLockWriteGuard<'_, UseNotes> {
-        self.notes.write().unwrap_or_else(PoisonError::into_inner)
+        self.notes.write()
     }
 }

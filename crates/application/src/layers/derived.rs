@@ -2,8 +2,9 @@
 //! receive the same changes, so only the first watcher derives them.
 
 use domain::{ConfigId, ConfigRevision, Revision};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// Maximum number of cached changes. This fits the largest transaction in a base, with watchers in 16 environments.
 const CHANGES_MAX: usize = 16 * domain::limits::TRANSACTION_OPERATIONS_MAX;
@@ -76,7 +77,7 @@ impl DerivedChanges {
     }
 
     fn lock(&self) -> MutexGuard<'_, Newest> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -11,10 +11,11 @@ use domain::{
     Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, KeptFields, KeyFilter, Labels,
     Message, Permission, Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
 };
+use parking_lot::Mutex;
 use rollout_rules::InstanceIdentity;
 use std::future::poll_fn;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
@@ -139,12 +140,12 @@ impl RequestContext {
         let filled = slot.clone();
         let detached = move || {
             let (result, was_needed) = work();
-            *filled.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
+            *filled.lock() = Some(result);
             was_needed
         };
 
         threads.run(bytes, Box::new(detached)).await?;
-        let result = slot.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let result = slot.lock().take();
         result.ok_or_else(|| Error::Internal("the work on a document did not run".into()))
     }
 

@@ -11,10 +11,10 @@ use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use async_trait::async_trait;
 use domain::{ChangeRequest, ChangeRequestId, EnvironmentId, Rejection, Revision, State, Timestamp};
+use parking_lot::Mutex;
 use rollout_rules::{Blocker, IgnoredRoutes, NewerGuards, RefusedStep, RolloutMoment, count};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_millis(250);

@@ -6,9 +6,10 @@ use crate::fleet::locked;
 use crate::ports::MetricSource;
 use domain::limits::CHECK_QUERY_BYTES_MAX;
 use domain::{ChangeRequest, MetricCheck, MetricVerdict};
+use parking_lot::Mutex;
 use rollout_rules::{CheckAnswer, CheckQuery, FleetSurvey, RolloutMoment, SampleVerdict, judge_samples};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);

@@ -3,8 +3,8 @@
 use crate::identity::Audit;
 use crate::request::RequestContext;
 use domain::{Actor, ConfigId, ConfigKey, EnvironmentName, ProjectName, Timestamp};
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
 
 /// One record covers the reads of this period.
 const MINUTE_MS: i64 = 60_000;
@@ -35,7 +35,7 @@ impl RevealLog {
 
     /// The resource of the record to write; `None` if one of this minute covers the read.
     fn unrecorded(&self, actor: &Actor, id: &ConfigId, now: Timestamp) -> Option<String> {
-        let mut recorded = self.recorded.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut recorded = self.recorded.lock();
         let minute = now.0 / MINUTE_MS;
         if recorded.0 != minute {
             *recorded = (minute, BTreeMap::new());

@@ -5,9 +5,10 @@ use domain::{
     AuditEntry, Commit, ConfigId, ConfigRevision, Event, Revision, SchemaId, SchemaRevision, SchemaVersion,
     Version,
 };
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// An archive in memory. Like a real archive, it may contain versions newer than a view.
 #[derive(Debug, Default)]
@@ -33,7 +34,7 @@ struct BrokenArchive;
 impl MemoryArchive {
     /// Stores the versions of these events.
     pub fn record(&self, committed: &Commit) {
-        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tables = self.0.lock();
         for (found, index) in committed.config_revisions().zip(0..) {
             let position = ChangePosition { revision: found.revision, index };
             tables.changes.insert(position, (found.id, found.version));
@@ -71,23 +72,23 @@ impl MemoryArchive {
 
     /// Stores an entry of the audit chain.
     pub fn record_audit(&self, entry: AuditEntry) {
-        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tables = self.0.lock();
         tables.audit.insert(entry.revision, entry);
     }
 
     /// Prunes the change log up to this revision, so that watchers cannot resume from an earlier position. The config
     /// versions stay readable.
     pub fn prune_changes(&self, up_to: Revision) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).pruned = up_to;
+        self.0.lock().pruned = up_to;
     }
 
     /// Makes every later read fail, or succeed again.
     pub fn set_broken(&self, broken: bool) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).broken = broken;
+        self.0.lock().broken = broken;
     }
 
     fn read<T>(&self, get: impl FnOnce(&Tables) -> T) -> Result<T, ArchiveError> {
-        let tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let tables = self.0.lock();
         if tables.broken { Err(ArchiveError(Box::new(BrokenArchive))) } else { Ok(get(&tables)) }
     }
 }

@@ -8,8 +8,9 @@ use crate::ports::{
 use crate::webhooks::WebhookPorts;
 use async_trait::async_trait;
 use domain::{Revision, WebhookSecret};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Endpoints that respond with 204, unless a test sets another status. URLs with `private` are not allowed.
@@ -68,7 +69,7 @@ impl FakeEndpoints {
     }
 
     fn tables(&self) -> MutexGuard<'_, EndpointTables> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

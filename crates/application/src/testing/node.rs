@@ -12,8 +12,9 @@ use domain::{
     AdmissionRequest, ClusterId, Command, EnvironmentId, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, MemberId,
     NewMember, Outcome, Proposal, Restore, Row, State, Timestamp,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// A failure of the node.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -154,7 +155,7 @@ impl SingleNode {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 
     fn apply_locked(&self, inner: &mut Inner, command: &Proposal<Command>) -> Outcome {

@@ -3,7 +3,8 @@
 use crate::ports::ChangeSignal;
 use async_trait::async_trait;
 use domain::Revision;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::{Mutex, MutexGuard};
+use std::sync::Arc;
 use std::task::{Poll, Waker};
 
 /// Notifies every watcher of every change, whatever its environment.
@@ -53,7 +54,7 @@ impl Bell {
     }
 
     fn rings(&self) -> MutexGuard<'_, Rings> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -7,8 +7,9 @@ use crate::error::Error;
 use crate::fleet::{FleetTable, InstanceSample, locked};
 use crate::ports::{ChangePosition, ChangeQuery, Changes, View};
 use domain::{ConfigKey, EnvironmentId, KeyFilter, Revision};
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// An audience up to this size reports at once. A larger one gets a millisecond for each instance.

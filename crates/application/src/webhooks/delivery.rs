@@ -8,8 +8,9 @@ use crate::jobs::Leadership;
 use crate::ports::{AttemptCause, DeliveryAttempt, Freshness, View};
 use crate::request::yield_now;
 use domain::{Revision, Timestamp, Webhook, WebhookFormat};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The deadline of one attempt.
@@ -55,11 +56,11 @@ pub(super) struct EndpointState {
 
 impl EndpointState {
     fn unlogged(&self) -> MutexGuard<'_, VecDeque<DeliveryAttempt>> {
-        self.unlogged.lock().unwrap_or_else(PoisonError::into_inner)
+        self.unlogged.lock()
     }
 
     pub(super) fn state(&self) -> MutexGuard<'_, DeliveryProgress> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

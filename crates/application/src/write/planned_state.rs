@@ -10,8 +10,9 @@ use crate::replica::LocalReplica;
 use crate::request::ChangeRoute;
 use async_trait::async_trait;
 use domain::{Command, EnvironmentId, Outcome, Proposal, State};
+use parking_lot::{Mutex, MutexGuard};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// A snapshot of the real state with planned changes on top.
 #[derive(Clone)]
@@ -59,7 +60,7 @@ impl PlannedState {
     }
 
     fn planned(&self) -> MutexGuard<'_, PlannedChanges> {
-        self.planned.lock().unwrap_or_else(PoisonError::into_inner)
+        self.planned.lock()
     }
 }
 

@@ -2,9 +2,10 @@
 //! check is outdated, so they take turns instead. The request slots of the node bound the length of the queues.
 
 use domain::ConfigId;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::{Poll, Waker};
 
 /// The changes in one queue by order of arrival, each with its waker while it waits.
@@ -33,7 +34,7 @@ impl WriteQueues {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<ConfigId, Waiting>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -13,7 +13,8 @@ use domain::{
     BindingChange, Command, Description, Digest, EnvironmentDefinition, EnvironmentId, Idempotency,
     LayerMode, Message, Permission, Precondition, Proposal, Rejection, Revision, SchemaMode, Version,
 };
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 
 #[tokio::test]
 async fn a_change_of_a_base_is_checked_in_every_environment_above() {
@@ -323,7 +324,7 @@ struct Overtaken {
 impl StateReader for Overtaken {
     async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError> {
         let view = self.node.view(freshness).await;
-        let rival = self.rival.lock().expect("no panic").take();
+        let rival = self.rival.lock().take();
         if let Some(rival) = rival {
             self.node.apply(&rival);
         }

@@ -11,8 +11,9 @@ use application::{
 use async_trait::async_trait;
 use domain::{BindingChange, ChangeKind, LayerMode, Message, Precondition, Revision};
 use futures::future::join_all;
+use parking_lot::Mutex;
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 const LARGE: usize = 100_000;
@@ -26,7 +27,7 @@ impl BlockingThreads for FakeThreads {
     async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error> {
         tokio::time::sleep(Duration::from_millis(10)).await;
         if work() {
-            self.0.lock().expect("not poisoned").push(bytes / LARGE);
+            self.0.lock().push(bytes / LARGE);
         }
         Ok(())
     }
@@ -43,7 +44,7 @@ impl FakeThreads {
     }
 
     fn take(&self) -> Vec<usize> {
-        std::mem::take(&mut self.0.lock().expect("not poisoned"))
+        std::mem::take(&mut self.0.lock())
     }
 }
 

@@ -15,10 +15,11 @@ use domain::{
     EnvironmentId, EnvironmentName, LayerMode, Message, Outcome, Precondition, Proposal, Revision, State,
     Version,
 };
+use parking_lot::Mutex;
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 const ENVIRONMENTS: [&str; 5] = ["default", "e1", "e2", "e3", "e4"];
 const KEYS: [&str; 2] = ["a", "b"];
@@ -185,12 +186,12 @@ struct Recorder {
 impl Consensus for Recorder {
     async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         // Other requests may be committed between a check and its commit.
-        let delay = self.states.lock().expect("no panic").len() * 7 % 5;
+        let delay = self.states.lock().len() * 7 % 5;
         for _ in 0..delay {
             tokio::task::yield_now().await;
         }
         let outcome = self.node.propose(command).await;
-        self.states.lock().expect("no panic").push(self.node.state());
+        self.states.lock().push(self.node.state());
         outcome
     }
 }
@@ -344,7 +345,7 @@ async fn check(attempts: &[Attempt]) {
         }
     };
     futures::future::join_all((0..WORKERS).map(worker)).await;
-    let states = std::mem::take(&mut *recorder.states.lock().expect("no panic"));
+    let states = std::mem::take(&mut *recorder.states.lock());
     let archive = world.test.node.archive();
     let mut last = BTreeMap::new();
     for state in &states {

@@ -2,7 +2,8 @@
 
 use super::lock::locked;
 use super::routes::{CallTarget, EvaluatedFlag, FinishedCall, RouteCounter};
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 
 tokio::task_local! {
     static CURRENT: Arc<EvaluationList>;

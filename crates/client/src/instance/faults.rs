@@ -3,9 +3,10 @@
 
 use super::lock::locked;
 use super::options::InstanceOptions;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, OnceLock};
 
 #[derive(Debug)]
 pub(super) struct ClientFaults {

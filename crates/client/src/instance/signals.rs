@@ -7,9 +7,10 @@ use super::routes::RouteCounter;
 use super::usage::FlagUse;
 use super::work::{WorkOutcome, WorkTally};
 use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// The number of signals that a report may have, beside the built-in ones.

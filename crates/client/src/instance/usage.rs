@@ -1,8 +1,8 @@
 //! The keys of which an application does not have, or does not use, what the cluster has sent.
 
+use parking_lot::RwLock;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{PoisonError, RwLock};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub(super) struct KeyUsage {
@@ -37,7 +37,7 @@ impl FlagUse {
         /// Beyond so many keys, the evaluation of a flag that does not exist is not remembered.
         const EVALUATED_MAX: usize = 10_000;
 
-        let evaluated = self.evaluated.read().unwrap_or_else(PoisonError::into_inner);
+        let evaluated = self.evaluated.read();
         if let Some(is_recent) = evaluated.get(key) {
             // Most evaluations only read, so threads do not contend for the flag's memory.
             if exists && !is_recent.load(Ordering::Relaxed) {
@@ -45,14 +45,14 @@ impl FlagUse {
             }
         } else if exists || evaluated.len() < EVALUATED_MAX {
             drop(evaluated);
-            let mut evaluated = self.evaluated.write().unwrap_or_else(PoisonError::into_inner);
+            let mut evaluated = self.evaluated.write();
             *evaluated.entry(key.to_owned()).or_default().get_mut() |= exists;
         }
     }
 
     /// The existing flags that were evaluated since the last call.
     pub(super) fn take_evaluated(&self) -> Vec<String> {
-        let evaluated = self.evaluated.read().unwrap_or_else(PoisonError::into_inner);
+        let evaluated = self.evaluated.read();
         let recent = evaluated.iter().filter(|(_, is_recent)| is_recent.swap(false, Ordering::Relaxed));
         recent.map(|(key, _)| key.clone()).collect()
     }
@@ -62,7 +62,7 @@ impl FlagUse {
         let mut usage = usage.clone();
         if self.has_provider.load(Ordering::Relaxed) {
             usage.held_back.retain(|key| !usage.provided.contains(key));
-            let evaluated = self.evaluated.read().unwrap_or_else(PoisonError::into_inner);
+            let evaluated = self.evaluated.read();
             usage.unused.retain(|key| !evaluated.contains_key(key));
         }
         usage

@@ -1,7 +1,8 @@
 //! The idle timeout after which the connection of a watch counts as broken.
 
+use parking_lot::Mutex;
 use std::mem;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -50,12 +51,12 @@ pub(super) struct LastArrival(Arc<Mutex<Option<Instant>>>);
 
 impl LastArrival {
     pub(super) fn set(&self, at: Option<Instant>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = at;
+        *self.0.lock() = at;
     }
 
     /// `None` if no connection is open, or if the connection has received nothing yet.
     pub(super) fn elapsed(&self) -> Option<Duration> {
-        let at = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let at = *self.0.lock();
         at.map(|at| at.elapsed())
     }
 }

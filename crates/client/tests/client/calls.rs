@@ -9,9 +9,10 @@ use guardian_client::api::Code;
 use guardian_client::{
     CallPrecondition, Client, Credential, Error, Method, Selection, SessionFile, WatchUpdate,
 };
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
 
@@ -50,7 +51,7 @@ async fn answer(State(node): State<Nodes>, request: Request) -> Response {
 fn scripted(node: &Nodes, request: &Request) -> Response {
     let header =
         |name: &str| request.headers().get(name).map(|value| value.to_str().expect("text").to_owned());
-    let mut node = node.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut node = node.lock();
     node.requests.push(RecordedRequest {
         idempotency_key: header("Idempotency-Key"),
         last_event_id: header("Last-Event-ID"),
@@ -138,7 +139,7 @@ async fn check(
         (Err(error), Err(fits)) => assert!(fits(&error), "{operation:?}: {error:?}"),
         (result, _) => panic!("{operation:?}: {result:?}"),
     }
-    let seen = node.lock().unwrap_or_else(PoisonError::into_inner).requests.clone();
+    let seen = node.lock().requests.clone();
     assert_eq!(seen.len(), requests, "{operation:?}");
     assert!(seen.iter().all(|request| *request == seen[0]), "each attempt is the same request: {seen:?}");
     assert_eq!(seen[0].idempotency_key.is_some(), matches!(operation, Operation::Config));
@@ -205,7 +206,7 @@ async fn a_refused_request_is_not_repeated() {
         let (client, node) = client([refusal(code)]).await;
         let put = client.environment("p", "e").put("k", &1, CallPrecondition::Any).await;
         assert_eq!(put.expect_err("it is refused").code(), Some(code));
-        assert_eq!(node.lock().unwrap_or_else(PoisonError::into_inner).requests.len(), 1);
+        assert_eq!(node.lock().requests.len(), 1);
     }
     check(Operation::Read, [refusal(Code::Internal)], Err(|error| error.code() == Some(Code::Internal)), 1)
         .await;
@@ -244,7 +245,7 @@ async fn timed_out(method: Method) -> (Error, usize) {
         let (client, node) = client([refusal(Code::NoLeader), (SILENCE, None, String::new())]).await;
         let call = client.call(method.clone(), &["projects"]).timeout(Duration::from_millis(ms));
         let error = call.send().await.expect_err("there is no response");
-        let requests = node.lock().unwrap_or_else(PoisonError::into_inner).requests.len();
+        let requests = node.lock().requests.len();
         if requests > 1 {
             return (error, requests);
         }
@@ -275,7 +276,7 @@ async fn watched(
     clusters: &[&'static str],
 ) -> (Vec<u64>, Vec<Option<String>>) {
     let (client, node) = client(answers.into_iter().chain([refusal(Code::Unauthenticated)])).await;
-    node.lock().unwrap_or_else(PoisonError::into_inner).clusters = clusters.iter().copied().collect();
+    node.lock().clusters = clusters.iter().copied().collect();
     let mut watch = client.environment("p", "e").watch(Selection::all()).await.expect("a watch");
     let mut seen = Vec::new();
     let error = loop {
@@ -287,7 +288,7 @@ async fn watched(
         }
     };
     assert_eq!(error.code(), Some(Code::Unauthenticated));
-    let requests = node.lock().unwrap_or_else(PoisonError::into_inner).requests.clone();
+    let requests = node.lock().requests.clone();
     (seen, requests.into_iter().map(|request| request.last_event_id).collect())
 }
 
@@ -406,7 +407,7 @@ async fn the_timeout_of_a_refresh_does_not_hide_an_earlier_refusal() {
     let (client, node) = client_with(Credential::Session(session), answers).await;
 
     let skip_the_wait = async {
-        while !node.lock().unwrap_or_else(PoisonError::into_inner).answers.is_empty() {
+        while !node.lock().answers.is_empty() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         tokio::time::pause();

@@ -11,11 +11,12 @@ use flags::{DrivenProvider, FlagQuestion};
 use futures_util::{StreamExt as _, stream};
 use guardian_client::api::Document;
 use guardian_client::{FakeGuardian, Guardian, GuardianBuilder, LiveConfig};
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::{self, Write as _};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, OnceCell, oneshot};
@@ -255,7 +256,7 @@ impl DrivenClient {
         match limits.note() {
             note if note.starts_with("refuse") => return Err(note.to_owned()),
             "throw" => panic!("thrown"),
-            "hang" => drop(self.released.wait_while(self.state(), |state| state.releases == releases)),
+            "hang" => self.released.wait_while(&mut self.state(), |state| state.releases == releases),
             #[expect(clippy::disallowed_methods, reason = "the case asks for a crash")]
             "crash" => std::process::exit(1),
             _ => {}
@@ -270,7 +271,7 @@ impl DrivenClient {
     }
 
     fn state(&self) -> MutexGuard<'_, DrivenState> {
-        self.state.lock().expect("nothing panics with the lock")
+        self.state.lock()
     }
 }
 

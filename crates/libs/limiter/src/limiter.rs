@@ -2,8 +2,9 @@
 
 use crate::ordered_lock::OrderedLock;
 use crate::{arrival, deadline};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until, timeout_at};
@@ -116,7 +117,7 @@ fn fits(used: usize, amount: usize, max: usize) -> bool {
 
 impl<K> LimiterState<K> {
     fn counts(&self) -> MutexGuard<'_, LimiterCounts<K>> {
-        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.counts.lock()
     }
 
     fn refusal(&self, is_of_node: bool, key_max: usize) -> LimiterRefusal {

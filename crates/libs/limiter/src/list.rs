@@ -1,8 +1,9 @@
 //! The limiters of a node, for its metrics.
 
 use crate::{Limiter, LimiterLoad};
+use parking_lot::Mutex;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 type LoadReader = Box<dyn Fn() -> LimiterLoad + Send>;
 
@@ -20,7 +21,7 @@ impl LimiterList {
     /// Adds a limiter, and returns it.
     pub fn add<K: Clone + Ord + Send + 'static>(&self, limiter: Limiter<K>) -> Limiter<K> {
         let listed = limiter.clone();
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push(Box::new(move || listed.load()));
+        self.0.lock().push(Box::new(move || listed.load()));
         limiter
     }
 
@@ -28,14 +29,14 @@ impl LimiterList {
     pub fn add_queue<K: Clone + Ord + Send + 'static>(&self, limiter: Limiter<K>) -> Limiter<K> {
         let listed = limiter.clone();
         let reader = move || LimiterLoad { used: 0, max: None, ..listed.load() };
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push(Box::new(reader));
+        self.0.lock().push(Box::new(reader));
         limiter
     }
 
     /// One load for each name.
     pub fn loads(&self) -> Vec<LimiterLoad> {
         let mut loads: Vec<LimiterLoad> = Vec::new();
-        for load in self.0.lock().unwrap_or_else(PoisonError::into_inner).iter().map(|load| load()) {
+        for load in self.0.lock().iter().map(|load| load()) {
             match loads.iter_mut().find(|sum| sum.name == load.name) {
                 Some(sum) => {
                     sum.used += load.used;

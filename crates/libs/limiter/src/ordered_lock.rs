@@ -1,7 +1,7 @@
 //! An asynchronous lock that goes to the waiter with the earliest time.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
@@ -45,7 +45,7 @@ impl OrderedLock {
     }
 
     fn queue(&self) -> MutexGuard<'_, LockQueue> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

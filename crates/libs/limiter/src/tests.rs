@@ -1,7 +1,8 @@
 //! Tests of the limiter, in virtual time.
 
 use super::*;
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, sleep};
@@ -46,14 +47,14 @@ async fn a_key_waits_behind_only_one_request_of_another() {
         let order = order.clone();
         tasks.spawn(async move {
             let _portion = limiter.take(&key, 1).await.expect("in time");
-            order.lock().expect("not poisoned").push((key, number));
+            order.lock().push((key, number));
             sleep(SECOND).await;
         });
         yield_now().await;
     }
     assert_eq!(limiter.load().waiting, 4);
     tasks.join_all().await;
-    assert_eq!(*order.lock().expect("not poisoned"), [(1, 0), (1, 1), (2, 0), (1, 2), (1, 3)]);
+    assert_eq!(*order.lock(), [(1, 0), (1, 1), (2, 0), (1, 2), (1, 3)]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -3,12 +3,13 @@
 use crate::ps;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike as _;
+use parking_lot::Mutex;
 use prometheus::core::{Collector, Desc};
 use prometheus::proto::MetricFamily;
 use prometheus::{IntCounter, IntGauge};
 use rustix::process::{Resource, getrlimit};
 use std::fs;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::OnceLock;
 use std::time::SystemTime;
 
 /// The collector of the metrics of this process.
@@ -64,7 +65,7 @@ impl PortableCollector {
 
     /// A value that cannot be read stays as it was.
     fn update(&self) {
-        let _updating = self.updating.lock().unwrap_or_else(PoisonError::into_inner);
+        let _updating = self.updating.lock();
 
         if let Ok(usage) = getrusage(UsageWho::RUSAGE_SELF) {
             let seconds = (usage.user_time() + usage.system_time()).num_seconds().unsigned_abs();

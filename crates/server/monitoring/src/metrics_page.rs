@@ -17,9 +17,10 @@ use application::ports::{Clock as _, KeyReport};
 use application::{Configs, SecretValues};
 use domain::{AlertKind, AuditEntry, ReviewCounts, Revision, Timestamp};
 use limiter::LimiterList;
+use parking_lot::Mutex;
 use std::fmt::Debug;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -190,7 +191,7 @@ impl MetricsPage {
     /// Measures file sizes, expiring API keys and the age of the audit chain in the background. A later scrape shows the
     /// result.
     fn count(&self) {
-        let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut counted = self.counted.lock();
         if counted.is_some_and(|at| at.elapsed() < COUNT_INTERVAL) {
             return;
         }

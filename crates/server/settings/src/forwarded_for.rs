@@ -1,8 +1,8 @@
 //! Warns that `X-Forwarded-For` is ignored because no proxy is trusted. The warning goes to the log, and to a note file
 //! in the data folder that `guardian check-config` reads.
 
+use parking_lot::Mutex;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -39,7 +39,7 @@ impl ForwardedForWarning {
 
     /// Records a request with the ignored header.
     pub fn record(&self) {
-        let mut last_warning = self.last_warning.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last_warning = self.last_warning.lock();
         if last_warning.is_some_and(|at| at.elapsed() < WARNING_INTERVAL) {
             return;
         }

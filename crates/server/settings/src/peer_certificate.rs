@@ -7,9 +7,10 @@ use adapter_telemetry::Metrics;
 use anyhow::{Context as _, bail};
 use application::ports::{Clock as _, HeldKey, HeldKeyKind, KeyStage};
 use domain::Digest;
+use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Interval between checks of the files.
@@ -63,7 +64,7 @@ impl PeerFiles {
 
     /// Empty until [`Self::follow`] has read the files.
     pub(crate) fn loaded_authorities(&self) -> Vec<HeldKey> {
-        self.loaded.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.loaded.lock().clone()
     }
 
     /// Loads the files if their digest differs from `known`. Returns the new digest.
@@ -83,7 +84,7 @@ impl PeerFiles {
                 bail!("{} has expired or is not signed by a trusted CA", self.certificate.display());
             }
             tls.replace(&ca, &chain, &key)?;
-            *self.loaded.lock().unwrap_or_else(PoisonError::into_inner) = describe(&authorities, &own);
+            *self.loaded.lock() = describe(&authorities, &own);
         }
         Ok(digest)
     }

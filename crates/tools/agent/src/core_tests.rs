@@ -10,6 +10,7 @@ use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
 use guardian_client::{ConfigDeletion, ConfigOrigin, Error, WatchUpdate};
 use guardian_toolkit::follow::Events;
+use parking_lot::Mutex;
 use rustix::process::{Pid, Signal};
 use std::collections::VecDeque;
 use std::fs;
@@ -17,7 +18,6 @@ use std::future::ready;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::result::Result;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// Interval at which an idle server confirms the state.
@@ -312,7 +312,7 @@ impl Processes for Application {
             return sleep(Duration::from_secs(3)).map(Ok).boxed();
         }
         let files = FILES.map(|name| fs::read_to_string(self.folder.join(name)).unwrap_or_default());
-        self.loaded.lock().expect("no panic").push(files);
+        self.loaded.lock().push(files);
         ready(if self.reloads_fail { Err("it failed".to_owned()) } else { Ok(()) }).boxed()
     }
 
@@ -359,7 +359,7 @@ async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
         }
         sleep(RECOVERY).await;
         core.close().await;
-        let mut loaded = application.loaded.lock().expect("no panic").clone();
+        let mut loaded = application.loaded.lock().clone();
         loaded.dedup();
         assert_eq!(
             loaded,

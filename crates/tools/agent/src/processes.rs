@@ -10,14 +10,15 @@ use guardian_toolkit::process::output::{OUTPUT_PAUSE, end_of, failure};
 use guardian_toolkit::process::signals::kill_with_descendants;
 use operating_system::memory;
 use operating_system::processes::has_children;
+use parking_lot::{Mutex, MutexGuard};
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::os::fd::OwnedFd;
 use std::pin::pin;
 use std::process::Stdio;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{io, thread};
 use tokio::process::{ChildStderr, ChildStdout, Command};
@@ -73,7 +74,7 @@ struct OutputFilter {
 
 impl OutputFilter {
     fn mask(&self) -> MutexGuard<'_, SecretMask> {
-        self.mask.lock().unwrap_or_else(PoisonError::into_inner)
+        self.mask.lock()
     }
 }
 
@@ -94,7 +95,7 @@ impl RealProcesses {
 /// The process ids of the commands whose exit status is awaited.
 fn awaited() -> MutexGuard<'static, BTreeSet<i32>> {
     static AWAITED: Mutex<BTreeSet<i32>> = Mutex::new(BTreeSet::new());
-    AWAITED.lock().unwrap_or_else(PoisonError::into_inner)
+    AWAITED.lock()
 }
 
 /// Starts a task that reaps orphans, if this process gets any: as PID 1, or from the script that it has replaced.

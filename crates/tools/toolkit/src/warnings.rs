@@ -1,8 +1,8 @@
 //! Prints the server's warnings about changes on standard error.
 
 use crate::output::note;
+use parking_lot::Mutex;
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 static OMITTED_CODES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
@@ -13,18 +13,18 @@ tokio::task_local! {
 
 /// Prints each warning once, although a command may try its change before it makes it.
 pub fn print(code: &str, message: &str) {
-    let is_omitted = OMITTED_CODES.lock().unwrap_or_else(PoisonError::into_inner).contains(code);
+    let is_omitted = OMITTED_CODES.lock().contains(code);
     if is_omitted || SILENCE.try_with(|()| ()).is_ok() {
         return;
     }
-    if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(message.to_owned()) {
+    if PRINTED.lock().insert(message.to_owned()) {
         note(&format!("warning: {message}"));
     }
 }
 
 /// Leaves out the warnings with this code from now on, because the command says the same in its own words.
 pub fn omit(code: &'static str) {
-    OMITTED_CODES.lock().unwrap_or_else(PoisonError::into_inner).insert(code);
+    OMITTED_CODES.lock().insert(code);
 }
 
 /// Prints no warning of this work.

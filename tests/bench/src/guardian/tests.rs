@@ -1,8 +1,9 @@
 //! The Guardian client against a small server that behaves as `openapi.yaml` specifies.
 
+use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::convert::Infallible;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use anyhow::Result;
 use bytes::Bytes;
@@ -100,7 +101,7 @@ impl Fake {
 async fn respond(fake: Arc<Mutex<Fake>>, request: Request<Incoming>) -> Result<Response<Full<Bytes>>> {
     let (head, body) = request.into_parts();
     let body = body.collect().await?.to_bytes();
-    let mut fake = fake.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut fake = fake.lock();
     let (status, body) = fake.answer(&Request::from_parts(head, ()), &body)?;
     let answer = Response::builder().status(status).header("guardian-revision", fake.revision);
     Ok(answer.body(Full::from(body))?)
@@ -147,7 +148,7 @@ async fn prepares_writes_and_reads() -> Result<()> {
     for operation in Operation::MEASURED {
         client.call(operation, 7, 0xbeef).await?;
     }
-    let fake = fake.lock().unwrap_or_else(PoisonError::into_inner);
+    let fake = fake.lock();
     assert!(fake.schema.as_ref().is_some_and(|schema| schema["required"].is_array()));
     assert_eq!(fake.documents.len(), KEYS);
     assert_eq!(fake.documents["bench-000007"]["sequence"], "000000000000beef");

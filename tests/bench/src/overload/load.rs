@@ -1,7 +1,8 @@
 //! The requests of one tenant. In an open loop they are due at fixed times, whether or not earlier ones are answered.
 
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -221,7 +222,7 @@ async fn send_to(nodes: Vec<String>, tenant: Tenant, pace: Pace) -> Result<Sampl
         ended?;
     }
     let sample = Arc::into_inner(sample).context("a worker still runs")?;
-    Ok(sample.into_inner().unwrap_or_else(PoisonError::into_inner))
+    Ok(sample.into_inner())
 }
 
 /// When a connection sends its requests, and which of them are measured.
@@ -246,12 +247,12 @@ async fn work(
         sleep_until(due).await;
         number += 1;
         if (plan.from..plan.until).contains(&Instant::now()) {
-            sample.lock().unwrap_or_else(PoisonError::into_inner).offered += 1;
+            sample.lock().offered += 1;
         }
         for _ in 0..=plan.retries {
             let answer = client.call(number).await;
             if (plan.from..plan.until).contains(&Instant::now()) {
-                sample.lock().unwrap_or_else(PoisonError::into_inner).note(&answer, due);
+                sample.lock().note(&answer, due);
             }
             match answer {
                 Ok(Answer::Good { .. }) => break,

@@ -1,11 +1,12 @@
 //! The network of the model: requests and responses are delayed, and some are lost.
 
 use super::{Bug, Model, NODES, lock};
+use parking_lot::Mutex;
 use proof::{CallError, Caller, Request, Response};
 use rand::Rng as _;
 use serde_json::{Value, json};
 use std::future::poll_fn;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::task::Poll;
 
 /// A client of one node of the model.

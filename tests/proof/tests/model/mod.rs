@@ -11,12 +11,13 @@ mod transactions;
 
 pub use http::ModelCaller;
 
+use parking_lot::{Mutex, MutexGuard};
 use proof::{Bind, Request, Response, SchemaRef};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 pub const NODES: usize = 3;
 /// The probability that the enabled bug occurs at each opportunity.
@@ -198,5 +199,5 @@ impl Model {
 }
 
 pub fn lock(model: &Mutex<Model>) -> MutexGuard<'_, Model> {
-    model.lock().unwrap_or_else(PoisonError::into_inner)
+    model.lock()
 }

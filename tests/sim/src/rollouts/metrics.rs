@@ -4,9 +4,9 @@
 use application::ports::{DetachedTask, MetricSource};
 use async_trait::async_trait;
 use domain::ProjectName;
+use parking_lot::Mutex;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 pub const SERVER: &str = "main";
@@ -22,7 +22,7 @@ pub struct SimMetrics {
 
 impl SimMetrics {
     pub fn raise(&self, label: &str) {
-        self.erring.lock().unwrap_or_else(PoisonError::into_inner).insert(label.to_owned());
+        self.erring.lock().insert(label.to_owned());
     }
 }
 
@@ -37,7 +37,7 @@ impl MetricSource for SimMetrics {
         if (self.queries.fetch_add(1, Ordering::Relaxed) + 1).is_multiple_of(FAILS_EVERY) {
             return Err("the server is away".to_owned());
         }
-        let is_erring = self.erring.lock().unwrap_or_else(PoisonError::into_inner).contains(query);
+        let is_erring = self.erring.lock().contains(query);
         Ok(vec![f64::from(u8::from(is_erring))])
     }
 

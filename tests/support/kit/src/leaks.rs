@@ -3,13 +3,14 @@
 //! texts for the secrets.
 
 use crate::Answer;
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::collections::HashSet;
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::LazyLock;
 
 /// The environment variable with the folder.
 const FOLDER: &str = "GUARDIAN_LEAKS_DIR";
@@ -60,7 +61,7 @@ pub(crate) fn secret(text: &str) {
     if text.len() < SECRET_BYTES_MIN || text.contains('\n') {
         return;
     }
-    if SECRETS.lock().unwrap_or_else(PoisonError::into_inner).insert(text.to_owned()) {
+    if SECRETS.lock().insert(text.to_owned()) {
         append(dir, "secrets", text);
     }
 }
@@ -126,7 +127,7 @@ fn inside(value: &Value, is_secret: bool) {
 
 fn append(dir: &Path, kind: &str, line: &str) {
     static WRITING: Mutex<()> = Mutex::new(());
-    let _turn = WRITING.lock().unwrap_or_else(PoisonError::into_inner);
+    let _turn = WRITING.lock();
     let path = dir.join(format!("{}.{kind}", std::process::id()));
     let mut file =
         File::options().create(true).append(true).open(path).expect("a file for leaks can be opened");

@@ -3,9 +3,10 @@
 use crate::components::{DRY_RUN, close, standalone};
 use crate::{Answer, workspace};
 use jsonschema::{Draft, Validator};
+use parking_lot::Mutex;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 
 /// An API document with a cached validator for each response body.
 #[derive(Debug)]
@@ -238,7 +239,7 @@ impl ApiSpec {
     }
 
     fn validator(&self, name: &str, schema: &Value) -> Result<Arc<Validator>, String> {
-        let mut validators = self.validators.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut validators = self.validators.lock();
         if let Some(validator) = validators.get(name) {
             return Ok(validator.clone());
         }

@@ -5,12 +5,12 @@
 
 use crate::programs::{self, RunAs, binaries, run};
 use crate::{PASSWORD, PAUSE, SETTINGS, START_LIMIT, START_TRIES, free_port, psql};
+use parking_lot::Mutex;
 use std::fs;
 use std::io::Write;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::thread::sleep;
 use std::time::Instant;
 
@@ -101,7 +101,7 @@ impl OwnServer {
         // In its own process group, so that an interrupt of the tests does not end the shell.
         supervisor.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
         let child = supervisor.spawn().expect("a shell can be run");
-        *self.supervisor.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = Some(child);
+        *self.supervisor.lock() = Some(child);
         let deadline = Instant::now() + START_LIMIT;
         while Instant::now() < deadline {
             let mut ready = Command::new(binaries().join("pg_isready"));
@@ -130,7 +130,7 @@ impl OwnServer {
     }
 
     fn end(&self, word: &str) {
-        let mut held = self.supervisor.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut held = self.supervisor.lock();
         if let Some(mut child) = held.take() {
             if let Some(mut input) = child.stdin.take() {
                 // The shell may have ended already.
@@ -143,7 +143,7 @@ impl OwnServer {
 
 impl Drop for OwnServer {
     fn drop(&mut self) {
-        let running = self.supervisor.get_mut().unwrap_or_else(std::sync::PoisonError::into_inner).is_some();
+        let running = self.supervisor.get_mut().is_some();
         self.end("remove\n");
         if !running {
             fs::remove_dir_all(&self.folder).ok();

@@ -15,11 +15,12 @@ mod programs;
 use container::OwnServer;
 #[cfg(not(feature = "container"))]
 use installed::OwnServer;
+use parking_lot::Mutex;
 pub use pooler::Pooler;
 use std::net::TcpListener;
 use std::process::Command;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, OnceLock};
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -103,7 +104,7 @@ impl Server {
     pub fn copy_of(&self, name: &str, prepare: impl FnOnce(&str)) -> String {
         let template = format!("guardian_template_{}_{name}", std::process::id());
         {
-            let mut templates = self.templates.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+            let mut templates = self.templates.lock();
             if !templates.contains(&template) {
                 self.create(&template, "template0");
                 prepare(&self.url(&template));

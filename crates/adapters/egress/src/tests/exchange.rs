@@ -39,7 +39,7 @@ async fn a_request_has_one_signature_for_each_secret() {
         "",
         BODY,
     ];
-    assert_eq!(*dialer.requests.lock().expect("no panic"), [expected.join("\r\n")]);
+    assert_eq!(*dialer.requests.lock(), [expected.join("\r\n")]);
 }
 
 #[test]
@@ -113,7 +113,7 @@ async fn post_with_tls(url: &str, is_trusted: bool) -> (Result<u16, String>, usi
         .await
         .map(|reply| reply.status);
     assert_eq!(dialer.dialled(), ["11.0.0.1:443"]);
-    (result.map_err(|error| error.to_string()), dialer.requests.lock().expect("no panic").len())
+    (result.map_err(|error| error.to_string()), dialer.requests.lock().len())
 }
 
 #[tokio::test(start_paused = true)]

@@ -10,10 +10,11 @@ use crate::{GuardedEgress, IpRange};
 use application::ports::{Egress as _, EgressError, OutgoingMessage};
 use async_trait::async_trait;
 use domain::{Timestamp, WebhookSecret};
+use parking_lot::Mutex;
 use std::collections::VecDeque;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio_rustls::TlsAcceptor;
@@ -55,14 +56,14 @@ impl MemoryDialer {
     }
 
     fn dialled(&self) -> Vec<String> {
-        self.dialled.lock().expect("no panic").clone()
+        self.dialled.lock().clone()
     }
 }
 
 #[async_trait]
 impl Dialer for MemoryDialer {
     async fn resolve(&self, _: &str) -> io::Result<Vec<IpAddr>> {
-        let answer = self.answers.lock().expect("no panic").pop_front();
+        let answer = self.answers.lock().pop_front();
         match answer {
             Some(addresses) if addresses.is_empty() => Err(io::Error::other("no such name")),
             Some(addresses) => Ok(addresses),
@@ -71,7 +72,7 @@ impl Dialer for MemoryDialer {
     }
 
     async fn connect(&self, address: SocketAddr) -> io::Result<Box<dyn DialedStream>> {
-        self.dialled.lock().expect("no panic").push(address.to_string());
+        self.dialled.lock().push(address.to_string());
         match address.ip().to_string().as_str() {
             SILENT => std::future::pending().await,
             CLOSED => return Err(io::ErrorKind::ConnectionRefused.into()),
@@ -88,7 +89,7 @@ impl Dialer for MemoryDialer {
                 None => Box::new(far),
             };
             let request = read_request(&mut *far).await?;
-            requests.lock().expect("no panic").push(request);
+            requests.lock().push(request);
             far.write_all(response.as_bytes()).await?;
             if !closes {
                 far.read_u8().await?;

@@ -82,7 +82,7 @@ async fn a_document_is_not_read_from_a_private_address() {
 async fn a_query_is_a_form_with_the_token() {
     let (source, dialer) = source(NO_CONTENT);
     source.query("main", "a{b=\"&c\"}\n+1", LIMIT).await.expect_err("no result");
-    let request = dialer.requests.lock().expect("no panic").remove(0);
+    let request = dialer.requests.lock().remove(0);
     assert!(request.starts_with("POST /prom/api/v1/query HTTP/1.1\r\n"), "{request}");
     assert!(request.contains("\r\nauthorization: Bearer swordfish\r\n"), "{request}");
     assert!(request.contains("\r\nx-scope-orgid: swordfish|shop\r\n"), "{request}");
@@ -165,7 +165,7 @@ async fn the_refusal_of_a_long_query_names_its_length() {
 async fn a_key_set_is_accepted_in_its_own_media_type() {
     let (egress, dialer) = MemoryDialer::new(PUBLIC, &response(200, "{}")).egress(&[]);
     egress.get("http://issuer.test/keys", 4, LIMIT).await.expect("a document");
-    let request = dialer.requests.lock().expect("no panic").concat();
+    let request = dialer.requests.lock().concat();
     assert!(request.contains("accept: application/json, application/jwk-set+json\r"), "{request}");
 }
 

@@ -30,7 +30,7 @@ async fn a_request_has_the_namespace_and_a_bad_response_is_no_lost_key() {
         let Err(RootKeyFault::Outage(text)) = engine.decrypt("vault:v1:AA").await else { panic!("{why}") };
         assert!(text.contains(why) && !text.contains("swordfish"), "{text}");
         assert_eq!(dialer.dialled(), ["10.0.0.7:8200"]);
-        let request = dialer.requests.lock().expect("no panic").concat();
+        let request = dialer.requests.lock().concat();
         for part in
             ["POST /v1/keys/decrypt/main ", "x-vault-namespace: acme/shop\r", "x-vault-token: swordfish\r"]
         {

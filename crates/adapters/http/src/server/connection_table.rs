@@ -1,11 +1,12 @@
 //! Tracks open connections and evicts idle ones. The limit per client address applies first, then the total limit.
 //! Health probes have additional slots.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::cmp::Reverse;
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -212,7 +213,7 @@ impl ConnectionTable {
     }
 
     fn lock(&self) -> MutexGuard<'_, TableState> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }
 

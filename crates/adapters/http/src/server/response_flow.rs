@@ -8,11 +8,12 @@ use crate::tenant_limits::ResponseReservation;
 use axum::body::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use hyper::rt::Executor;
+use parking_lot::Mutex;
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 use tokio::time::{Instant, Sleep, sleep};
@@ -91,7 +92,7 @@ impl ResponseFlow {
         self.progress_ms.store(self.state.now_ms(), Ordering::Release);
         self.state.chunk_sent();
         if self.unsent.fetch_sub(1, Ordering::AcqRel) == 1 {
-            let waiting = self.waker.lock().unwrap_or_else(PoisonError::into_inner).take();
+            let waiting = self.waker.lock().take();
             if let Some(waker) = waiting {
                 waker.wake();
             }
@@ -100,7 +101,7 @@ impl ResponseFlow {
 
     fn poll_all_sent(&self, cx: &Context<'_>) -> Poll<()> {
         // Store the waker before the check, so that the task is woken if the last part is sent between the two.
-        *self.waker.lock().unwrap_or_else(PoisonError::into_inner) = Some(cx.waker().clone());
+        *self.waker.lock() = Some(cx.waker().clone());
         if self.unsent.load(Ordering::Acquire) == 0 { Poll::Ready(()) } else { Poll::Pending }
     }
 

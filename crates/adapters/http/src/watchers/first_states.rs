@@ -6,8 +6,9 @@
 //! dropped with its place in the queue.
 
 use domain::ProjectName;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep_until, timeout};
@@ -32,7 +33,7 @@ pub(crate) struct FirstStateQueue {
 impl FirstStates {
     /// The queue for a new stream, which keeps it until its first state is made.
     pub(crate) fn join(&self, project: &ProjectName, is_backlogged: bool) -> Arc<FirstStateQueue> {
-        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut queues = self.0.lock();
         let queue = queues.get(project).and_then(Weak::upgrade).unwrap_or_else(|| {
             let queue = Arc::new(FirstStateQueue {
                 turns: Arc::new(Semaphore::new(TURNS_MAX)),
@@ -45,7 +46,7 @@ impl FirstStates {
         });
 
         if is_backlogged {
-            *queue.paused_until.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now() + PAUSE;
+            *queue.paused_until.lock() = Instant::now() + PAUSE;
         }
         queue
     }
@@ -66,7 +67,7 @@ impl FirstStateQueue {
     }
 
     fn end_of_pause(&self) -> Option<Instant> {
-        let end = *self.paused_until.lock().unwrap_or_else(PoisonError::into_inner);
+        let end = *self.paused_until.lock();
         (end > Instant::now()).then_some(end)
     }
 }
@@ -135,6 +136,6 @@ mod tests {
         for name in ["a", "b", "c"] {
             states.join(&project(name), true);
         }
-        assert_eq!(states.0.lock().expect("no panic").len(), 1);
+        assert_eq!(states.0.lock().len(), 1);
     }
 }

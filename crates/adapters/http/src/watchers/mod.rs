@@ -14,8 +14,9 @@ use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
 use first_states::FirstStates;
 use limiter::{Limiter, LimiterPortion, LimiterRules};
+use parking_lot::Mutex;
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 
@@ -149,7 +150,7 @@ impl Watchers {
                 && cached.id == change.config.id
         };
         if is_shared {
-            let texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
+            let texts = self.texts.lock();
             if let Some(cached) = texts.newest.iter().rev().find(is_change) {
                 return Ok(cached.text.clone());
             }
@@ -161,7 +162,7 @@ impl Watchers {
         let id = change.last_of_revision.then_some(change.position.revision.0);
         let text = event_text(event, id, &data);
         if is_shared {
-            self.texts.lock().unwrap_or_else(PoisonError::into_inner).keep(change, &text);
+            self.texts.lock().keep(change, &text);
         }
         Ok(text)
     }

@@ -26,7 +26,7 @@ async fn server(edge: EdgeRules) -> Server {
 
 /// The route and the code with which the last request was counted.
 fn observed(server: &Server) -> (String, Option<&'static str>) {
-    let (_, route, _, code) = server.world.observed.lock().expect("no panics").last().cloned().expect("one");
+    let (_, route, _, code) = server.world.observed.lock().last().cloned().expect("one");
     (route, code)
 }
 

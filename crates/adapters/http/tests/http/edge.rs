@@ -95,19 +95,19 @@ async fn the_observer_receives_reached_limits_and_dry_runs() {
     let limits =
         LimitRules { read: Some(RateLimit { requests: 1, window_seconds: 60 }), ..LimitRules::default() };
     let server = Server::behind(EdgeRules { limits, ..EdgeRules::default() }).await;
-    server.world.marks.lock().expect("no panics").clear();
+    server.world.marks.lock().clear();
     server.post("/api/v1/projects?dry_run=true", r#"{"name":"other"}"#).await;
     server.get(PROJECT).await.is(200);
     server.get(PROJECT).await.is_problem(429, "rate_limited");
     let expected = [("", true), ("", false), ("read", false)].map(|(limit, tried)| (limit.to_owned(), tried));
-    assert_eq!(*server.world.marks.lock().expect("no panics"), expected);
+    assert_eq!(*server.world.marks.lock(), expected);
 }
 
 #[tokio::test]
 async fn random_keys_urls_and_methods_add_no_labels() {
     let mut server = Server::new().await;
     server.unchecked = true;
-    server.world.observed.lock().expect("no panics").clear();
+    server.world.observed.lock().clear();
     for number in 0..10_000 {
         let (method, path) = match number % 3 {
             0 => ("GET".to_owned(), format!("{CONFIGS}/key-{number}")),
@@ -122,7 +122,7 @@ async fn random_keys_urls_and_methods_add_no_labels() {
         ("GET".to_owned(), "unmatched".to_owned(), 404, Some("route_not_found")),
         ("OTHER".to_owned(), "/livez".to_owned(), 405, Some("method_not_allowed")),
     ];
-    let observed: BTreeSet<_> = server.world.observed.lock().expect("no panics").drain(..).collect();
+    let observed: BTreeSet<_> = server.world.observed.lock().drain(..).collect();
     assert_eq!(observed, BTreeSet::from(expected));
     assert_eq!(server.world.in_flight.load(Ordering::SeqCst), 0);
 }

@@ -129,7 +129,7 @@ async fn the_observer_receives_disconnects() {
     let server = Server::on(|ports| ports.consensus = stuck, Duration::from_mins(1));
     let request = server.post("/api/v1/projects", r#"{"name":"demo"}"#);
     assert!(tokio::time::timeout(SHORT, request).await.is_err());
-    let observed = server.world.observed.lock().expect("no panics").clone();
+    let observed = server.world.observed.lock().clone();
     assert_eq!(observed, [("POST".to_owned(), "/api/v1/projects".to_owned(), 499, None)]);
     assert_eq!(server.world.in_flight.load(std::sync::atomic::Ordering::SeqCst), 0);
 }

@@ -18,9 +18,10 @@ use domain::{
 };
 use http::{HeaderMap, Request, StatusCode};
 use http_body_util::BodyExt;
+use parking_lot::Mutex;
 use serde_json::Value;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tower::ServiceExt;
 
@@ -71,9 +72,9 @@ impl HttpObserver for FakeMonitoring {
         assert!(request.seconds >= 0.0);
         self.in_flight.fetch_sub(1, Ordering::SeqCst);
         let observed = (request.method.to_owned(), request.route.to_owned(), request.status, request.code);
-        self.observed.lock().expect("the lock is not poisoned").push(observed);
+        self.observed.lock().push(observed);
         let mark = (request.limit.to_owned(), request.dry_run);
-        self.marks.lock().expect("the lock is not poisoned").push(mark);
+        self.marks.lock().push(mark);
     }
 
     fn watch_opened(&self) {
@@ -85,7 +86,7 @@ impl HttpObserver for FakeMonitoring {
     }
 
     fn watch_sent(&self, event: &'static str) {
-        self.sent.lock().expect("the lock is not poisoned").push(event);
+        self.sent.lock().push(event);
     }
 }
 
@@ -344,7 +345,7 @@ impl Server {
         if self.unchecked {
             return answer;
         }
-        let route = self.world.observed.lock().expect("no panics").last().map(|seen| seen.1.clone());
+        let route = self.world.observed.lock().last().map(|seen| seen.1.clone());
         conformance::check(method, &route.unwrap_or_default(), &answer);
         answer
     }

@@ -113,7 +113,7 @@ async fn events_have_the_documented_form() {
     gone.as_object_mut().expect("an object").remove("content");
     assert_eq!(events.get("delete").await, (Some(at + 2), gone));
     assert_eq!(events.get("bookmark").await, (Some(at + 2), json!({"revision": at + 2})));
-    let sent = server.world.sent.lock().expect("no panics").clone();
+    let sent = server.world.sent.lock().clone();
     assert_eq!(sent, ["reset", "put", "delete", "bookmark"]);
 }
 
@@ -158,7 +158,7 @@ async fn a_snapshot_has_one_event_for_each_config() {
     assert_eq!(events.get("put").await.0, Some(at + 2));
     let plain = server.send("GET", &format!("{WATCH}?snapshot=many&snapshot=many"), &[], "").await;
     plain.is_problem(400, "invalid_parameter");
-    let sent = server.world.sent.lock().expect("no panics").clone();
+    let sent = server.world.sent.lock().clone();
     assert_eq!((sent[0], sent[1], sent[101], sent.len()), ("reset", "put", "synced", 103));
 }
 

@@ -10,9 +10,10 @@ use axum::{Json, Router};
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use domain::{Digest, Timestamp};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use url::Url;
 
 pub const NOW: Timestamp = Timestamp(1_800_000_000_000);
@@ -117,7 +118,7 @@ impl Hostile {
     }
 
     pub fn set(&self) -> MutexGuard<'_, Behaviour> {
-        self.behaviour.lock().expect("the lock is not poisoned")
+        self.behaviour.lock()
     }
 
     /// The number of requests for the metadata and for the keys.

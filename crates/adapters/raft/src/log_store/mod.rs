@@ -23,9 +23,10 @@ mod reader;
 mod tests;
 mod wal;
 
+use parking_lot::{RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::Arc;
 
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
@@ -140,11 +141,11 @@ struct OpenLog {
 impl LogHandle {
     // A panic while the lock is held cannot leave a partial change, because every change is one record.
     fn read(&self) -> RwLockReadGuard<'_, OpenLog> {
-        self.inner.read().unwrap_or_else(PoisonError::into_inner)
+        self.inner.read()
     }
 
     fn write(&self) -> RwLockWriteGuard<'_, OpenLog> {
-        self.inner.write().unwrap_or_else(PoisonError::into_inner)
+        self.inner.write()
     }
 }
 

@@ -1,9 +1,10 @@
 //! Opens the log, checks its owner and detects damage. A torn record or zeros at the end are the result of a crash and
 //! are truncated. A log with any other damage is refused.
 
+use parking_lot::RwLock;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use raft_log::api::raft_log_writer::RaftLogWriter as _;

@@ -1,8 +1,8 @@
 //! openraft's log test suite, and tests of crashes and disk failures.
 
+use parking_lot::Mutex;
 use std::fs::OpenOptions;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -109,7 +109,7 @@ impl Observer for Steps {
     fn leader_changed(&self) {}
     fn stands_by_vote(&self, _: u64, _: u64) {}
     fn traced(&self, trace_parent: &str, step: TracedStep) {
-        self.0.lock().expect("no panics").push((trace_parent.to_owned(), step.name, step.entries));
+        self.0.lock().push((trace_parent.to_owned(), step.name, step.entries));
     }
 }
 
@@ -125,13 +125,13 @@ async fn the_trace_context_of_an_entry_is_only_in_memory() {
     assert_eq!(all(&mut store).await, [entry(0, "a"), traced]);
     // The trace steps are reported only after the append completes, so wait for them.
     let reported = async {
-        while steps.0.lock().expect("no panics").len() < 2 {
+        while steps.0.lock().len() < 2 {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
     tokio::time::timeout(Duration::from_secs(30), reported).await.expect("both steps are reported");
     let expected = ["append", "flush"].map(|name| ("its trace".to_owned(), name, 2));
-    assert_eq!(*steps.0.lock().expect("no panics"), expected);
+    assert_eq!(*steps.0.lock(), expected);
     drop(store);
     assert_eq!(all(&mut open(dir.path())).await, [entry(0, "a"), entry(1, "b")]);
 }

@@ -1,8 +1,9 @@
 //! The five connections to a peer, so that no kind of traffic delays another. Each connects on first use and
 //! reconnects after a failure.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
@@ -67,7 +68,7 @@ impl Addresses {
     }
 
     fn last(&self) -> MutexGuard<'_, PeerInfo> {
-        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last.lock()
     }
 }
 

@@ -6,10 +6,11 @@
 //!
 //! Read next: `forward_serve.rs` is the other end of the stream.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::HashMap;
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use futures::future::join;
@@ -136,7 +137,7 @@ impl ForwardStream {
 
 impl PendingProposals {
     fn lock(&self) -> MutexGuard<'_, Option<HashMap<u64, oneshot::Sender<ForwardResult>>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     fn register(self: &Arc<Self>, id: u64, answer: oneshot::Sender<ForwardResult>) -> Option<PendingGuard> {

@@ -2,9 +2,10 @@
 //! That handshake is unlikely to come from a member, because members complete their handshakes in milliseconds.
 //! Failures are counted and aggregated into one log line.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -85,7 +86,7 @@ impl Handshakes {
     }
 
     fn lock(&self) -> MutexGuard<'_, HandshakeState> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }
 

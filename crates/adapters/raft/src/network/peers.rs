@@ -1,10 +1,11 @@
 //! The clients of the other nodes: connections by node id, forwarding of proposals to the leader, read
 //! barriers, status. The membership is decided elsewhere.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -342,8 +343,7 @@ impl Peers {
     }
 
     fn known(&self) -> MutexGuard<'_, BTreeMap<NodeId, Arc<PeerEntry>>> {
-        let known = self.shared.known.lock();
-        known.unwrap_or_else(PoisonError::into_inner)
+        self.shared.known.lock()
     }
 
     fn get(&self, node: NodeId) -> Result<Arc<PeerEntry>, PeerError> {

@@ -7,8 +7,8 @@
 
 use crate::type_config::{LogId, NodeId, TypeConfig, Vote};
 use openraft::raft::{AppendError, AppendResult};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// What one member has acknowledged to this node as the leader with `vote`.
 #[derive(Clone, Copy, Debug)]
@@ -80,7 +80,7 @@ impl Acknowledgements {
     }
 
     fn members(&self) -> MutexGuard<'_, BTreeMap<NodeId, Acknowledged>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 
@@ -90,12 +90,12 @@ pub struct LostEntries(Mutex<Option<LogId>>);
 
 impl LostEntries {
     pub fn last(&self) -> Option<LogId> {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.0.lock()
     }
 
     /// Records that the log lacks `entry`.
     pub(super) fn record(&self, entry: LogId) {
-        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.0.lock();
         if *last < Some(entry) {
             *last = Some(entry);
             tracing::warn!(

@@ -1,8 +1,8 @@
 //! How far away the members are, as the leader's heartbeats measure it. Only speed depends on these figures.
 
 use crate::type_config::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// The shortest of this many round trips is a member's distance. The longer ones include the waits of a busy machine.
@@ -43,7 +43,7 @@ impl RoundTrips {
     }
 
     fn members(&self) -> MutexGuard<'_, BTreeMap<NodeId, VecDeque<Duration>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -3,8 +3,8 @@
 
 use super::ElectionTimeout;
 use crate::type_config::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -40,7 +40,7 @@ impl LiveLeaders {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, Instant>> {
-        self.live_until.lock().unwrap_or_else(PoisonError::into_inner)
+        self.live_until.lock()
     }
 }
 

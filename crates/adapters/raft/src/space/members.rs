@@ -2,8 +2,8 @@
 
 use super::Level;
 use crate::type_config::NodeId;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -25,7 +25,7 @@ impl MemberLevels {
     pub(super) fn heard(&self, member: NodeId, name: &str, level: Level) {
         let report = LevelReport { name: name.to_owned(), level, at: Instant::now() };
         let before = {
-            let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut known = self.0.lock();
             known.insert(member, report).map_or(Level::Ample, |earlier| earlier.level)
         };
         if before < level {
@@ -42,14 +42,14 @@ impl MemberLevels {
 
     /// The worst level among the members that reported recently.
     pub(super) fn worst(&self) -> Level {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = self.0.lock();
         let lately = known.values().filter(|report| report.at.elapsed() < HEARD_WITHIN);
         lately.map(|report| report.level).max().unwrap_or_default()
     }
 
     /// The names of the members that recently reported a lack of space.
     pub(super) fn low(&self) -> Vec<String> {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = self.0.lock();
         let lately = known.values().filter(|report| report.at.elapsed() < HEARD_WITHIN);
         lately.filter(|report| report.level != Level::Ample).map(|report| report.name.clone()).collect()
     }

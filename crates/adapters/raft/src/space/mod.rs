@@ -17,12 +17,13 @@ pub use level::{Level, SpaceLimits};
 use crate::codec::command::decode_command;
 use crate::type_config::NodeId;
 use members::MemberLevels;
+use parking_lot::Mutex;
 use reserve::Reserve;
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 /// The interval between measurements.
@@ -200,8 +201,8 @@ impl WatchedSpace {
         Level::from_number(self.level.load(Ordering::Relaxed).into())
     }
 
-    fn reserve(&self) -> std::sync::MutexGuard<'_, Reserve> {
-        self.reserve.lock().unwrap_or_else(PoisonError::into_inner)
+    fn reserve(&self) -> parking_lot::MutexGuard<'_, Reserve> {
+        self.reserve.lock()
     }
 
     fn refresh(&self) {

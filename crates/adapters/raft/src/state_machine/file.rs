@@ -6,7 +6,6 @@ use crate::network::SnapshotFile;
 use crate::store::{EngineView, snapshot};
 use std::io;
 use std::path::PathBuf;
-use std::sync::PoisonError;
 use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -44,7 +43,7 @@ impl StateMachine {
         };
 
         // The lock is held to the end, because all transfers write to the same temporary file.
-        let mut shortages = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shortages = self.writing.lock();
         let began = Instant::now();
         let building = self.dir.join(BUILDING);
         let current = self.dir.join(CURRENT);

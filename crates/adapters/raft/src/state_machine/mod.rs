@@ -26,10 +26,11 @@ use domain::Outcome;
 use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
+use parking_lot::{Mutex, MutexGuard};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -186,7 +187,7 @@ impl StateMachine {
 
     /// Locks the log position of the last snapshot. No file is replaced while the lock is held.
     fn covered(&self) -> MutexGuard<'_, Option<LogId>> {
-        self.covered.lock().unwrap_or_else(PoisonError::into_inner)
+        self.covered.lock()
     }
 
     /// A snapshot of the state on disk.
@@ -215,7 +216,7 @@ impl StateMachine {
             return Ok(());
         }
         // Do not wait for the lock: a snapshot installation can hold it for minutes.
-        let Ok(_covered) = self.covered.try_lock() else { return Ok(()) };
+        let Some(_covered) = self.covered.try_lock() else { return Ok(()) };
         let path = self.dir.join(CURRENT);
         match snapshot::head(&path) {
             Ok((summary, _)) if summary.marker.applied <= self.store.persisted() => remove(&path),

@@ -7,8 +7,9 @@ use application::KeyFilter;
 use application::ports::ChangeSignal;
 use async_trait::async_trait;
 use domain::{ConfigKey, Revision};
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use tokio::sync::watch;
 
 /// Maximum number of watchers in a group.
@@ -67,7 +68,7 @@ struct SelectionProgress {
 }
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }
 
 impl EnvironmentAudience {

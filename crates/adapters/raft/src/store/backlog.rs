@@ -10,8 +10,9 @@ use domain::{
     AuditEntry, ChangeBody, ChangeBodyId, Commit, ConfigId, ConfigRevision, SchemaId, SchemaRevision,
     SchemaVersion, Version,
 };
+use parking_lot::{RwLock, RwLockReadGuard};
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::Arc;
 
 /// The archive rows that wait for a checkpoint. Clones share them.
 #[derive(Clone, Debug, Default)]
@@ -100,7 +101,7 @@ impl NewRows {
 
 impl Backlog {
     pub(super) fn add(&self, added: NewRows) {
-        let mut rows = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut rows = self.0.write();
         for (position, row) in added.configs {
             rows.changes.push((position, row.clone()));
             rows.configs.entry(row.id.clone()).or_default().push(row);
@@ -131,6 +132,6 @@ impl Backlog {
     }
 
     pub(super) fn read(&self) -> RwLockReadGuard<'_, Rows> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner)
+        self.0.read()
     }
 }

@@ -6,9 +6,10 @@
 
 use application::ports::{ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{ConfigRevision, Revision};
+use parking_lot::{RwLock, RwLockWriteGuard};
 use std::collections::VecDeque;
 use std::convert::Infallible;
-use std::sync::{Arc, PoisonError, RwLock, RwLockWriteGuard};
+use std::sync::Arc;
 
 /// Maximum number of changes in the ring.
 pub const RECENT_CHANGES_MAX: usize = 16_384;
@@ -52,7 +53,7 @@ impl ChangeRing {
 
     /// The requested changes; `None` if the range starts before the oldest change in the ring.
     pub(super) fn read(&self, wanted: &ChangeQuery<'_>) -> Option<Changes> {
-        let ring = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let ring = self.0.read();
         if wanted.after < ChangePosition::end_of(ring.complete_after) {
             return None;
         }
@@ -69,7 +70,7 @@ impl ChangeRing {
     }
 
     fn write(&self) -> RwLockWriteGuard<'_, Ring> {
-        self.0.write().unwrap_or_else(PoisonError::into_inner)
+        self.0.write()
     }
 }
 

@@ -5,7 +5,6 @@ use super::signals::AffectedEnvironments;
 use super::{Inner, Store, snapshot, tables};
 use std::io;
 use std::path::Path;
-use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 impl Store {
@@ -33,7 +32,7 @@ impl Store {
     /// Durably replaces the state with the state in a snapshot file. No entries may be applied meanwhile.
     pub fn install(&self, path: &Path) -> io::Result<()> {
         self.prepare_install(path)?;
-        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _one_at_a_time = self.writing.lock();
         self.installing.store(true, Ordering::Relaxed);
         let installed = self.replace(path);
         self.installing.store(false, Ordering::Relaxed);

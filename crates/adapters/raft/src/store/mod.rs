@@ -49,11 +49,12 @@ use arc_swap::ArcSwap;
 use backlog::NewRows;
 use change_ring::ChangeRing;
 use domain::{EnvironmentId, Outcome, Revision, RowKey, State, Timestamp};
+use parking_lot::{Mutex, MutexGuard};
 use signals::{AffectedEnvironments, Signals};
 use std::collections::HashSet;
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
@@ -275,7 +276,7 @@ impl Store {
 
     /// Writes everything applied so far to disk, durably. Blocks on disk I/O.
     pub fn checkpoint(&self) -> io::Result<()> {
-        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _one_at_a_time = self.writing.lock();
 
         // The state, its backlog and its dirty keys are taken under one lock, so that they belong to one log position.
         let (sealed, dirty) = {
@@ -322,7 +323,7 @@ impl Store {
 
     /// Frees the disk space of pruned history, one segment per call. See [`Engine::compact`]. Blocks on disk I/O.
     pub fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
-        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _one_at_a_time = self.writing.lock();
         self.engine.compact(has_room)
     }
 
@@ -382,6 +383,6 @@ impl Store {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }

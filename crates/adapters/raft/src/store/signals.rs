@@ -8,8 +8,8 @@ use domain::{
     Commit, ConfigKey, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion,
     NewEnvironmentVersion, NewKeySecret, ProjectName, Revision, State,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
 
 /// When the number of tracked environments exceeds this limit, those without watchers are removed.
@@ -225,7 +225,7 @@ impl Signals {
     }
 
     fn followed(&self) -> MutexGuard<'_, WatchedEnvironments> {
-        self.followed.lock().unwrap_or_else(PoisonError::into_inner)
+        self.followed.lock()
     }
 }
 

@@ -6,11 +6,12 @@ mod tests;
 
 use application::ports::CheckFault;
 use domain::ProjectName;
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::oneshot;
@@ -227,7 +228,7 @@ impl Queues {
 
 impl PoolState {
     fn lock(&self) -> MutexGuard<'_, Queues> {
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
+        self.queues.lock()
     }
 
     /// The loop of one thread.
@@ -238,7 +239,7 @@ impl PoolState {
         let mut queues = self.lock();
         while !queues.closed {
             let Some((project, job)) = queues.next(most) else {
-                queues = self.wake.wait(queues).unwrap_or_else(PoisonError::into_inner);
+                self.wake.wait(&mut queues);
                 continue;
             };
             drop(queues);

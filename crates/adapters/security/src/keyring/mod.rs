@@ -17,12 +17,13 @@ use application::ports::{
 use async_trait::async_trait;
 use cipher::{KeyBytes, SeedCipher, random, wrap_earlier};
 use domain::{Digest, ProjectName, ProjectSeed, WrappedSeed};
+use parking_lot::{Mutex, MutexGuard, RwLock};
 use roots::{RootKey, RootKeySet};
 use slot::SeedSlot;
 use std::collections::{HashMap, HashSet};
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -83,13 +84,13 @@ impl NodeKeyring {
     }
 
     fn known_slot(&self, id: &str) -> Option<Arc<SeedSlot>> {
-        self.slots.read().unwrap_or_else(PoisonError::into_inner).get(id).cloned()
+        self.slots.read().get(id).cloned()
     }
 
     fn slot(&self, project: &ProjectName, id: &str) -> Arc<SeedSlot> {
         let new = || Arc::new(SeedSlot::new(project.clone()));
         let slot = self.known_slot(id).unwrap_or_else(|| {
-            let mut slots = self.slots.write().unwrap_or_else(PoisonError::into_inner);
+            let mut slots = self.slots.write();
             slots.entry(id.to_owned()).or_insert_with(new).clone()
         });
         // The cache must not give a seed to a project for which it would not unwrap.
@@ -155,11 +156,7 @@ impl NodeKeyring {
 
     async fn test_service(&self) {
         if self.roots.test_service().await {
-            self.slots
-                .read()
-                .unwrap_or_else(PoisonError::into_inner)
-                .values()
-                .for_each(|slot| slot.forget_result());
+            self.slots.read().values().for_each(|slot| slot.forget_result());
         }
     }
 
@@ -227,7 +224,7 @@ impl RootKeys for NodeKeyring {
         let mut ids: HashSet<&str> = seeds.iter().map(|row| row.seed.id.as_str()).collect();
         // A request may still work on a state from before the last rotation, whose root key may be gone.
         ids.extend(seeds.iter().filter_map(|row| row.earlier.last()).map(|seed| seed.id.as_str()));
-        self.slots.write().unwrap_or_else(PoisonError::into_inner).retain(|id, _| ids.contains(id.as_str()));
+        self.slots.write().retain(|id, _| ids.contains(id.as_str()));
         self.roots.read_files().await;
         // One call that finds the key service down stands for all seeds.
         let mut outage: Option<RootKeyFault> = None;
@@ -291,5 +288,5 @@ fn unavailable(why: &str) -> KeyFault {
 }
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }

@@ -8,9 +8,10 @@ use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use domain::WrappedSeed;
+use parking_lot::Mutex;
 use secrecy::ExposeSecret as _;
 use secrecy::zeroize::Zeroizing;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 

@@ -5,7 +5,8 @@ use super::locked;
 use super::roots::{OUTAGE_PAUSE, RootKey};
 use application::ports::RootKeyFault;
 use domain::{ProjectName, ProjectSeed, WrappedSeed};
-use std::sync::{Arc, Mutex, OnceLock};
+use parking_lot::Mutex;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::time::Instant;
 

@@ -2,9 +2,10 @@
 
 use adapter_sql::{Database, DatabaseSettings, migrate};
 use application::testing::identity_conformance::Stores;
+use parking_lot::Mutex;
 use postgres_fixture::Server;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
 
@@ -41,7 +42,7 @@ impl<'a> TestDatabases<'a> {
             DatabaseKind::Sqlite => {
                 let folder = tempfile::tempdir().expect("a folder");
                 let settings = file(folder.path());
-                self.folders.lock().expect("no test panicked here").push(folder);
+                self.folders.lock().push(folder);
                 settings
             }
         }

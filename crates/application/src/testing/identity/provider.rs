@@ -5,8 +5,8 @@ use crate::ports::identity::{
 };
 use async_trait::async_trait;
 use domain::{Digest, GroupName, ProviderName, Timestamp};
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
 /// The name of the scripted provider.
 const NAME: &str = "corp";
@@ -26,12 +26,12 @@ struct Silent;
 impl ScriptedProvider {
     /// Makes `code` return this identity.
     pub fn say(&self, code: &str, profile: ExternalProfile) {
-        self.members.lock().unwrap_or_else(PoisonError::into_inner).insert(code.to_owned(), profile);
+        self.members.lock().insert(code.to_owned(), profile);
     }
 
     /// Maps a group of the provider to a group of this platform.
     pub fn map(&self, theirs: &str, ours: GroupName) {
-        self.mapping.lock().unwrap_or_else(PoisonError::into_inner).push((theirs.to_owned(), ours));
+        self.mapping.lock().push((theirs.to_owned(), ours));
     }
 }
 
@@ -69,12 +69,12 @@ impl IdentityProviders for ScriptedProvider {
         if code == "silent" {
             return Err(ProviderError::Unavailable(Box::new(Silent)));
         }
-        let members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
+        let members = self.members.lock();
         members.get(code).cloned().ok_or_else(|| ProviderError::Refused("wrong code".to_owned()))
     }
 
     fn groups(&self, _: &ProviderName) -> Vec<(String, GroupName)> {
-        self.mapping.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.mapping.lock().clone()
     }
 }
 
@@ -85,13 +85,13 @@ pub struct Notebook(Mutex<Vec<Observation>>);
 impl Notebook {
     /// The number of times that an event was recorded.
     pub fn count(&self, observation: Observation) -> usize {
-        let observations = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let observations = self.0.lock();
         observations.iter().filter(|recorded| **recorded == observation).count()
     }
 }
 
 impl IdentityObserver for Notebook {
     fn observe(&self, observation: Observation) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push(observation);
+        self.0.lock().push(observation);
     }
 }

@@ -7,10 +7,11 @@ use crate::ports::identity::{
 };
 use async_trait::async_trait;
 use domain::{Digest, Timestamp, UserId};
+use parking_lot::Mutex;
 use secrecy::{ExposeSecret, SecretString};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 /// A fake hasher: the hash is `new:` followed by the password. A hash with the prefix `old:` counts as outdated.
 #[derive(Debug, Default)]
@@ -108,7 +109,7 @@ impl AccessTokens for NumberedTokens {
         if claims.user_rights.grants.len() > TOKEN_GRANTS_MAX {
             return None;
         }
-        let mut signed = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut signed = self.0.lock();
         signed.push(Arc::new(claims.clone()));
         Some(format!("at-{}", signed.len()).into())
     }
@@ -116,7 +117,7 @@ impl AccessTokens for NumberedTokens {
     fn verify(&self, token: &str, now: Timestamp) -> Result<Arc<AccessClaims>, TokenFault> {
         let invalid = TokenFault::Invalid("unknown");
         let number: usize = token.strip_prefix("at-").and_then(|text| text.parse().ok()).ok_or(invalid)?;
-        let signed = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let signed = self.0.lock();
         let claims = number.checked_sub(1).and_then(|scope| signed.get(scope));
         let claims = claims.ok_or(TokenFault::Invalid("unknown"))?;
         if now < claims.expires_at { Ok(claims.clone()) } else { Err(TokenFault::Expired) }
@@ -174,14 +175,14 @@ fn purpose(purpose: SealedFor) -> &'static str {
 
 impl Sealer for Drawer {
     fn seal(&self, of: SealedFor, plain: &str) -> SecretString {
-        let mut drawer = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut drawer = self.0.lock();
         let sealed = format!("sealed-{}", drawer.len() + 1);
         drawer.insert(sealed.clone(), (purpose(of), plain.to_owned()));
         sealed.into()
     }
 
     fn open(&self, of: SealedFor, sealed: &str) -> Option<String> {
-        let drawer = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let drawer = self.0.lock();
         drawer.get(sealed).filter(|(found, _)| *found == purpose(of)).map(|(_, plain)| plain.clone())
     }
 }

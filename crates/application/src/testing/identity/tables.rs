@@ -11,8 +11,8 @@ use domain::{
     BuiltInRole, Digest, EnvironmentId, Grant, GroupName, KeyRef, OrganisationName, Permission, ProjectName,
     ResourceKind, RoleName, SessionId, Timestamp, UserId,
 };
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// All identity stores in memory. Each store sees the changes of the other stores immediately.
 #[derive(Debug, Default)]
@@ -127,7 +127,7 @@ impl MemoryIdentityStore {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     pub(super) fn read<T>(&self, get: impl FnOnce(&Tables) -> T) -> Result<T, IdentityError> {

@@ -9,11 +9,12 @@ use crate::instance::InstanceSignals;
 use crate::instance::lock::locked;
 use crate::panics::caught;
 use aws_lc_rs::digest::{SHA256, digest};
+use parking_lot::Mutex;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use tokio::task::JoinHandle;
 
 /// Orders the writes of this process, whose connections may share a file.

@@ -3,7 +3,8 @@
 use super::values::AnyValue;
 use crate::instance::lock::locked;
 use crate::panics::caught;
-use std::sync::{Arc, Mutex};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;

@@ -56,7 +56,8 @@ fn entry(key: String, value: &impl Serialize) -> Result<(String, LiveDocument), 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::sync::{Arc, Mutex};
+    use parking_lot::Mutex;
+    use std::sync::Arc;
 
     #[tokio::test]
     async fn a_snapshot_keeps_its_values_and_knows_its_bindings() -> Result<(), Error> {
@@ -84,12 +85,13 @@ mod tests {
             let old = *inner.get();
             let list = list.clone();
             inner.on_change(move |new| {
-                list.lock().map(|mut list| list.extend([old, *new])).or(Err("poisoned"))
+                list.lock().extend([old, *new]);
+                Ok::<_, &str>(())
             });
             Ok::<_, Error>(())
         });
         fake.set("a", 2).await?;
-        assert_eq!(*seen.lock().expect("the list"), [1, 2]);
+        assert_eq!(*seen.lock(), [1, 2]);
         Ok(())
     }
 

@@ -4,8 +4,9 @@ use super::document::LiveDocument;
 use super::running::RunningConfigs;
 use super::values::ReasonsByKey;
 use flag_rules::Flag;
+use parking_lot::RwLock;
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock, PoisonError, RwLock};
+use std::sync::{Arc, OnceLock};
 
 /// A writer holds the lock only to swap the pointer.
 #[derive(Default)]
@@ -25,7 +26,7 @@ pub(super) struct FlagEntry {
 
 impl PublishedFlags {
     pub(super) fn current(&self) -> Arc<FlagTable> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.read().clone()
     }
 
     pub(super) fn publish(&self, running: &RunningConfigs) {
@@ -36,7 +37,7 @@ impl PublishedFlags {
         });
 
         let table = FlagTable { entries: entries.collect(), withheld: running.values.withheld.clone() };
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(table);
+        *self.0.write() = Arc::new(table);
     }
 }
 

@@ -29,11 +29,12 @@ use crate::error::Error;
 use cache::StableCache;
 use crash::{ConnectionDemand, StopSwitch};
 use follower::FleetLink;
+use parking_lot::Mutex;
 use running::RunningConfigs;
 use serde::de::DeserializeOwned;
 use std::convert::Infallible;
 use std::fmt::{self, Display};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use tokio::sync::MutexGuard;
 use values::{AnyValue, BoundType, PublishedValues};
 

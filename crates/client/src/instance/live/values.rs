@@ -9,11 +9,12 @@ use crate::panics::caught;
 use crate::patience::patient;
 use crate::snapshot::SnapshotState;
 use crate::watch::Selection;
+use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use serde::de::DeserializeOwned;
 use std::any::{Any, TypeId};
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::Arc;
 use tokio::time::Instant;
 
 pub(super) type AnyValue = Arc<dyn Any + Send + Sync>;
@@ -84,12 +85,12 @@ impl DocumentSet {
 
 impl PublishedValues {
     pub(super) fn current(&self) -> RwLockReadGuard<'_, Arc<ValueSet>> {
-        self.current.read().unwrap_or_else(PoisonError::into_inner)
+        self.current.read()
     }
 
     fn replace(&self, set: ValueSet) {
         let mut set = Arc::new(set);
-        std::mem::swap(&mut *self.current.write().unwrap_or_else(PoisonError::into_inner), &mut set);
+        std::mem::swap(&mut *self.current.write(), &mut set);
     }
 
     /// The callback at a position. After the last one, publishes the set in the same step, so that a callback that is

@@ -3,7 +3,7 @@
 use super::table::RouteTable;
 use crate::instance::lock::locked;
 use crate::instance::work::milliseconds;
-use std::sync::Mutex;
+use parking_lot::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::time::Instant;
 

@@ -9,10 +9,11 @@ pub use action::{Reload, ReloadOutcome};
 use super::board::{Board, TargetState};
 use super::processes::Processes;
 use guardian_toolkit::follow::{Replica, StateFolder};
+use parking_lot::{Mutex, MutexGuard};
 use pid_file::{NamedProcess, PidFileReader};
 use std::io;
 use std::mem;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::{Notify, Semaphore, SemaphorePermit, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -254,7 +255,7 @@ impl Reloader {
     }
 
     fn progress(&self) -> MutexGuard<'_, ReloadProgress> {
-        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
+        self.progress.lock()
     }
 }
 

@@ -1,11 +1,11 @@
 //! Finds the process that a PID file names. A file can outlive its process, and a later process can get the same id.
 
 use operating_system::processes::RunningProcess;
+use parking_lot::Mutex;
 use rustix::io::Errno;
 use rustix::process::{Pid, test_kill_process};
 use std::fs;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 /// What a PID file says.
@@ -76,7 +76,7 @@ impl PidFileReader {
             started_after_boot,
             file_time,
         });
-        let mut trusted = self.trusted.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut trusted = self.trusted.lock();
         let is_owner = (identity.is_some() && identity == *trusted) || process.existed_at(file_time);
         *trusted = identity.filter(|_| is_owner);
         is_owner

@@ -1,10 +1,10 @@
 //! An operator's confirmation that a cluster has the right state, although it lacks configs: after a restore, for
 //! example. The request is used once, so that configs are retained again after a later accident.
 
+use parking_lot::{Mutex, MutexGuard};
 use std::fs;
 use std::future::pending;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -88,7 +88,7 @@ impl ClusterAcceptance {
     }
 
     fn request(&self) -> MutexGuard<'_, Option<AcceptanceRequest>> {
-        self.request.lock().unwrap_or_else(PoisonError::into_inner)
+        self.request.lock()
     }
 }
 

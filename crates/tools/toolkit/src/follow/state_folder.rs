@@ -2,13 +2,13 @@
 //! so only their owner can read them. Damaged copies are refused.
 
 use crc32fast::Hasher;
+use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io::{self, BufWriter, ErrorKind, Seek as _, Write};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 use time::OffsetDateTime;
 
@@ -73,7 +73,7 @@ impl StateFolder {
     }
 
     fn lock(&self) -> MutexGuard<'_, File> {
-        self.lock.lock().unwrap_or_else(PoisonError::into_inner)
+        self.lock.lock()
     }
 
     /// Opens a file in the folder for writing. Creates the folder again if it was deleted.

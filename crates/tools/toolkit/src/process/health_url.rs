@@ -2,11 +2,12 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 use reqwest::redirect::Policy;
 use reqwest::{Client, Response, StatusCode, Url};
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The middleware of the SDKs does not count requests with this name as work.
@@ -87,7 +88,7 @@ impl Drop for OpenProbe {
 }
 
 fn locked(probes: &Mutex<OwnProbes>) -> MutexGuard<'_, OwnProbes> {
-    probes.lock().unwrap_or_else(PoisonError::into_inner)
+    probes.lock()
 }
 
 /// The URL, and a client that reaches it without a proxy and follows no redirect.

@@ -4,8 +4,9 @@ use super::silence::SourceRhythm;
 use super::source::{SourceNews, WorkSource};
 use crate::output::note;
 use guardian_client::InstanceSignals;
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use tokio::time::sleep;
 
 /// Counts the work of a program while [`Self::run`] runs. Clones share their state.
@@ -69,7 +70,7 @@ impl ProgramWork {
     }
 
     pub(super) fn state(&self) -> MutexGuard<'_, CounterState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     pub(super) fn record(&self, news: SourceNews) {

@@ -4,7 +4,8 @@ use super::super::leadership::transfer_to;
 use super::super::timing::{FORMER_LEADER_WAIT, HAND_OVER_TIMEOUT};
 use super::*;
 use crate::observe::{AppendSize, Observer};
-use std::sync::{Mutex, mpsc};
+use parking_lot::Mutex;
+use std::sync::mpsc;
 use tokio::time::sleep;
 
 /// Stalls the next application of log entries on a node, and so its response, until the sender is dropped.
@@ -14,18 +15,18 @@ struct Stall(Mutex<Option<mpsc::Receiver<()>>>);
 impl Stall {
     fn arm(&self) -> mpsc::SyncSender<()> {
         let (release, released) = mpsc::sync_channel(0);
-        *self.0.lock().expect("a lock") = Some(released);
+        *self.0.lock() = Some(released);
         release
     }
 
     fn has_begun(&self) -> bool {
-        self.0.lock().expect("a lock").is_none()
+        self.0.lock().is_none()
     }
 }
 
 impl Observer for Stall {
     fn applied(&self, _: usize, _: f64) {
-        let armed = self.0.lock().expect("a lock").take();
+        let armed = self.0.lock().take();
         if let Some(released) = armed {
             let _dropped = tokio::task::block_in_place(|| released.recv());
         }

@@ -23,11 +23,12 @@ use arc_swap::ArcSwap;
 use file::DataFile;
 use folder::HistoryFolder;
 use index::other;
+use parking_lot::Mutex;
 use redb::{Database, ReadableDatabase as _};
 use segments::Segments;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use std::{fmt, io};
 use transaction::DiskTransaction;
@@ -104,7 +105,7 @@ impl DiskEngine {
 
     /// Runs `work` in a transaction, commits it durably, and deletes the segments that the transaction emptied.
     fn transact(&self, work: impl FnOnce(&mut DiskTransaction) -> io::Result<()>) -> io::Result<()> {
-        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _one_at_a_time = self.writing.lock();
         let mut transaction = DiskTransaction::begin(&self.database, self.view.load().segments.clone())?;
         work(&mut transaction)?;
         let segments = transaction.commit()?;
@@ -120,7 +121,7 @@ impl DiskEngine {
     /// cleanup does not run when the engine opens: if the state file were missing, the cleanup would delete the whole
     /// history.
     fn delete_leftovers(&self) -> io::Result<()> {
-        let _no_transaction = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _no_transaction = self.writing.lock();
         self.view.load().segments.delete_other_files()
     }
 
@@ -159,7 +160,7 @@ impl Engine for DiskEngine {
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
         self.delete_leftovers()?;
 
-        let mut compacted = self.compacted.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut compacted = self.compacted.lock();
         if compacted.as_ref().is_some_and(|file| file.strong_count() > 0) {
             // A backup or a snapshot still has the old segment files open. Another compaction would use disk space
             // without freeing any.

@@ -8,9 +8,10 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use tokio::net::TcpListener;
 
 /// The time of the first run.
@@ -21,7 +22,7 @@ type Reply = Result<Json<Value>, StatusCode>;
 
 async fn create(State(all): State<Secrets>, Json(body): Json<Value>) -> Reply {
     let name = body["metadata"]["name"].as_str().expect("a name").to_owned();
-    let mut all = all.lock().expect("no panic");
+    let mut all = all.lock();
     if all.contains_key(&name) {
         return Err(StatusCode::CONFLICT);
     }
@@ -32,11 +33,11 @@ async fn create(State(all): State<Secrets>, Json(body): Json<Value>) -> Reply {
 }
 
 async fn read(State(all): State<Secrets>, Name(name): Name<String>) -> Reply {
-    all.lock().expect("no panic").get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
+    all.lock().get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
 }
 
 async fn change(State(all): State<Secrets>, Name(name): Name<String>, Json(body): Json<Value>) -> Reply {
-    let mut all = all.lock().expect("no panic");
+    let mut all = all.lock();
     let secret = all.get_mut(&name).ok_or(StatusCode::NOT_FOUND)?;
     let version = secret["metadata"]["resourceVersion"].as_str().expect("a version").to_owned();
     if body["metadata"]["resourceVersion"] != version.as_str() {
@@ -85,7 +86,7 @@ impl Namespace {
         };
         secrets.create_missing(self.with_root_key).await.expect("secrets");
         secrets.renew_certificates().await.expect("certificates");
-        self.all.lock().expect("no panic").clone()
+        self.all.lock().clone()
     }
 
     /// The certificates in an entry.
@@ -106,7 +107,7 @@ async fn missing_secrets_are_created_and_existing_ones_are_kept() {
     let secrets = namespace.api.get("g-secrets").await.expect("a response").expect("the Secret exists");
     assert_eq!(secrets.text("admin-key-sha256").expect("a digest"), digest);
     // The operator may store the administrator key elsewhere and delete the Secret.
-    namespace.all.lock().expect("no panic").remove("g-admin");
+    namespace.all.lock().remove("g-admin");
     assert_eq!(namespace.run(2).await.len(), 3);
 }
 
@@ -125,7 +126,7 @@ async fn an_upgrade_adds_a_root_key_only_on_request_and_only_if_there_is_none() 
     let key = all.remove(&name).expect("a root key");
     assert_eq!(after, before);
     after["root-2.key"] = key;
-    namespace.all.lock().expect("no panic").get_mut("g-secrets").expect("the Secret")["data"] = after.clone();
+    namespace.all.lock().get_mut("g-secrets").expect("the Secret")["data"] = after.clone();
     assert_eq!(entries(&namespace).await, after, "after a rotation");
 }
 
@@ -158,7 +159,7 @@ async fn the_authority_is_replaced_on_request_even_without_its_key() {
         let namespace = Namespace::new().await;
         namespace.run(0).await;
         let former = namespace.chain("g-peer-tls", "tls.crt").await;
-        lose(&mut namespace.all.lock().expect("no panic"));
+        lose(&mut namespace.all.lock());
 
         let cluster_id = ClusterId::parse("test").expect("an id");
         let secrets = ClusterSecrets { api: &namespace.api, name: "g", cluster_id, now: START };
