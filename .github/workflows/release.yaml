@@ -50,7 +50,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # The check reads the source of earlier releases.
+          # The check reads the source of the last release.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
         with:

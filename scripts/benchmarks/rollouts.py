@@ -50,7 +50,7 @@ def add_options(parser: ArgumentParser) -> None:
     add_number(parser, "--agents", 200, "the number of agents")
     add_number(parser, "--bake", 15, "the bake time of each stage, in seconds")
     parser.add_argument("--former", type=Path, metavar="BINARY",
-                        help="also runs an agent of this earlier release, which must get no candidate")
+                        help="the program of the last release, which then runs every second agent")
     add_program(parser, 24000)
 
 
@@ -67,14 +67,13 @@ def runs(home: Path, document: str) -> bool:
     return is_alive and record(home, "started")[-1:] == [document]
 
 
-def start_agent(harness: Harness, program: Path, home: Path, cluster: DevCluster, takes_part: bool) -> None:
+def start_agent(harness: Harness, program: Path, home: Path, cluster: DevCluster) -> None:
     def script(text: str, *arguments: str) -> str:
         return json.dumps(["sh", "-c", text, "sh", str(home), *arguments])
 
     home.mkdir()
     for name, text in {"offered": "", "started": "", "pid": "0\n"}.items():
         (home / name).write_text(text)
-    instance = f'[instance]\nid = "{home.name}"\nhealth = {script(HEALTH)}\n'
     (home / "agent.toml").write_text(f"""
 [context]
 servers = {json.dumps([node.url for node in cluster.nodes])}
@@ -86,7 +85,10 @@ path = "app.txt"
 format = "raw"
 check = {script(CHECK, "{path}")}
 reload = {{ command = {script(RESTART, str(os.getpid()))} }}
-{instance if takes_part else ""}""")
+[instance]
+id = "{home.name}"
+health = {script(HEALTH)}
+""")
     harness.spawn([program, "agent", "--config", home / "agent.toml"], "agents")
 
 
@@ -119,7 +121,7 @@ def start_prometheus(harness: Harness, homes: list[Path], port: int) -> str:
     return f"http://127.0.0.1:{port}"
 
 
-def roll(node: Connection, document: str, bake: int, homes: list[Path], former: list[Path]) -> None:
+def roll(node: Connection, document: str, bake: int, homes: list[Path]) -> None:
     check = {"name": "error-rate", "server": "main", "query": ERROR_RATE, "max": 0.05, "interval_seconds": 2}
     stages = [{"percent": percent, "bake_seconds": bake} for percent in (FIRST_PERCENT, 25, 100)]
     since = time.monotonic()
@@ -127,7 +129,7 @@ def roll(node: Connection, document: str, bake: int, homes: list[Path], former: 
     request = changes.follow(node, change, lambda _: False)
     took = time.monotonic() - since
     final = "stable" if request["state"] == "aborted" else document
-    wait_until(lambda: all(runs(home, final) for home in homes + former), f"not every application runs {final}")
+    wait_until(lambda: all(runs(home, final) for home in homes), f"not every application runs {final}")
     offered, started = (sum(document in record(home, name) for home in homes) for name in ("offered", "started"))
     what, cause = BAD.get(document, ("is good", ""))
     print(f"a change that {what}: {request['state']} in stage {request['stage']} after {took:.1f} s; "
@@ -141,15 +143,12 @@ def roll(node: Connection, document: str, bake: int, homes: list[Path], former: 
     cohort = math.ceil(len(homes) * FIRST_PERCENT / 100)
     if request["state"] != "aborted" or cause not in reason or not 0 < offered <= cohort:
         raise OverLimit(f"expected an abort because of `{cause}`, with at most {cohort} agents")
-    if any(document in record(home, "offered") for home in former):
-        raise OverLimit("the agent of the earlier release got a candidate")
 
 
 def measure(harness: Harness, options: Namespace) -> None:
     forget_variables()
     require("prometheus", "scripts/setup installs it")
     homes = [harness.folder / f"app-{number}" for number in range(options.agents)]
-    former = [harness.folder / "former"] if options.former else []
     port = free_port(options.port + 900, [0])
     cluster = harness.dev(options.port, variables=MANY_CLIENTS, options=[f"--prometheus=main=http://127.0.0.1:{port}"])
     node = cluster.connect()
@@ -157,12 +156,11 @@ def measure(harness: Harness, options: Namespace) -> None:
     key = harness.folder / "agents.key"
     key.touch(0o600)
     key.write_text(changes.instance_key(node, "agents"))
-    for home in homes:
-        start_agent(harness, harness.program, home, cluster, takes_part=True)
-    for home in former:
-        start_agent(harness, options.former.absolute(), home, cluster, takes_part=False)
+    for number, home in enumerate(homes):
+        start_agent(harness, options.former.absolute() if options.former and number % 2 else harness.program, home,
+                    cluster)
     prometheus = Connection(start_prometheus(harness, homes, port))
-    wait_until(lambda: all(runs(home, "stable") for home in homes + former), "the applications do not start")
+    wait_until(lambda: all(runs(home, "stable") for home in homes), "the applications do not start")
     wait_until(lambda: b"app-0" in prometheus.call("GET", "/api/v1/query?query=rate(errors_total[10s])").body,
                "Prometheus has no samples", pause_s=0.5)
     for document in [*BAD, "good"]:
@@ -170,6 +168,4 @@ def measure(harness: Harness, options: Namespace) -> None:
                    "not every agent is current on every node", pause_s=0.5)
         if document == "good":
             time.sleep(10)  # The errors of the last change leave the range of the query.
-        roll(node, document, options.bake, homes, former)
-    if former:
-        print(f"the agent of the earlier release got only: {', '.join(dict.fromkeys(record(former[0], 'offered')))}")
+        roll(node, document, options.bake, homes)

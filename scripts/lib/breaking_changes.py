@@ -1,84 +1,54 @@
-"""Compares openapi.yaml with the document of each release, and fails on a breaking change that is not an exception.
-
-Takes the path of oasdiff. The exceptions are in tests/compatibility/openapi.toml.
-"""
+"""Compares openapi.yaml with that of the last release. Takes the path of oasdiff."""
 
 import json
 import re
 import subprocess
 import sys
 import tempfile
-import tomllib
 from pathlib import Path
-from typing import Any
 
-from releases import releases
+from changelog import Break, report
+from releases import released_file
 
-RULES = Path("tests/compatibility/openapi.toml")
-Table = dict[str, Any]
+DOCUMENT = Path("openapi.yaml")
+# Checks that oasdiff does not count as breaking, although a program or a generated client can rely on what is gone.
+ALSO_BREAKING = [
+    "api-operation-id-removed",
+    "api-path-removed-with-deprecation",
+    "api-removed-with-deprecation",
+    "api-schema-removed",
+    "api-security-component-removed",
+    "optional-response-header-removed",
+    "request-parameter-default-value-changed",
+    "request-parameter-removed-with-deprecation",
+    "request-property-default-value-changed",
+    "request-property-removed-with-deprecation",
+    "response-optional-property-removed",
+    "response-required-property-removed-with-deprecation",
+]
+# How the texts of oasdiff name a part: before or after the word for its kind.
+PART = re.compile(r"(?:parameter|property|header|schema|scheme) `([^`]+)`|`([^`]+)` (?:request|response)\S* property")
 
 
-def released_document(commit: str, renamed: dict[str, str]) -> str:
-    """The document of a release, with the current names of its schemas, so that oasdiff compares their contents."""
-    shown = subprocess.run(["git", "show", f"{commit}:openapi.yaml"], capture_output=True, text=True, timeout=60)
-    if shown.returncode != 0:
-        sys.exit(f"compatibility: the history lacks the release {commit}; try git fetch --unshallow\n{shown.stderr}")
-    text = shown.stdout
-    for old, new in renamed.items():
-        text = re.sub(rf"(?m)(?<=#/components/schemas/){old}\b|(?<=^    ){old}(?=:$)", new, text)
-    return text
+def named(change: dict[str, str]) -> Break:
+    """The name is that of the parameter, property, header or schema. Without one, it is that of the operation."""
+    operation = f"{change.get('operation', '')} {change.get('path', '')}".strip()
+    part = PART.search(change["text"])
+    # A property has a path, such as `items/items/labels/items`.
+    name = (part[1] or part[2]).removesuffix("/items").rpartition("/")[2] if part else operation
+    return Break(name or change["id"], f"{operation}: {change['text']} [{change['id']}]".removeprefix(": "))
 
 
-def breaking_changes(oasdiff: str, document: str, also_breaking: list[str]) -> list[Table]:
+def breaks(oasdiff: str) -> list[Break]:
     """The errors and warnings of oasdiff."""
     with tempfile.TemporaryDirectory() as folder:
         released, levels = Path(folder, "released.yaml"), Path(folder, "levels.txt")
-        released.write_text(document)
-        levels.write_text("".join(f"{check} err\n" for check in also_breaking))
+        released.write_text(released_file(DOCUMENT))
+        levels.write_text("".join(f"{check} err\n" for check in ALSO_BREAKING))
         options = ["--format=json", "--flatten-allof", "--allow-external-refs=false", f"--severity-levels={levels}"]
-        command = [oasdiff, "breaking", str(released), "openapi.yaml", *options]
-        changes: list[Table] = json.loads(subprocess.check_output(command, timeout=300))
-    return changes
-
-
-def excuses(exception: Table, change: Table) -> bool:
-    return (
-        change["id"] in exception["checks"]
-        and re.search(exception["text"], change["text"]) is not None
-        and ("operations" not in exception or change.get("operationId") in exception["operations"])
-    )
-
-
-def faults(changes: list[Table], exceptions: list[Table]) -> list[str]:
-    """The changes without an exception, and the exceptions without a change."""
-    found = [
-        f"{change.get('operation', '')} {change.get('path', '')}: {change['text']} [{change['id']}]".strip()
-        for change in changes
-        if not any(excuses(exception, change) for exception in exceptions)
-    ]
-    return found + [
-        f"this exception matches no change; delete it: {exception['why']}"
-        for exception in exceptions
-        if not any(excuses(exception, change) for change in changes)
-    ]
-
-
-def main(oasdiff: str) -> int:
-    rules, status = tomllib.loads(RULES.read_text()), 0
-    commits = [release.commit for release in releases()]
-    if unknown := rules["releases"].keys() - commits:
-        sys.exit(f"compatibility: {RULES} has exceptions for commits that are no release: {sorted(unknown)}")
-    for commit in commits:
-        release = rules["releases"].get(commit, {})
-        document = released_document(commit, release.get("renamed_schemas", {}))
-        changes = breaking_changes(oasdiff, document, rules["also_breaking"])
-        if found := faults(changes, release.get("exceptions", [])):
-            print(f"compatibility: openapi.yaml breaks {commit} (see {RULES}):", *found, sep="\n  ", file=sys.stderr)
-            status = 1
-        else:
-            print(f"compatibility: openapi.yaml keeps the contract of {commit}, with {len(changes)} excepted changes")
-    return status
+        command = [oasdiff, "breaking", str(released), str(DOCUMENT), *options]
+        return [named(change) for change in json.loads(subprocess.check_output(command, timeout=300))]
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit(report(str(DOCUMENT), breaks(sys.argv[1])))

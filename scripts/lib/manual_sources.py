@@ -1,7 +1,7 @@
 """Prepares the input of mdBook and of the link checker for scripts/manual.
 
 copy FOLDER              copies the pages and the files that they link to, and writes SUMMARY.md
-references SITE FOLDER   writes, for this tree and each release, a page with the links that its source names
+references SITE FOLDER   writes, for this tree and the last release, a page with the links that its source names
 """
 
 import os
@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 from urllib.parse import unquote
 
-from releases import releases
+from releases import last_release
 
 ROOT = Path(__file__).resolve().parents[2]
 INDEX = Path("docs/README.md")
@@ -76,7 +76,7 @@ def copy(folder: Path) -> list[str]:
 
 def references(site: Path, folder: Path) -> None:
     folder.mkdir(parents=True)
-    trees = {"this-tree": "--untracked"} | {release.commit: release.commit for release in releases()}
+    trees = {"this-tree": "--untracked", "last-release": last_release()}
     for name, tree in trees.items():
         found = git("grep", "-IohE", "-e", r"docs/[A-Za-z0-9_/-]+\.md(#[A-Za-z0-9_-]+)?", tree, "--", *PRODUCT,
                     *(f":!{pattern}" for pattern in NOT_PRODUCT))

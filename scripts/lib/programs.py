@@ -1,10 +1,10 @@
-"""Builds the program of this tree and that of an earlier release, unless a variable names one, and its clients."""
+"""Builds the program of this tree and that of the last release, unless a variable names one, and its clients."""
 import os
 import shutil
 import subprocess
 from pathlib import Path
 
-from releases import releases
+from releases import last_release
 
 ROOT = Path(__file__).resolve().parents[2]
 HOME = ROOT / "target/upgrade"
@@ -18,32 +18,30 @@ def current_program() -> Path:
     return ROOT / "target/debug/guardian"
 
 
-def former_program(commit: str | None = None) -> Path:
-    """The program of a commit, built once. The default is the newest release."""
+def former_program() -> Path:
+    """The program of the last release, built once."""
     if built := os.environ.get("GUARDIAN_FORMER_BIN"):
-        if commit:
-            raise SystemExit("give either --from or GUARDIAN_FORMER_BIN")
         return Path(built).absolute()
 
-    commit = resolve(commit)
+    commit = resolve()
     program = HOME / f"guardian-{commit[:12]}"
     if not program.exists():
         shutil.copy2(build(commit), program)
     return program
 
 
-def former_drivers(commit: str | None = None) -> dict[str, Path]:
-    """The conformance drivers on the SDKs of a commit, by language. The default is the newest release."""
-    source = former_source(commit)
+def former_drivers() -> dict[str, Path]:
+    """The conformance drivers on the SDKs of the last release, by language."""
+    source = former_source()
 
     # Built each time, because the drivers need files in the cache, which may have been deleted.
     subprocess.run([source / "scripts/sdks", "build", *LANGUAGES], check=True)
     return {language: source / "target/sdks" / language / "driver" for language in LANGUAGES}
 
 
-def former_source(commit: str | None = None) -> Path:
-    """The files of a commit, unpacked once. The default is the newest release."""
-    commit = resolve(commit)
+def former_source() -> Path:
+    """The files of the last release, unpacked once."""
+    commit = resolve()
     source = HOME / f"source-{commit[:12]}"
     if not source.exists():
         unpack(commit, HOME / "source")
@@ -51,8 +49,8 @@ def former_source(commit: str | None = None) -> Path:
     return source
 
 
-def resolve(commit: str | None) -> str:
-    command = ["git", "rev-parse", "--verify", f"{commit or releases()[0].commit}^{{commit}}"]
+def resolve() -> str:
+    command = ["git", "rev-parse", "--verify", f"{last_release()}^{{commit}}"]
     commit = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout.strip()
     if not commit:
         raise SystemExit("the previous release is not in this clone: git fetch --unshallow")

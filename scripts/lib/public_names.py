@@ -1,6 +1,6 @@
-"""Checks the list of commands, flags, settings and metrics: it equals what the program has, and it only grows.
+"""Checks that the list of commands, flags, settings and metrics is current, and compares it with the last release's.
 
-Takes the path of the program, and `--update` to add new names to the list. Commands and flags come from `--help`.
+Takes the path of the program, and `--update` to write the list. Commands and flags come from `--help`.
 Settings and metrics come from their reference pages, which tests compare with the program.
 """
 
@@ -10,10 +10,13 @@ import sys
 from itertools import groupby
 from pathlib import Path
 
+from changelog import Break, report
+from releases import released_file
+
 LIST = Path("tests/compatibility/names.txt")
 HEADER = """\
 # Every command with its flags, every setting, and every metric with its type and labels.
-# This list only grows. `scripts/compatibility --update` adds to it.
+# `scripts/compatibility --update` writes this list. The next version is compared with it.
 """
 # An item such as `command guardian get`, and one of its parts such as `--output`. The empty part is the item itself.
 Name = tuple[str, str]
@@ -65,31 +68,32 @@ def lines(names: set[Name]) -> list[str]:
     return [f"{item}: {' '.join(part for _, part in parts if part)}".rstrip(": ") for item, parts in items]
 
 
-def ever_listed() -> set[Name]:
-    """The names in all committed versions of the list."""
-    commits = output("git", "log", "--format=%H", "--diff-filter=AM", "--", str(LIST)).split()
-    return {name for commit in commits for name in parse(output("git", "show", f"{commit}:{LIST}"))}
+def breaks(released: set[Name], present: set[Name]) -> list[Break]:
+    """A flag is named with its command, unless no command has it any more. A label counts as its metric."""
+    found, parts = [], {part for _, part in present}
+    for item, part in released - present:
+        kind, _, name = item.partition(" ")
+        if (item, "") not in present:
+            found.append(Break(name, f"the {kind} is gone"))
+        elif kind == "command":
+            found.append(Break(f"{name} {part}" if part in parts else part, "the flag is gone"))
+        else:
+            found.append(Break(name, f"the {kind} has lost {part}"))
+    return found
 
 
 def main(program: str, update: bool) -> int:
     present = commands(program)
     present |= settings(Path("docs/configuration.md").read_text()) | metrics(Path("docs/metrics.md").read_text())
-    listed = parse(LIST.read_text())
     if update:
-        listed |= present
-        LIST.write_text(HEADER + "".join(f"{line}\n" for line in lines(listed)))
-    faults = {
-        "the program must keep these names": listed - present,
-        f"{LIST} must keep these names": ever_listed() - listed,
-        f"{LIST} lacks these names; run scripts/compatibility --update": present - listed,
-    }
-    for fault, names in faults.items():
-        if names:
-            print(f"compatibility: {fault}:", *lines(names), sep="\n  ", file=sys.stderr)
-    if any(faults.values()):
+        LIST.write_text(HEADER + "".join(f"{line}\n" for line in lines(present)))
+
+    status = report("the list of commands, settings and metrics", breaks(parse(released_file(LIST)), present))
+    if differing := present ^ parse(LIST.read_text()):
+        print(f"compatibility: {LIST} differs from the program in these names; run scripts/compatibility --update:",
+              *lines(differing), sep="\n  ", file=sys.stderr)
         return 1
-    print(f"compatibility: the program has all {len(lines(listed))} listed commands, settings and metrics")
-    return 0
+    return status
 
 
 if __name__ == "__main__":

@@ -1,21 +1,16 @@
-"""The releases, from their one table in docs/upgrades.md. As a program, it prints their commits."""
+"""This version and the last release, from the table in docs/upgrades.md. As a program, it prints that commit."""
 
 import re
+import subprocess
 from pathlib import Path
-from typing import NamedTuple
 
-PAGE = Path(__file__).resolve().parents[2] / "docs/upgrades.md"
+ROOT = Path(__file__).resolve().parents[2]
+PAGE = ROOT / "docs/upgrades.md"
 HEADING = "| Release | Commit | Format version |"
 
 
-class Release(NamedTuple):
-    name: str
-    commit: str
-    format_version: int
-
-
 def rows() -> list[list[str]]:
-    """The cells of the table. The first row is the version of this source."""
+    """The cells of the table. The first row is the version of this source, and the second is the last release."""
     _, found, rest = PAGE.read_text().partition(HEADING)
     if not found:
         raise SystemExit(f"{PAGE} has no table that begins with {HEADING}")
@@ -23,12 +18,9 @@ def rows() -> list[list[str]]:
     return [[cell.strip() for cell in line.strip("|").split("|")] for line in lines]
 
 
-def releases() -> list[Release]:
-    """The newest release comes first."""
-    found = [Release(name, commit, int(version)) for name, commit, version, *_ in rows()[1:]]
-    if not found or not all(re.fullmatch("[0-9a-f]{7,40}", release.commit) for release in found):
-        raise SystemExit(f"{PAGE}: the table must name releases, each with its commit")
-    return found
+def open_version() -> str:
+    """The version of this source."""
+    return rows()[0][0]
 
 
 def open_format_version() -> int:
@@ -36,5 +28,21 @@ def open_format_version() -> int:
     return int(rows()[0][2])
 
 
+def last_release() -> str:
+    """Its commit."""
+    commit = rows()[1][1]
+    if not re.fullmatch("[0-9a-f]{7,40}", commit):
+        raise SystemExit(f"{PAGE}: the second row of the table must have the commit of the last release")
+    return commit
+
+
+def released_file(path: Path) -> str:
+    """The text that a file had in the last release."""
+    shown = subprocess.run(["git", "show", f"{last_release()}:{path}"], cwd=ROOT, capture_output=True, text=True)
+    if shown.returncode != 0:
+        raise SystemExit(f"the history lacks {path} of the last release; try git fetch --unshallow\n{shown.stderr}")
+    return shown.stdout
+
+
 if __name__ == "__main__":
-    print(*(release.commit for release in releases()), sep="\n")
+    print(last_release())

@@ -26,10 +26,8 @@ describe() {
 }
 
 compare() {
-    local module changes status=0
+    local module
     for module in "${modules[@]}"; do
-        changes=$("$apidiff" -m -incompatible "$1/$module.api" "$2/$module.api") || return
-        [ -z "$changes" ] || { echo "sdks/go/$module:"$'\n'"$changes"; status=1; }
+        "$apidiff" -m -incompatible "$1/$module.api" "$2/$module.api"
     done
-    return "$status"
 }

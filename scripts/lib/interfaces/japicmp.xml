@@ -4,7 +4,7 @@
   <artifactId>japicmp</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>The tool with which scripts/compatibility compares the Java SDK with its releases.</description>
+  <description>The tool with which scripts/compatibility compares the Java SDK with the last release.</description>
   <dependencies>
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>

@@ -57,15 +57,13 @@ describe() {
 }
 
 compare() {
-    local block demand status=0
-    compare_listings "$@" || status=1
+    local block demand
+    compare_listings "$@"
 
     # A new attribute breaks no line of the old listing, so a block of the release must not require one.
     while IFS=: read -r block demand; do
         if grep -q "^$block:" "$1/facts" && ! grep -qxF "$block:$demand" "$1/facts"; then
             echo "new: $block:$demand"
-            status=1
         fi
     done < <(grep ' is required$' "$2/facts")
-    return "$status"
 }

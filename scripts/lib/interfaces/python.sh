@@ -16,7 +16,7 @@ import sys
 import griffe
 
 old, new = (griffe.load("guardian_config", search_paths=[path], allow_inspection=False) for path in sys.argv[1:])
-faults = {f"{fault.obj.path}: {fault.kind.value}" for fault in griffe.find_breaking_changes(old, new)}
-sys.exit("\n".join(sorted(faults)) or None)
+for fault in griffe.find_breaking_changes(old, new):
+    print(f"{fault.obj.path}: {fault.kind.value}")
 END
 }

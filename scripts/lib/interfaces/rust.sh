@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # `compare` sources this file.
 # The interface of the Rust client and of the bodies that it exports, as rustdoc sees it. Needs the quick build.
 
-sources=(crates/client/src crates/client/examples crates/api/src)
+sources=(crates/client/src crates/api/src)
 
 setup() { :; }
 
@@ -17,7 +17,19 @@ describe() {
     done
 }
 
-compare() {
-    cat tests/compatibility/rust-client.txt >>"$2/listing"
-    compare_listings "$@"
+# The sources of the release do not compile against today's dependencies, so its listing is kept in a file.
+readonly recorded=tests/compatibility/rust-$commit.txt.gz
+
+record() {
+    has_released_sources || { echo "compatibility: the Rust client differs from that of $commit" >&2; return 1; }
+    describe "$PWD" "$scratch"
+    rm -f tests/compatibility/rust-*.txt.gz
+    LC_ALL=C sort -u "$scratch/listing" | gzip --best --no-name >"$recorded"
 }
+
+describe_release() {
+    [ -f "$recorded" ] || { echo "compatibility: $recorded is missing; see --record-rust in $0" >&2; return 1; }
+    gunzip <"$recorded" >"$1/listing"
+}
+
+compare() { compare_listings "$@"; }
