@@ -24,7 +24,7 @@ def wait(what: str, done: Callable[[], bool], pause_s: float = 0.05) -> None:
 
 
 def side_by_side(*steps: Callable[[], object]) -> None:
-    with ThreadPoolExecutor(len(steps)) as pool:
+    with ThreadPoolExecutor(len(steps) or 1) as pool:
         for result in [pool.submit(step) for step in steps]:
             result.result()
 

@@ -23,16 +23,20 @@ class StoppedAudit(Area):
         self.node = node
 
     def fill(self) -> None:
-        node, data = self.node, self.node.folder / "data"
+        node, earlier = self.node, self.node.folder / "earlier"
         node.stop()
-        earlier = shutil.copytree(data, node.folder / "earlier", ignore=shutil.ignore_patterns("reserve"))
+        # The increments go back with the data.
+        folders = [folder for folder in (node.folder / "data", node.folder / "backups") if folder.exists()]
+        for folder in folders:
+            shutil.copytree(folder, earlier / folder.name, ignore=shutil.ignore_patterns("reserve"))
         node.start()
         self.put("lost", 1)
         wait("the audit is complete", node.is_settled)
         node.stop()
 
-        shutil.rmtree(data)
-        earlier.rename(data)
+        for folder in folders:
+            shutil.rmtree(folder)
+            (earlier / folder.name).rename(folder)
         node.process = node.spawn()
         wait("the node is ready", node.is_ready)
         self.put("kept", 1)

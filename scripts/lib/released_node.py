@@ -23,7 +23,8 @@ def past_clock() -> dict[str, str]:
 class Node:
     """It first runs two days in the past, so that retentions can expire."""
 
-    def __init__(self, program: Path, home: Path, port: int, postgres: str | None) -> None:
+    def __init__(self, program: Path, home: Path, port: int, postgres: str | None, backups: dict[str, str]) -> None:
+        """`backups` are the settings of scheduled backups, if any."""
         self.program, self.folder, self.postgres = program, home / "n1", postgres
         member = f"n1=127.0.0.1:{port + 1}=http://127.0.0.1:{port}"
         init = [str(program), "init", "--cluster-id", "released", "--out", str(home), "--member", member]
@@ -37,7 +38,7 @@ class Node:
                          "identity.bootstrap_token_sha256": hashlib.sha256(BOOTSTRAP_TOKEN.encode()).hexdigest()}
         self.local_settings = {"identity.database_file": "database", "http.listen": f"127.0.0.1:{port}",
                                "peer.listen": f"127.0.0.1:{port + 1}", "log.filter": "warn",
-                               "shutdown.lame_duck_ms": "0"}
+                               "shutdown.lame_duck_ms": "0", **backups}
         self.process = self.spawn(past_clock())
 
     def command(self, name: str) -> list[str | Path]:
