@@ -33,7 +33,7 @@ async fn set_reads_every_syntax_in_every_encoding() {
     assert_eq!(shell.run(&["set", "a", "@a.properties"]).ok(), "a is unchanged, at version 1.");
     shell.write("a.properties", b"price=5 \x80\n");
     let refused = shell.run(&["set", "a", "@a.properties"]).fails(2);
-    assert!(refused.contains("a.properties: line 1, column 9: the byte 0x80 is not UTF-8"), "{refused}");
+    assert!(refused.contains("a.properties: line 1, column 9: the file is not UTF-8"), "{refused}");
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! The syntaxes, their extensions, and the rule for empty files.
 
-use crate::encoding::{decode, latin1, read_bytes};
+use crate::encoding::{decode, latin1, read_bytes, refuse_zero};
 use crate::error::ReadError;
 use crate::references::EnvReferences;
 use crate::{dotenv, json, properties, toml, yaml};
@@ -73,11 +73,15 @@ impl FromStr for Syntax {
     }
 }
 
-/// Reads the text of a file with this syntax. Properties may also be in Latin-1.
+/// Reads the text of a file with this syntax. Properties that are not UTF-8 are Latin-1, as in Java.
 pub fn read_source(path: &Path, syntax: Syntax) -> Result<String, ReadError> {
     let bytes = read_bytes(path)?;
-    let fallback = if syntax == Syntax::Properties { latin1(&bytes) } else { None };
-    decode(bytes).or_else(|error| fallback.ok_or_else(|| error.in_file(path.display())))
+    decode(&bytes)
+        .or_else(|error| match syntax {
+            Syntax::Properties => latin1(&bytes).ok_or(error),
+            _ => Err(error),
+        })
+        .map_err(|error| error.in_file(path.display()))
 }
 
 /// Converts a text to JSON. Members keep their order, and numbers their digits. Valid JSON is only trimmed.
@@ -113,10 +117,7 @@ pub fn deserialize<T: DeserializeOwned>(text: &str, syntax: Syntax) -> Result<T,
 
 /// Refuses the traces of accidents, which the more tolerant syntaxes would take for names or values.
 pub fn check_text(text: &str) -> Result<(), ReadError> {
-    if let Some(at) = text.find('\0') {
-        let cause = "a zero byte: the file is binary, damaged, or mixes encodings";
-        return Err(ReadError::new(cause).at_byte(text, at));
-    }
+    refuse_zero(text)?;
     if text.starts_with("{\\rtf") {
         return Err(ReadError::new("the file is rich text (RTF); save it as plain text"));
     }

@@ -7,7 +7,6 @@ use std::fmt::Display;
 use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
-use user_files::ReadError;
 
 /// The server's limit for a document.
 const DOCUMENT_BYTES_MAX: usize = 1024 * 1024;
@@ -33,12 +32,12 @@ pub fn read(path: &Path) -> Result<String> {
     }
 
     String::from_utf8(bytes).map_err(|error| {
-        let other_encoding = || ReadError::new("the file is UTF-16 or UTF-32, but a text must be UTF-8");
-        user_files::decode(error.into_bytes())
-            .err()
-            .unwrap_or_else(other_encoding)
-            .in_file(path.display())
-            .into()
+        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+        let line = valid.split(|byte| *byte == b'\n').count();
+        Failure::usage(format!(
+            "{}: line {line}: the file is not UTF-8 here; save it as UTF-8",
+            path.display()
+        ))
     })
 }
 
@@ -69,7 +68,8 @@ mod tests {
         let letters = "é".repeat(DOCUMENT_BYTES_MAX);
         for (bytes, cause) in [
             (&b"a\nK\xf6ln\n"[..], "line 2"),
-            (b"\xff\xfea\0\n\0", "UTF-16"),
+            (b"\xff\xfea\0\n\0", "not UTF-8"),
+            (b"\xff\xfe\0\0a\0\0\0", "not UTF-8"),
             (b"a\0\n\0", "a zero byte"),
             (b"<<<<<<< ours\na\n=======\nb\n>>>>>>> theirs\n", "merge conflict"),
             (&lines, "larger than 1 MiB"),

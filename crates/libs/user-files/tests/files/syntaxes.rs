@@ -4,7 +4,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use user_files::EnvReferences::Refuse;
 use user_files::Syntax::{self, Env, Json, Properties, Toml, Yaml};
-use user_files::{decode, deserialize, json, parse, properties};
+use user_files::{decode, deserialize, json, parse, properties, read_source};
 
 #[track_caller]
 fn check(syntax: Syntax, text: &str, expected: &str) {
@@ -36,30 +36,81 @@ fn extensions_have_any_letter_case() {
 }
 
 #[test]
-fn every_encoding_of_unicode_is_read() {
-    for text in ["a: ü😀\n", "\u{feff}a: ü😀\n", "\u{feff}\u{feff}a: ü😀\n"] {
-        let wide = || text.chars().map(u32::from);
+fn utf_8_and_marked_utf_16_are_read() {
+    assert_eq!(decode("a: ü😀\n".as_bytes()).as_deref(), Ok("a: ü😀\n"));
+    for text in ["\u{feff}a: ü😀\n", "\u{feff}\u{feff}a: ü😀\n"] {
         for bytes in [
             text.as_bytes().to_vec(),
             text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            wide().flat_map(u32::to_le_bytes).collect(),
-            wide().flat_map(u32::to_be_bytes).collect(),
         ] {
-            assert_eq!(decode(bytes.clone()).as_deref(), Ok("a: ü😀\n"), "{bytes:?}");
+            assert_eq!(decode(&bytes).as_deref(), Ok("a: ü😀\n"), "{bytes:?}");
         }
+    }
+}
+
+/// Reads a file with these bytes.
+fn source(bytes: &[u8], syntax: Syntax) -> Result<String, String> {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(file.path(), bytes).expect("it is writable");
+    read_source(file.path(), syntax).map_err(|error| error.to_string())
+}
+
+#[test]
+fn unmarked_utf_16_and_utf_32_are_refused_in_every_syntax() {
+    for text in ["1", "a=1\n", "a=grün\n", "名=値"] {
+        let marked = format!("\u{feff}{text}");
+        let mut files: Vec<Vec<u8>> = Vec::new();
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            files.push(text.encode_utf16().flat_map(order).collect());
+        }
+        for order in [u32::to_le_bytes, u32::to_be_bytes] {
+            files.extend([text, &marked].map(|text| text.chars().map(u32::from).flat_map(order).collect()));
+        }
+
+        for bytes in files {
+            for syntax in [Json, Yaml, Toml, Properties, Env(Refuse)] {
+                let error = source(&bytes, syntax).expect_err(text);
+                assert!(
+                    error.ends_with("UTF-32, or UTF-16 without a byte order mark; save it as UTF-8"),
+                    "{error}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_pem_file_may_have_any_comment_but_no_zero_bytes() {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(file.path(), b"K\xf6ln\n-----").expect("it is writable");
+    assert_eq!(user_files::fs::read_pem(file.path()).expect("a comment in Latin-1"), b"K\xf6ln\n-----");
+    std::fs::write(file.path(), b"-\0-\0").expect("it is writable");
+    let error = user_files::fs::read_pem(file.path()).expect_err("UTF-16").to_string();
+    assert!(error.contains("UTF-16 without a byte order mark"), "{error}");
+}
+
+#[test]
+fn only_properties_may_be_latin_1() {
+    assert_eq!(source(b"a=gr\xfcn", Properties).as_deref(), Ok("a=grün"));
+    assert_eq!(source("a=grün".as_bytes(), Properties).as_deref(), Ok("a=grün"));
+    for (bytes, syntax) in
+        [(&b"a=gr\xfcn"[..], Env(Refuse)), (b"a=5 \x80", Properties), (b"a=\xc3\xbc\nb=\xfc", Properties)]
+    {
+        let error = source(bytes, syntax).expect_err("another encoding");
+        assert!(error.contains("is not UTF-8"), "{error}");
     }
 }
 
 #[test]
 fn other_bytes_are_refused_with_their_cause() {
     for (bytes, part) in [
-        (&b"a: 1\r\nb: gr\xfcn"[..], "line 2, column 6: the byte 0xFC is not UTF-8"),
-        (b"\xff\xfea\0b", "line 1, column 2: the file begins as UTF-16, but is cut off"),
-        (b"\x1f\x8b\x08", "compressed with gzip"),
-        (b"PK\x03\x04", "office document"),
+        (&b"a: 1\r\nb: gr\xfcn"[..], "line 2, column 6: the file is not UTF-8 here; save it as UTF-8"),
+        (b"\xff\xfea\0b", "line 1, column 2: the file is not UTF-16LE here"),
+        (b"\x1f\x8b\x08\0", "the file is binary"),
+        (b"PK\x03\x04\x14\0", "the file is binary"),
     ] {
-        let error = decode(bytes.to_vec()).expect_err(part).to_string();
+        let error = decode(bytes).expect_err(part).to_string();
         assert!(error.contains(part), "{error}");
     }
 }

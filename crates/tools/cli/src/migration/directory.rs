@@ -73,10 +73,10 @@ fn content(path: &Path, syntax: Syntax, options: &MigrationOptions) -> Result<Do
 /// Adds a file as a string. Its config keeps the extension.
 fn add_text(file: &FoundFile, options: &MigrationOptions, findings: &mut Findings) -> Result {
     let bytes = fs::read(&file.path).map_err(|error| walk::unreadable(&file.path, &error))?;
-    match user_files::decode(bytes.clone()) {
+    match user_files::decode(&bytes) {
         Ok(text) if text.is_empty() => findings.skip(file.path.display(), "the file is empty"),
-        Ok(text) if !text.contains('\0') => findings.add_text(file.name.clone(), &text),
-        _ => findings.add_binary(file.name.clone(), &bytes, options.binary),
+        Ok(text) => findings.add_text(file.name.clone(), &text),
+        Err(_) => findings.add_binary(file.name.clone(), &bytes, options.binary),
     }
     Ok(())
 }

@@ -27,12 +27,10 @@ pub fn export<T: DeserializeOwned>(path: &Path, command: &str) -> Result<T> {
 /// Adds a value: JSON stays unchanged, and other text becomes a string.
 pub fn add(name: &str, base64: &str, binary: Option<BinaryHandling>, findings: &mut Findings) -> Result {
     let bytes = decode(name, base64)?;
-    // Binary data may begin like a byte order mark. So the mark counts only if JSON follows.
-    let has_mark = matches!(bytes[..], [0xef, 0xbb, 0xbf, ..] | [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
-    let unmarked = has_mark.then(|| user_files::decode(bytes.clone()).ok()).flatten();
-    let text = str::from_utf8(&bytes);
-    let decoded = unmarked.as_deref().or(text.ok()).unwrap_or_default().trim();
-    match (exact_json::compact(decoded, exact_json::NESTING_MAX), text) {
+    // Binary data may begin like a byte order mark. So the decoded text counts only if it is JSON.
+    let decoded = user_files::decode(&bytes).unwrap_or_default();
+    let decoded = decoded.trim();
+    match (exact_json::compact(decoded, exact_json::NESTING_MAX), str::from_utf8(&bytes)) {
         (Ok(_), _) => findings.add(name.to_owned(), Document::from_checked(decoded.into())),
         (Err(error), Ok(text)) => {
             if decoded.starts_with(['{', '[']) || Document::new(decoded).is_ok() {

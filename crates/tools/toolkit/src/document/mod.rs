@@ -95,7 +95,7 @@ pub fn standard_input() -> Result<String> {
     let mut bytes = Vec::new();
     let read = io::stdin().lock().read_to_end(&mut bytes);
     read.map_err(|error| Failure::io("cannot read standard input", &error))?;
-    Ok(user_files::decode(bytes).map_err(|error| error.in_file(STANDARD_INPUT))?)
+    Ok(user_files::decode(&bytes).map_err(|error| error.in_file(STANDARD_INPUT))?)
 }
 
 /// Parses a document. JSON stays unchanged, byte for byte.
