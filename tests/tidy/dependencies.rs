@@ -69,7 +69,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("adapter-pki", &["domain", "user-files"]),
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-raft", &["application", "domain", "limiter", "planted"]),
+    ("adapter-raft", &["application", "domain", "limiter", "operating-system", "planted"]),
     ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "limiter", "planted"]),
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain", "limiter"]),

@@ -1,12 +1,37 @@
-//! Mount points, and the limit of open files.
+//! Replacing a file, mount points, and the limit of open files.
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use std::fs;
-use std::os::unix::fs::MetadataExt as _;
+use std::fs::{self, File, Permissions};
+use std::io;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
 
 /// The limit of open files that every version of macOS grants (`OPEN_MAX`).
 const OPEN_FILES_GRANTED: u64 = 10_240;
+
+/// Replaces a file atomically, or creates it. After an error or a crash, the path has the old content or the new one.
+///
+/// `fill` writes the new file, which has `mode` less the umask, and is flushed to the disk before it gets its name. A link
+/// at the path is replaced, not followed. Only one writer may replace a path at a time.
+pub fn replace(path: &Path, mode: u32, fill: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
+    // The name is fixed, so that killed processes leave at most one copy, which may hold secrets.
+    let temporary = path.with_added_extension("tmp");
+    let (Some(folder), Some(name)) = (temporary.parent(), temporary.file_name()) else {
+        return Err(io::Error::other(format!("{} is not the path of a file", path.display())));
+    };
+    match fs::remove_file(&temporary) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+        _ => {}
+    }
+
+    let mut builder = tempfile::Builder::new();
+    let mut new =
+        builder.prefix(name).rand_bytes(0).permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
+    fill(new.as_file_mut())?;
+    new.as_file().sync_all()?;
+    new.persist(path)?;
+    Ok(())
+}
 
 /// Whether something is mounted at the path, or at the target of its link.
 pub fn is_mount_point(path: &Path) -> bool {
@@ -40,6 +65,27 @@ pub fn raise_open_files() {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::io::Write as _;
+
+    #[test]
+    fn a_file_is_replaced_as_a_whole_and_nothing_else_remains() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("a.json");
+        let names = || fs::read_dir(folder.path()).expect("the folder").count();
+        fs::write(&path, "old").expect("a file");
+
+        let failing =
+            |file: &mut File| file.write_all(b"half").and(Err(io::Error::other("the disk is full")));
+        replace(&path, 0o600, failing).expect_err("it cannot be filled");
+        assert_eq!(fs::read_to_string(&path).expect("the file"), "old");
+        assert_eq!(names(), 1);
+
+        fs::write(folder.path().join("a.json.tmp"), "of a killed process").expect("a file");
+        replace(&path, 0o600, |file| file.write_all(b"new")).expect("it can be replaced");
+        assert_eq!(fs::read_to_string(&path).expect("the file"), "new");
+        assert_eq!(fs::metadata(&path).expect("the file").mode() & 0o777, 0o600);
+        assert_eq!(names(), 1);
+    }
 
     #[test]
     fn both_forms_find_mount_points() {

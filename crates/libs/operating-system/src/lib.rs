@@ -1,4 +1,5 @@
-//! The interfaces that only Linux has, each with a portable form for macOS. This crate knows nothing of Guardian.
+//! The interfaces that only Linux has, each with a portable form for macOS, and the atomic replacement of a file. This
+//! crate knows nothing of Guardian.
 //!
 //! The portable forms need only POSIX and `ps`, so they are also compiled and tested on Linux. Where one form serves
 //! both systems without loss, there is no other. `docs/install.md` lists the differences that users notice.

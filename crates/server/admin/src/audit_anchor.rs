@@ -3,7 +3,8 @@
 
 use anyhow::Context as _;
 use domain::AuditAnchor;
-use std::io::ErrorKind;
+use operating_system::files;
+use std::io::{ErrorKind, Write as _};
 use std::path::Path;
 
 const FILE: &str = "audit-anchor.json";
@@ -23,11 +24,8 @@ pub(crate) fn read(data_dir: &Path) -> anyhow::Result<Option<AuditAnchor>> {
 
 /// Replaces the stored anchor.
 pub fn write(data_dir: &Path, anchor: &AuditAnchor) -> anyhow::Result<()> {
-    let path = data_dir.join(FILE);
-    let new = data_dir.join(format!("{FILE}.new"));
-    std::fs::write(&new, serde_json::to_vec(anchor)?)?;
-    std::fs::rename(&new, &path)?;
-    Ok(())
+    let text = serde_json::to_vec(anchor)?;
+    Ok(files::replace(&data_dir.join(FILE), 0o666, |file| file.write_all(&text))?)
 }
 
 #[cfg(test)]

@@ -1,14 +1,15 @@
 //! The two files of a certificate authority in the folder of a cluster: its private key, and its certificate followed by
 //! those of former authorities that are still trusted. Either file may be lost.
 
-use crate::private_file;
+use crate::private_file::OWNER_ONLY;
 use adapter_pki::{ClusterCa, Credentials, certificate};
 use anyhow::{Context as _, ensure};
 use domain::{ClusterId, Timestamp};
+use operating_system::files;
 use rustls_pki_types::CertificateDer;
 use std::fs;
-use std::io::{self, ErrorKind};
-use std::os::unix::fs::{MetadataExt as _, chown};
+use std::io::{ErrorKind, Write as _};
+use std::os::unix::fs::{MetadataExt as _, fchown};
 use std::path::{Path, PathBuf};
 
 /// The files of the members' authority, or of that for HTTPS.
@@ -113,15 +114,13 @@ fn read_if_present(path: &Path) -> anyhow::Result<Option<String>> {
 /// Replaces a file atomically. Preserves the owner and the permissions, so that the node can read the file. A missing
 /// file is created for its owner only.
 pub(crate) fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
-    let write = || -> io::Result<()> {
-        let new = path.with_extension("new");
-        private_file::replace(&new, text.as_bytes())?;
+    let replaced = files::replace(path, OWNER_ONLY, |new| {
         if path.try_exists()? {
             let old = fs::metadata(path)?;
-            chown(&new, Some(old.uid()), Some(old.gid()))?;
-            fs::set_permissions(&new, old.permissions())?;
+            fchown(&*new, Some(old.uid()), Some(old.gid()))?;
+            new.set_permissions(old.permissions())?;
         }
-        fs::rename(&new, path)
-    };
-    write().with_context(|| format!("{} cannot be replaced", path.display()))
+        new.write_all(text.as_bytes())
+    });
+    replaced.with_context(|| format!("{} cannot be replaced", path.display()))
 }

@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
-const OWNER_ONLY: u32 = 0o600;
+pub(crate) const OWNER_ONLY: u32 = 0o600;
 
 /// Writes a new file; fails if it exists.
 pub(crate) fn create(path: &Path, content: &[u8]) -> io::Result<()> {
@@ -24,11 +24,5 @@ pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Replaces a file atomically, or creates it.
 pub(crate) fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
-    let temporary = path.with_extension("tmp");
-    match fs::remove_file(&temporary) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
-    create(&temporary, content)?;
-    fs::rename(&temporary, path)
+    operating_system::files::replace(path, OWNER_ONLY, |file| file.write_all(content))
 }

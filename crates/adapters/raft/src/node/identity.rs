@@ -209,14 +209,12 @@ pub fn stored_node_id(dir: &Path) -> io::Result<Option<u64>> {
 
 /// Writes the record atomically: a crash leaves either the old or the new record.
 fn write(dir: &Path, record: &IdentityRecord) -> io::Result<()> {
-    let temporary = dir.join("identity.tmp");
-    let mut file = File::create(&temporary)?;
-    serde_json::to_writer_pretty(&mut file, record)?;
-    file.write_all(b"\n")?;
-    file.sync_all()?;
+    operating_system::files::replace(&dir.join(FILE), 0o666, |file| {
+        serde_json::to_writer_pretty(&mut *file, record)?;
+        file.write_all(b"\n")
+    })?;
 
     // The rename survives a power failure only once the folder is synced too.
-    std::fs::rename(&temporary, dir.join(FILE))?;
     File::open(dir)?.sync_all()
 }
 

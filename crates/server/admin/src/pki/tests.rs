@@ -161,8 +161,8 @@ fn the_folder_of_the_authorities_counts_as_lost_only_once_it_is_empty() {
 
 #[test]
 fn an_interrupted_step_is_repeated() {
-    let authorities = ["b/tls/ca.new", "ca/ca.new", "ca/http-ca.new"];
-    let certificates = ["a/tls/cert.new", "b/tls/key.new", "b/tls/http-cert.new"];
+    let authorities = ["b/tls/ca.pem.tmp", "ca/ca.pem.tmp", "ca/http-ca.pem.tmp"];
+    let certificates = ["a/tls/cert.pem.tmp", "b/tls/key.pem.tmp", "b/tls/http-cert.pem.tmp"];
     for (done, temporary_files) in [authorities, certificates, authorities].into_iter().enumerate() {
         for temporary in temporary_files {
             PkiFolder::check_replaced(|folder| {

@@ -2,6 +2,7 @@
 //! so only their owner can read them. Damaged copies are refused.
 
 use crc32fast::Hasher;
+use operating_system::files;
 use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -17,6 +18,7 @@ const HEADER: &str = "guardian copy 1 crc32 ";
 /// The same for a copy with withheld configs. Older releases refuse it; they would take such a config for `null`.
 const PARTIAL_HEADER: &str = "guardian copy 2 crc32 ";
 const LOCK: &str = "lock";
+const OWNER_ONLY: u32 = 0o600;
 
 /// A folder with copies, used by one process.
 #[derive(Debug)]
@@ -76,13 +78,13 @@ impl StateFolder {
         self.lock.lock()
     }
 
-    /// Opens a file in the folder for writing. Creates the folder again if it was deleted.
-    fn create(&self, path: &Path) -> io::Result<File> {
+    /// The path of a file that is to be written. Creates the folder again if it was deleted.
+    fn writable(&self, name: &str) -> io::Result<PathBuf> {
         let mut lock = self.lock();
         if !self.path.exists() {
             *lock = Self::claim(&self.path)?;
         }
-        private(path)
+        Ok(self.path.join(name))
     }
 
     /// Reads a copy and its age; `None` if there is none. Fails if it is damaged.
@@ -119,10 +121,7 @@ impl StateFolder {
         is_partial: bool,
     ) -> io::Result<()> {
         let start = if is_partial { PARTIAL_HEADER } else { HEADER };
-        let temporary = self.path.join(format!("{name}.tmp"));
-        let written = self.create(&temporary).and_then(|file| fill(file, start, content, age));
-        let written = written.and_then(|()| fs::rename(&temporary, self.path.join(name)));
-        written.inspect_err(|_| drop(fs::remove_file(&temporary)))
+        files::replace(&self.writable(name)?, OWNER_ONLY, |file| fill(file, start, content, age))
     }
 
     /// Sets the age of a copy.
@@ -132,7 +131,7 @@ impl StateFolder {
 
     /// Creates a marker file, which remains if the process is killed.
     pub fn mark(&self, name: &str) -> io::Result<()> {
-        self.create(&self.path.join(name)).map(drop)
+        private(&self.writable(name)?).map(drop)
     }
 
     /// Whether a marker file exists.
@@ -148,12 +147,12 @@ impl StateFolder {
 }
 
 /// Writes to a file, and computes the checksum of the bytes written.
-struct ChecksumWriter {
-    file: BufWriter<File>,
+struct ChecksumWriter<'a> {
+    file: BufWriter<&'a mut File>,
     checksum: Hasher,
 }
 
-impl Write for ChecksumWriter {
+impl Write for ChecksumWriter<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let count = self.file.write(bytes)?;
         self.checksum.update(&bytes[..count]);
@@ -165,19 +164,17 @@ impl Write for ChecksumWriter {
     }
 }
 
-/// Streams a copy to a file, because the copy may be large. Then flushes the file to disk.
-fn fill(file: File, start: &str, content: &impl Serialize, age: Duration) -> io::Result<()> {
-    file.set_len(0)?;
+/// Streams a copy to a file, because the copy may be large.
+fn fill(file: &mut File, start: &str, content: &impl Serialize, age: Duration) -> io::Result<()> {
     let mut body = ChecksumWriter { file: BufWriter::new(file), checksum: Hasher::new() };
     // The zero is a placeholder; the checksum overwrites it after the content is written.
     body.file.write_all(header(start, 0).as_bytes())?;
     serde_json::to_writer(&mut body, content)?;
-    let mut file = body.file.into_inner()?;
+    let file = body.file.into_inner().map_err(io::IntoInnerError::into_error)?;
     let checksum = body.checksum.finalize();
     file.rewind()?;
     file.write_all(header(start, checksum).as_bytes())?;
-    file.set_modified(moment(age))?;
-    file.sync_all()
+    file.set_modified(moment(age))
 }
 
 /// The first line, which always has the same length.
@@ -192,7 +189,7 @@ fn moment(age: Duration) -> SystemTime {
 
 /// Opens a file that only its owner can read, or creates it.
 fn private(path: &Path) -> io::Result<File> {
-    File::options().create(true).truncate(false).write(true).mode(0o600).open(path)
+    File::options().create(true).truncate(false).write(true).mode(OWNER_ONLY).open(path)
 }
 
 #[cfg(test)]
