@@ -5,6 +5,7 @@ use guardian_client::api::{ContractPut, Document};
 use guardian_client::{Client, Method};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::output::note;
+use guardian_toolkit::pauses::doubling;
 use std::path::Path;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -38,9 +39,8 @@ impl AgentContract {
         let Self { environment, key, consumer, schema } = self;
         let body = ContractPut::new(schema);
         let name = format!("the contract {consumer} of {environment}/{key}");
-        let mut pause = RETRY_MIN;
         let mut logged = None;
-        loop {
+        for pause in doubling(RETRY_MIN, RETRY_MAX) {
             let environment = client.borrow().environment(&project, &environment);
             let call = environment.call(Method::PUT, &["configs", &key, "contracts", &consumer]);
             let Err(error) = call.body(&body).send().await else {
@@ -50,7 +50,6 @@ impl AgentContract {
                 note(&Failure::from(error).during(format!("{name} is not registered")).to_string());
             }
             sleep(pause).await;
-            pause = (pause * 2).min(RETRY_MAX);
         }
     }
 }

@@ -3,6 +3,7 @@
 
 use super::disk::{Fingerprint, remove_expired_folders};
 use super::target::AgentTarget;
+use guardian_toolkit::pauses::doubled;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::spawn_blocking;
@@ -60,9 +61,9 @@ impl Inspection {
 
             let differs = self.differs(target).await;
             self.differences = if differs { self.differences.saturating_add(1) } else { 0 };
-            let factor = 2_u32.saturating_pow(self.differences.saturating_sub(QUICK_REPAIRS_MAX));
+            let slow_repairs = self.differences.saturating_sub(QUICK_REPAIRS_MAX);
             let size = PAUSE_PER_FILE * self.expected.unwrap_or_default().entries;
-            self.due = Instant::now() + ((PAUSE_MIN + size) * factor).min(PAUSE_MAX);
+            self.due = Instant::now() + doubled(PAUSE_MIN + size, PAUSE_MAX, slow_repairs);
             if differs {
                 return;
             }

@@ -9,6 +9,7 @@ pub mod failure;
 pub mod follow;
 pub mod given_time;
 pub mod output;
+pub mod pauses;
 pub mod process;
 pub mod program;
 pub mod replacement;

@@ -8,6 +8,7 @@ use super::writer::{ConfigMapPass, ConfigMapProblem, ConfigMapWriter};
 use crate::board::{Board, CandidateUse, TargetState, UpdateOutcome};
 use crate::processes::{CommandLine, Processes};
 use guardian_toolkit::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
+use guardian_toolkit::pauses::doubled;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -256,11 +257,10 @@ impl ConfigMapKeeper {
 impl ConfigMapUpdate {
     /// The time until the next comparison.
     fn pause(&self, poll: Duration) -> Duration {
-        let doubled = |pause: Duration, times: u32| pause.saturating_mul(2_u32.saturating_pow(times));
         if self.corrections > QUICK_CORRECTIONS_MAX {
-            doubled(poll, self.corrections - QUICK_CORRECTIONS_MAX).min(CORRECTION_PAUSE_MAX.max(poll))
+            doubled(poll, CORRECTION_PAUSE_MAX.max(poll), self.corrections - QUICK_CORRECTIONS_MAX)
         } else if self.failures > 0 {
-            doubled(RETRY_MIN, self.failures - 1).min(poll)
+            doubled(RETRY_MIN, poll, self.failures - 1)
         } else {
             poll
         }

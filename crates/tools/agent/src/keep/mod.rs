@@ -15,6 +15,7 @@ use futures_util::future::select_all;
 use guardian_toolkit::follow::secrets::{first_withheld, not_stored};
 use guardian_toolkit::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
 use guardian_toolkit::output::note;
+use guardian_toolkit::pauses::doubling;
 use std::collections::BTreeSet;
 use std::future::pending;
 use std::sync::Arc;
@@ -94,7 +95,7 @@ impl Keeper {
         }
         self.recover().await;
         self.restore().await;
-        let mut pause = RETRY_MIN;
+        let mut pauses = doubling(RETRY_MIN, RETRY_MAX);
         loop {
             let replica = self.replica.borrow_and_update().clone();
             let outcomes = self.update(&replica).await;
@@ -105,12 +106,13 @@ impl Keeper {
                 (kept.index, (outcome, CandidateUse { handled: replica.running(), written, fallback }))
             });
             self.board.set(outcomes);
+            let pause = pauses.next().unwrap_or(RETRY_MAX);
             if !rejected {
-                pause = RETRY_MIN;
+                pauses = doubling(RETRY_MIN, RETRY_MAX);
             }
             tokio::select! {
                 changed = self.replica.changed() => match changed {
-                    Ok(()) => pause = RETRY_MIN,
+                    Ok(()) => pauses = doubling(RETRY_MIN, RETRY_MAX),
                     Err(_) => return,
                 },
                 Ok(()) = self.refresh.changed() => {
@@ -123,10 +125,10 @@ impl Keeper {
                     if differs {
                         self.repair().await;
                     }
-                    pause = RETRY_MIN;
+                    pauses = doubling(RETRY_MIN, RETRY_MAX);
                 }
                 () = difference(&mut self.targets) => self.repair().await,
-                () = sleep(pause), if rejected => pause = (pause * 2).min(RETRY_MAX),
+                () = sleep(pause), if rejected => {}
             }
         }
     }

@@ -9,6 +9,7 @@ pub use action::{Reload, ReloadOutcome};
 use super::board::{Board, TargetState};
 use super::processes::Processes;
 use guardian_toolkit::follow::{Replica, StateFolder};
+use guardian_toolkit::pauses::doubling;
 use parking_lot::{Mutex, MutexGuard};
 use pid_file::{NamedProcess, PidFileReader};
 use std::io;
@@ -179,7 +180,7 @@ impl Reloader {
         loop {
             self.named_process();
             let _ = timeout(PID_FILE_PAUSE, self.changed.notified()).await;
-            let mut pause = RETRY_MIN;
+            let mut pauses = doubling(RETRY_MIN, RETRY_MAX);
             while self.is_due() {
                 sleep_until(earliest).await;
                 // This must be the last wait, because a new revision may arrive during any other. Targets that miss
@@ -197,6 +198,7 @@ impl Reloader {
                 earliest = Instant::now() + self.reload.debounce;
 
                 // Retry early after another change, which may fix the failure.
+                let pause = pauses.next().unwrap_or(RETRY_MAX);
                 match outcome {
                     ReloadOutcome::Failed(_) => drop(timeout(pause, self.change_after(made)).await),
                     ReloadOutcome::Refused(_, watch) => tokio::select! {
@@ -205,7 +207,6 @@ impl Reloader {
                     },
                     _ => break,
                 }
-                pause = (pause * 2).min(RETRY_MAX);
             }
         }
     }

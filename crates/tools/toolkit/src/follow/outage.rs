@@ -3,6 +3,7 @@
 
 use crate::failure::Failure;
 use crate::output::note;
+use crate::pauses::doubling;
 use futures_util::{Stream, StreamExt as _};
 use guardian_client::{EnvironmentClient, Method};
 use std::time::Duration;
@@ -19,18 +20,18 @@ pub async fn next_event<S: Stream + Unpin, F: Future<Output = ()>>(
     is_connected: impl Fn(&S) -> bool,
     diagnose: impl Fn() -> F,
 ) -> Option<S::Item> {
-    let mut pause = PAUSE_MIN;
+    let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
     loop {
-        if let Ok(event) = timeout(pause, events.next()).await {
+        if let Ok(event) = timeout(pauses.next().unwrap_or(PAUSE_MAX), events.next()).await {
             return event;
         }
         if is_connected(events) {
-            pause = PAUSE_MIN;
+            pauses = doubling(PAUSE_MIN, PAUSE_MAX);
             continue;
         }
         tokio::select! {
             event = events.next() => return event,
-            () = diagnose() => pause = (pause * 2).min(PAUSE_MAX),
+            () = diagnose() => {}
         }
     }
 }
