@@ -44,8 +44,7 @@ impl ApiResponse {
         serde_json::from_slice(body).map_err(invalid)
     }
 
-    /// What the change of a dry run reaches, and what the policies there demand. `None` for other responses, and for
-    /// a server of a release without policies.
+    /// What the change of a dry run reaches, and what the policies there demand. `None` for other responses.
     pub fn impact(&self) -> Result<Option<ImpactBody>, Error> {
         #[derive(Deserialize)]
         struct Members {

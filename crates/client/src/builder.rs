@@ -120,7 +120,7 @@ impl ClientBuilder {
         self
     }
 
-    /// As [`Self::on_warning`], with the code and then the message. The code is empty if the server is too old for one.
+    /// As [`Self::on_warning`], with the code and then the message.
     pub fn on_coded_warning(mut self, hook: fn(&str, &str)) -> Self {
         self.on_coded_warning = Some(hook);
         self

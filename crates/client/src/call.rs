@@ -7,10 +7,10 @@ use crate::pages::Pages;
 use crate::precondition::CallPrecondition;
 use crate::proposal::ProposalOptions;
 use crate::request::Request;
-use crate::secrets::{REVEAL, SecretReading, unquoted};
+use crate::secrets::{REVEAL, unquoted};
 use crate::transport::Transport;
 use futures_util::Stream;
-use guardian_api::{ChangeRequestBody, Secret};
+use guardian_api::{ChangeRequestBody, Code, Secret};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Body, Method};
 use serde::Serialize;
@@ -160,7 +160,13 @@ impl Call {
 
     /// As [`Self::send`], but asks for ciphertext if the server refuses a document because it has secret values.
     pub async fn send_sealed(self) -> Result<ApiResponse, Error> {
-        Ok(SecretReading::Sealed.read(self, Self::send).await?.0)
+        // Most operations do not have the parameter.
+        match Box::pin(self.clone().send()).await {
+            Err(error) if error.code() == Some(Code::RevealRequired) => {
+                Box::pin(self.query(REVEAL, false).send()).await
+            }
+            answer => answer,
+        }
     }
 
     /// Within a project, the status 202 means that the change became a change request.

@@ -1,11 +1,9 @@
 //! The URLs of the nodes, and the one in use.
 
 use crate::node_failures::NodeFailures;
-use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION};
 use parking_lot::Mutex;
-use reqwest::header::HeaderMap;
 use std::hash::{BuildHasher as _, RandomState};
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -18,10 +16,6 @@ pub(crate) struct Endpoints {
     current: AtomicUsize,
     /// How often the client has left a node, be it for the same one.
     failovers: AtomicUsize,
-    /// Whether the node of the last state stream accepts the health and the signals in a report.
-    pub(crate) takes_new_reports: AtomicBool,
-    /// The version of reports that the last state stream, or the last reply to a report, has announced; 0 for none.
-    report_version: AtomicU32,
     /// When the last event of a watch, or the last reply to a report, has arrived.
     last_contact: Mutex<Instant>,
     /// Notifies when a state stream has connected again.
@@ -42,26 +36,11 @@ impl Endpoints {
             failovers: AtomicUsize::new(0),
             list,
             urls,
-            takes_new_reports: false.into(),
-            report_version: 0.into(),
             last_contact: Instant::now().into(),
             reconnected: Notify::new(),
             streams: AtomicU64::new(0),
             failures: NodeFailures::default(),
         }
-    }
-
-    pub(crate) fn takes_measures(&self) -> bool {
-        self.report_version.load(Ordering::Relaxed) >= REPORT_VERSION
-    }
-
-    pub(crate) fn takes_routes(&self) -> bool {
-        self.report_version.load(Ordering::Relaxed) >= ROUTES_REPORT_VERSION
-    }
-
-    pub(crate) fn note_report_version(&self, headers: &HeaderMap) {
-        let version = headers.get(REPORT_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
-        self.report_version.store(version.unwrap_or(0), Ordering::Relaxed);
     }
 
     /// Changes with each failover, and with each new stream, whose node may have restarted.

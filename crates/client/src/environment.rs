@@ -19,7 +19,6 @@ use reqwest::Method;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 /// An environment: its configs can be read, changed and followed.
 #[derive(Clone, Debug)]
@@ -186,8 +185,6 @@ impl EnvironmentClient {
     /// - A secret that cannot be read fails only its config: see [`Watch::unreadable`] and
     ///   [`OfferedCandidates::error`](crate::OfferedCandidates::error).
     /// - The whole client leaves a node that hangs or has lost its leader.
-    ///
-    /// With a server that has no state stream, it behaves as the other two.
     pub async fn watch_state(
         &self,
         instance: Option<&InstanceOptions>,
@@ -198,11 +195,6 @@ impl EnvironmentClient {
             None => self.watch_call(&selection),
         };
         Watch::start(WatchCalls { wants_state: true, ..calls }).await
-    }
-
-    /// Whether the node of the client's last state stream accepts the health and the signals in a report.
-    pub(crate) fn takes_new_reports(&self) -> bool {
-        self.transport.nodes.endpoints.takes_new_reports.load(Ordering::Relaxed)
     }
 
     /// Waits until a state stream of the client has connected again. Its earlier node may have lost reports.

@@ -68,10 +68,7 @@ impl Nodes {
         let (_, endpoint) = self.endpoints.current();
         let started = Instant::now();
         let status = AtomicU16::new(0);
-        let mut message = request
-            .to(&self.http, endpoint)
-            .header("X-Request-ID", extra.request_id)
-            .header(guardian_api::CLIENT_HEADER, crate::SDK);
+        let mut message = request.to(&self.http, endpoint).header("X-Request-ID", extra.request_id);
         if let Some(token) = extra.token {
             message = message.bearer_auth(token.expose());
         }
@@ -136,4 +133,10 @@ async fn refusal(response: Response, request: &Request, request_id: &str) -> Att
         };
     }
     AttemptFailure::Foreign { status: answer.status, detail: foreign::describe(&url, &answer) }
+}
+
+/// A value for `X-Request-ID`. It has no hyphens: with them, a node of 0.5.0 takes the caller for an outdated client, and
+/// leaves members out of rollout plans.
+pub(crate) fn new_request_id() -> String {
+    uuid::Uuid::now_v7().simple().to_string()
 }

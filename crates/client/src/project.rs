@@ -36,7 +36,7 @@ impl ProjectClient {
         Call::new(self.transport.clone(), method, operation::path(&path))
     }
 
-    /// Changes up to 2,000 configs (128 before format version 3), all or none, with one revision.
+    /// Changes up to 2,000 configs, all or none, with one revision.
     pub async fn transaction(&self, transaction: &TransactionBody) -> Result<TransactionAnswer, Error> {
         self.call(Method::POST, &["transactions"]).body(transaction).json().await
     }

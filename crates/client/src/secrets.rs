@@ -18,9 +18,9 @@ pub(crate) enum SecretReading {
 }
 
 impl SecretReading {
-    /// The first attempt. It has the parameter only if it must, because older servers refuse it.
+    /// The first attempt.
     pub(crate) fn first(self, call: Call) -> Call {
-        call.query_if(REVEAL, (self == Self::Revealed).then_some(true))
+        call.query_if(REVEAL, (self != Self::OnDemand).then_some(self == Self::Revealed))
     }
 
     /// Makes a call that the server refuses for a sealed document until it names a form. Also returns whether
@@ -31,11 +31,11 @@ impl SecretReading {
         send: impl Fn(Call) -> F,
     ) -> Result<(T, bool), Error> {
         match Box::pin(send(self.first(call.clone()))).await {
-            Err(error) if error.code() == Some(Code::RevealRequired) => {}
-            answer => return Ok((answer?, self == Self::Revealed)),
+            Err(error) if self == Self::OnDemand && error.code() == Some(Code::RevealRequired) => {
+                Ok((Box::pin(send(call.query(REVEAL, true))).await.map_err(explained)?, true))
+            }
+            answer => Ok((answer?, self == Self::Revealed)),
         }
-        let reveals = self != Self::Sealed;
-        Ok((Box::pin(send(call.query(REVEAL, reveals))).await.map_err(explained)?, reveals))
     }
 }
 

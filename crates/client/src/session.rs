@@ -3,7 +3,7 @@
 use crate::answer::ApiResponse;
 use crate::disposition::AttemptFailure;
 use crate::error::Error;
-use crate::nodes::{Extra, Nodes};
+use crate::nodes::{Extra, Nodes, new_request_id};
 use crate::operation;
 use crate::private_file;
 use crate::request::Request;
@@ -15,7 +15,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::time::{Instant, sleep};
-use uuid::Uuid;
 
 /// An access token is replaced when it expires within this time.
 const REFRESH_BEFORE: Duration = Duration::from_secs(30);
@@ -151,7 +150,7 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
     request.set_header("Content-Type", "application/json".to_owned());
     let body = serde_json::to_vec(&RefreshBody { refresh_token: Some(token) });
     request.body = Some(body.map_err(|error| Error::Invalid(error.to_string()))?);
-    let request_id = Uuid::now_v7().to_string();
+    let request_id = new_request_id();
     let deadline = Instant::now() + REFRESH_TIMEOUT;
     let mut earlier = None;
     loop {

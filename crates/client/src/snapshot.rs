@@ -6,6 +6,7 @@ use crate::secrets::mismatch;
 use crate::watch::{
     ConfigDeletion, OfferedCandidates, ReportAllowance, StaleConfigs, Watch, WatchCalls, WatchUpdate,
 };
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, UnreadableConfig, WatchPut};
 use serde::de::DeserializeOwned;
@@ -184,7 +185,11 @@ impl Snapshot {
         let task = tokio::spawn(async move {
             let mut watch = Ok(watch);
             let mut is_new = false;
-            let mut pause = REFUSED_PAUSE_MIN;
+            let backoff = ExponentialBuilder::new()
+                .with_min_delay(REFUSED_PAUSE_MIN)
+                .with_max_delay(REFUSED_PAUSE_MAX)
+                .without_max_times();
+            let mut pauses = backoff.build();
             loop {
                 let error = match watch {
                     Ok(watch) => caught_async(Box::pin(follow(watch, is_new, &sender, &on_change)))
@@ -193,14 +198,16 @@ impl Snapshot {
                     Err(error) => error,
                 };
                 let was_refused = sender.borrow().error.is_some();
-                pause = if was_refused { (pause * 2).min(REFUSED_PAUSE_MAX) } else { REFUSED_PAUSE_MIN };
+                if !was_refused {
+                    pauses = backoff.build();
+                }
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
                     // A watch that is refused would never learn of an abort, so its candidates end.
                     view.error = Some(Arc::new(error));
                     view.candidates = Arc::default();
                 });
-                sleep(calls.pause(pause)).await;
+                sleep(calls.pause(pauses.next().unwrap_or(REFUSED_PAUSE_MAX))).await;
                 watch = caught_async(Box::pin(Watch::start(calls.clone())))
                     .await
                     .unwrap_or_else(|cause| Err(panicked(&calls, &cause)));
@@ -289,7 +296,7 @@ mod tests {
     fn put(key: &str, revision: u64) -> WatchUpdate {
         let text = format!(
             r#"{{"project":"p","environment":"e","key":"{key}","version":1,"revision":{revision},"schema":null,
-            "updated_at":"","updated_by":"","content":{revision}}}"#
+            "message":"","created_at":"","updated_at":"","updated_by":"","content":{revision}}}"#
         );
         WatchUpdate::Put(Box::new(serde_json::from_str(&text).expect("a config")))
     }

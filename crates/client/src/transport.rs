@@ -4,7 +4,7 @@ use crate::answer::ApiResponse;
 use crate::credential::Credential;
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
-use crate::nodes::{Extra, Nodes};
+use crate::nodes::{Extra, Nodes, new_request_id};
 use crate::request::Request;
 use crate::slashes::SlashCheck;
 use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
@@ -12,7 +12,6 @@ use guardian_api::Code;
 use reqwest::{Body, Response};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use uuid::Uuid;
 
 /// Minimum and maximum pause between attempts, before the jitter.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
@@ -116,7 +115,7 @@ impl<'a> RetryState<'a> {
         Self {
             transport,
             request,
-            request_id: Uuid::now_v7().to_string(),
+            request_id: new_request_id(),
             deadline: Instant::now() + request.timeout.unwrap_or(transport.timeout),
             pauses: pauses.with_jitter().without_max_times().build(),
             left: 0,

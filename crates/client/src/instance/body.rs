@@ -1,14 +1,10 @@
 //! Builds the body of a report, within the limits of the server.
 
 use super::condition::InstanceCondition;
-use super::signals::SIGNALS_MAX;
 use super::status::InstanceStatus;
 use super::usage::KeyUsage;
-use guardian_api::{
-    BUILT_IN_SIGNALS, CandidateReportBody, CandidateStateBody, InstanceReportBody, RejectedKeyBody,
-    SignalCountsBody,
-};
-use std::collections::{BTreeMap, BTreeSet};
+use guardian_api::{CandidateReportBody, CandidateStateBody, InstanceReportBody, RejectedKeyBody};
+use std::collections::BTreeSet;
 
 const ITEMS_MAX: usize = 16;
 const UNUSED_MAX: usize = 100;
@@ -17,8 +13,12 @@ const REASON_BYTES_MAX: usize = 500;
 const REASON_START_BYTES: usize = 140;
 const OMISSION: &str = " ... ";
 
-/// The form that every server with a fleet takes.
-pub(super) fn basic(fixed: &InstanceReportBody, status: &InstanceStatus) -> InstanceReportBody {
+/// The report of a status and a condition, without counters.
+pub(super) fn describe(
+    fixed: &InstanceReportBody,
+    status: &InstanceStatus,
+    condition: &InstanceCondition,
+) -> InstanceReportBody {
     let mut body = fixed.clone();
     body.applied_revision = status.revision;
     let rejected = status.rejected.iter().take(ITEMS_MAX);
@@ -29,26 +29,14 @@ pub(super) fn basic(fixed: &InstanceReportBody, status: &InstanceStatus) -> Inst
         change.reason = verdict.as_ref().err().map(|reason| one_line(reason));
         body.changes.push(change);
     }
-    body
-}
 
-/// The form for a server that has sent `Guardian-Report-After-Ms`.
-pub(super) fn extended(
-    mut body: InstanceReportBody,
-    condition: &InstanceCondition,
-    signals: BTreeMap<String, SignalCountsBody>,
-) -> InstanceReportBody {
     condition.describe(&mut body);
     body.changes.truncate(ITEMS_MAX);
     body.pending.truncate(ITEMS_MAX);
-    body.signals = signals;
-    if body.signals.len() > SIGNALS_MAX {
-        body.signals.retain(|name, _| !BUILT_IN_SIGNALS.contains(&name.as_str()));
-    }
     body
 }
 
-/// Adds the lists of version 2. Rejected keys beyond their limit count as held back, so that none looks applied.
+/// Adds the lists of keys. Rejected keys beyond their limit count as held back, so that none looks applied.
 pub(super) fn add_usage(
     body: &mut InstanceReportBody,
     status: &InstanceStatus,
@@ -98,7 +86,7 @@ mod tests {
         let rejected = (0..20).map(|at| (format!("k{at}"), format!("a\n\u{1b}{} why", "é".repeat(400))));
         let changes = [(7, Err(String::new()))].into();
         let status = InstanceStatus { revision: 1, rejected: rejected.collect(), changes };
-        let body = basic(&InstanceReportBody::new("b", 0), &status);
+        let body = describe(&InstanceReportBody::new("b", 0), &status, &InstanceCondition::default());
         assert_eq!(body.rejected.len(), 16);
         assert_eq!(body.rejected[0].reason, format!("a  {} ... {} why", "é".repeat(68), "é".repeat(175)));
         assert_eq!(body.changes[0].reason.as_deref(), Some("no reason was given"));

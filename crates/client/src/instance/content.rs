@@ -1,4 +1,4 @@
-//! What the next report of an instance says, in the form of each release of the server.
+//! What the next report of an instance says.
 
 use super::body;
 use super::condition::InstanceCondition;
@@ -60,14 +60,9 @@ pub(super) struct ReportContent {
     began: Instant,
 }
 
-pub(super) struct ReportForms {
-    /// For every server with a fleet.
-    pub(super) basic: InstanceReportBody,
-    /// For a server that has sent `Guardian-Report-After-Ms`.
-    pub(super) extended: InstanceReportBody,
-    /// For a server that has announced version 2 or 3.
-    pub(super) measured: InstanceReportBody,
-    /// The sum of their counters of work and signals.
+pub(super) struct PreparedReport {
+    pub(super) body: InstanceReportBody,
+    /// The sum of its counters of work and signals.
     pub(super) events: u64,
 }
 
@@ -92,10 +87,10 @@ impl ReportContent {
         }
     }
 
-    pub(super) fn forms(&self, order: &ReportOrder, takes_routes: bool) -> ReportForms {
+    pub(super) fn prepare(&self, order: &ReportOrder) -> PreparedReport {
         let mut status = order.status.clone().unwrap_or_default();
         status.rejected.extend(locked(&self.failed_binds).clone());
-        let basic = body::basic(&self.fixed, &status);
+        let mut report = body::describe(&self.fixed, &status, &order.condition);
 
         let cpu = locked(&self.cpu).as_mut().and_then(CpuClock::read);
         let reading = self.signals.read();
@@ -104,23 +99,18 @@ impl ReportContent {
         counters.cpu_ms = cpu.map(milliseconds);
         counters.work = reading.work;
 
-        let mut extended = body::extended(basic.clone(), &order.condition, reading.signals.clone());
-        let mut measured = extended.clone();
-        measured.signals = reading.signals;
-        measured.routes = self.routes(counters.work.is_some()).filter(|_| takes_routes);
-        measured.measures = Some(counters);
+        report.signals = reading.signals;
+        report.routes = self.routes(counters.work.is_some());
+        report.measures = Some(counters);
         let usage = self.signals.flag_use().amended(&order.usage);
-        body::add_usage(&mut measured, &status, &usage, order.complete_revision);
-        if takes_routes {
-            self.used_keys().describe(&mut measured, order.end.is_some());
-        }
+        body::add_usage(&mut report, &status, &usage, order.complete_revision);
+        self.used_keys().describe(&mut report, order.end.is_some());
 
         if let Some(InstanceEnd::Crash(reason)) = &order.end {
-            extended.stopping = false;
-            measured.stopping = false;
-            measured.crash = Some(body::one_line(reason));
+            report.stopping = false;
+            report.crash = Some(body::one_line(reason));
         }
-        ReportForms { basic, extended, measured, events }
+        PreparedReport { body: report, events }
     }
 
     /// The used keys, with the evaluations so far.

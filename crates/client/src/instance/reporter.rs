@@ -157,7 +157,7 @@ impl InstanceReporter {
         let mut orders = self.wanted.subscribe();
         loop {
             let known = *progress.borrow_and_update();
-            let Some(answered_at) = known.extended_answer_at else { return };
+            let Some(answered_at) = known.answered_at else { return };
             let Some(request) = self.condition(|condition| condition.ask_to_restart(revision)) else {
                 return;
             };
@@ -199,10 +199,10 @@ impl InstanceReporter {
     }
 
     /// Ends the reports, and returns that of a crash, for a caller whose runtime can no longer send it.
-    pub(super) fn crash_report(&self, reason: String, takes_routes: bool) -> InstanceReportBody {
+    pub(super) fn crash_report(&self, reason: String) -> InstanceReportBody {
         self.end(InstanceEnd::Silence);
         let order = ReportOrder { end: Some(InstanceEnd::Crash(reason)), ..self.wanted.borrow().clone() };
-        self.content.forms(&order, takes_routes).measured
+        self.content.prepare(&order).body
     }
 
     /// Reports why a key cannot be bound, and waits at most 1 s, because the process may end with this error.

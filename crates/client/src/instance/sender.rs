@@ -1,7 +1,7 @@
 //! Sends the reports of an instance: after each change, when the server wants the next one, and a goodbye at the end.
 
 use super::condition::RestartRequest;
-use super::content::{InstanceEnd, ReportContent, ReportForms, ReportOrder};
+use super::content::{InstanceEnd, ReportContent, ReportOrder};
 use super::delay::{news_due, random_share};
 use super::lock::locked;
 use super::options::InstanceOptions;
@@ -9,12 +9,13 @@ use crate::answer::ApiResponse;
 use crate::credential::Credential;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
-use crate::nodes::Extra;
+use crate::nodes::{Extra, new_request_id};
 use crate::operation;
 use crate::panics::caught_async;
 use crate::patience::patient;
 use crate::request::Request;
 use crate::watch::Selection;
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use guardian_api::{
     Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER, RESTART_HEADER,
     ROUTES_HEADER, ROUTES_REPORT_VERSION, Secret,
@@ -24,7 +25,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
-use uuid::Uuid;
 
 /// The longest time between two reports. The cluster counts an instance as lost after three times as long.
 const INTERVAL: Duration = Duration::from_secs(15);
@@ -47,8 +47,8 @@ type EnvironmentSource = Box<dyn Fn() -> EnvironmentClient + Send + Sync>;
 pub(super) struct ReportProgress {
     /// The number of the last order that was carried out, with or without success.
     pub(super) done: u64,
-    /// The time of the last answer, if it announced the extended form of reports.
-    pub(super) extended_answer_at: Option<Instant>,
+    /// The time of the last answer, if it accepted the report.
+    pub(super) answered_at: Option<Instant>,
     /// The restart that the cluster has allowed last.
     pub(super) allowed: Option<RestartRequest>,
 }
@@ -94,7 +94,9 @@ impl ReportSender {
     }
 
     async fn run(mut self, mut orders: watch::Receiver<ReportOrder>) {
-        let mut retry = RETRY_MIN;
+        let backoff =
+            ExponentialBuilder::new().with_min_delay(RETRY_MIN).with_max_delay(RETRY_MAX).without_max_times();
+        let mut retries = backoff.build();
         loop {
             let order = orders.borrow_and_update().clone();
             let environment = (self.environment)();
@@ -116,8 +118,10 @@ impl ReportSender {
                     };
                     let wanted = self.content.signals.faults().note_step("reports", wanted).flatten();
                     may_wait = wanted.is_some() && self.refusal.is_none() && sent_binds.is_empty();
-                    pause = wanted.unwrap_or_else(|| jittered(retry));
-                    retry = if wanted.is_some() { RETRY_MIN } else { (retry * 2).min(RETRY_MAX) };
+                    pause = wanted.unwrap_or_else(|| jittered(retries.next().unwrap_or(RETRY_MAX)));
+                    if wanted.is_some() {
+                        retries = backoff.build();
+                    }
                 }
             }
             self.progress.send_modify(|progress| progress.done = order.number);
@@ -126,8 +130,7 @@ impl ReportSender {
             }
 
             let due = self.due(pause, orders.clone());
-            let endpoints = &environment.transport.nodes.endpoints;
-            let may_wait = || may_wait && !(endpoints.takes_routes() && self.content.lists_routes());
+            let may_wait = || may_wait && !self.content.lists_routes();
             tokio::select! {
                 next = news_due(&mut orders, order.number, may_wait) => if next.is_err() { return },
                 () = due => locked(&self.content.failed_binds).retain(|key, _| !sent_binds.contains_key(key)),
@@ -161,24 +164,24 @@ impl ReportSender {
             self.content.used_keys().repeat();
         }
 
-        let forms = Box::new(self.content.forms(order, endpoints.takes_routes()));
-        let (sent, has_more_keys) = match self.put(environment, &forms).await {
+        let report = Box::new(self.content.prepare(order));
+        let (sent, has_more_keys) = match self.put(environment, &report.body).await {
             Err(error) if error.is_temporary() => return None,
             Err(error) => (Err(error), false),
-            Ok((answer, form)) => {
+            Ok(answer) => {
                 self.accepted_at = Some(connection);
-                (Ok(answer), self.content.used_keys().accepted(form))
+                (Ok(answer), self.content.used_keys().accepted(&report.body))
             }
         };
         let asked = sent.as_ref().ok().and_then(|answer| answer.header(ROUTES_HEADER));
         self.content.signals.routes().with(|table, _| table.ask(asked));
 
-        self.reported_events = forms.events;
+        self.reported_events = report.events;
         self.note_refusal(environment, sent.as_ref().err());
         let after = sent.as_ref().ok().and_then(report_after);
         let must_wait = sent.as_ref().is_ok_and(|answer| answer.header(RESTART_HEADER) == Some("wait"));
         self.progress.send_modify(|progress| {
-            progress.extended_answer_at = after.map(|_| Instant::now());
+            progress.answered_at = sent.is_ok().then(Instant::now);
             if !must_wait {
                 progress.allowed = order.condition.restart;
             }
@@ -191,73 +194,38 @@ impl ReportSender {
         })
     }
 
-    /// Sends the form that the node is known to take, and then another one if its answer says otherwise. Returns
-    /// the answer with the form that was taken.
-    async fn put<'a>(
+    async fn put(
         &self,
         environment: &EnvironmentClient,
-        forms: &'a ReportForms,
-    ) -> Result<(ApiResponse, &'a InstanceReportBody), Error> {
-        if !self.is_extended(environment) {
-            let answer = self.put_form(environment, &forms.basic).await?;
-            if report_after(&answer.0).is_none() {
-                return Ok(answer);
-            }
-        }
-        if environment.transport.nodes.endpoints.takes_measures() {
-            match self.put_form(environment, &forms.measured).await {
-                Err(error) if is_not_understood(&error) => {}
-                sent => return sent,
-            }
-        }
-        match self.put_form(environment, &forms.extended).await {
-            Err(error) if is_not_understood(&error) => self.put_form(environment, &forms.basic).await,
-            sent => sent,
-        }
-    }
-
-    async fn put_form<'a>(
-        &self,
-        environment: &EnvironmentClient,
-        body: &'a InstanceReportBody,
-    ) -> Result<(ApiResponse, &'a InstanceReportBody), Error> {
+        body: &InstanceReportBody,
+    ) -> Result<ApiResponse, Error> {
         let mut call = environment.call(Method::PUT, &["instances", self.options.id()]);
         if self.content.used_keys().is_known {
             call = call.header(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION);
         }
         let sent = Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send()).await;
 
-        let endpoints = &environment.transport.nodes.endpoints;
         if sent.as_ref().err().is_none_or(|error| error.problem().is_some()) {
-            endpoints.note_contact();
+            environment.transport.nodes.endpoints.note_contact();
         }
-        sent.inspect(|answer| endpoints.note_report_version(&answer.headers)).map(|answer| (answer, body))
+        sent
     }
 
     /// Reports the work and the used keys since the last report, which may be all that a short-lived process has done.
     async fn send_last_counts(&mut self, environment: &EnvironmentClient, order: &ReportOrder) {
-        let endpoints = &environment.transport.nodes.endpoints;
-        let has_due_keys = endpoints.takes_routes() && self.content.used_keys().is_due();
+        let has_due_keys = self.content.used_keys().is_due();
         if has_due_keys || self.content.signals.read().events() > self.reported_events {
             // The goodbye matters more.
             let _ = timeout(patient(LAST_COUNTS_TIMEOUT), self.send(environment, order)).await;
         }
     }
 
-    fn is_extended(&self, environment: &EnvironmentClient) -> bool {
-        self.progress.borrow().extended_answer_at.is_some() || environment.takes_new_reports()
-    }
-
     /// After a failure, the instance counts as lost later.
     async fn say_goodbye(&mut self, environment: &EnvironmentClient) {
         self.follow_key(environment).await;
         let call = environment.call(Method::DELETE, &["instances", self.options.id()]);
-        let call = call.timeout(patient(CLOSE_TIMEOUT));
-        let boot_id = self.is_extended(environment).then_some(&self.content.fixed.boot_id);
-        let sent = Box::pin(call.another().query_if("boot_id", boot_id).send()).await;
-        if sent.is_err_and(|error| is_not_understood(&error)) {
-            let _ = Box::pin(call.send()).await;
-        }
+        let call = call.query("boot_id", &self.content.fixed.boot_id).timeout(patient(CLOSE_TIMEOUT));
+        let _ = Box::pin(call.send()).await;
     }
 
     /// Notices a new API key in the file of the credential. An empty file is being written.
@@ -276,10 +244,8 @@ impl ReportSender {
         let id = self.options.id();
         let path = ["projects", environment.project(), "environments", environment.name(), "instances", id];
         let mut request = Request::new(Method::DELETE, operation::path(&path));
-        if self.is_extended(environment) {
-            request.query.push(("boot_id".to_owned(), self.content.fixed.boot_id.clone()));
-        }
-        let request_id = Uuid::now_v7().to_string();
+        request.query.push(("boot_id".to_owned(), self.content.fixed.boot_id.clone()));
+        let request_id = new_request_id();
         let limit = patient(CLOSE_TIMEOUT);
         let extra = Extra { request_id: &request_id, token: Some(key), body: None, limit };
         let sent = Box::pin(environment.transport.nodes.attempt(&request, extra, &ApiResponse::read)).await;
@@ -308,16 +274,10 @@ fn report_after(answer: &ApiResponse) -> Option<Duration> {
     answer.header(REPORT_AFTER_HEADER)?.parse().ok().map(Duration::from_millis)
 }
 
-/// Whether the node may be of a release that does not know a member or a parameter.
-fn is_not_understood(error: &Error) -> bool {
-    error.problem().is_some_and(|problem| matches!(problem.status, 400 | 422))
-}
-
 /// Why a report was refused.
 fn cause(error: &Error) -> String {
     let detail = error.problem().map_or_else(|| error.to_string(), |problem| problem.detail.clone());
     match error.code() {
-        Some(Code::RouteNotFound) => "the server is of a release without a fleet".to_owned(),
         Some(Code::Forbidden) if detail.contains("fleet:instance:report") => {
             format!("{detail} (`guardian api-key create NAME --for-instance` grants it)")
         }

@@ -14,7 +14,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// The number of signals that a report may have, beside the built-in ones.
-pub(super) const SIGNALS_MAX: usize = 8;
+const SIGNALS_MAX: usize = 8;
 pub(super) const SLOW_SIGNAL: &str = "http_slow";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their

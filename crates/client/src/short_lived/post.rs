@@ -3,7 +3,7 @@
 use crate::answer::ApiResponse;
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
-use crate::nodes::{Extra, Nodes};
+use crate::nodes::{Extra, Nodes, new_request_id};
 use crate::operation;
 use crate::patience::patient;
 use crate::request::Request;
@@ -12,7 +12,6 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use uuid::Uuid;
 
 /// The timeout of one attempt: longer than a node waits for an issuer.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -29,7 +28,7 @@ pub(super) async fn post<T: DeserializeOwned>(
     let mut request = Request::new(Method::POST, operation::path(&["auth", name]));
     request.set_header("Content-Type", "application/json".to_owned());
     request.body = Some(serde_json::to_vec(body).map_err(|error| Error::Invalid(error.to_string()))?);
-    let request_id = Uuid::now_v7().to_string();
+    let request_id = new_request_id();
     let deadline = Instant::now() + PATIENCE;
     let mut tried = 0;
     let mut is_any_up = false;

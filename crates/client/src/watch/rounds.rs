@@ -4,7 +4,7 @@
 use crate::call::Call;
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::{Error, root};
-use crate::nodes::Extra;
+use crate::nodes::{Extra, new_request_id};
 use crate::patience::patient;
 use crate::transport::Transport;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
@@ -81,7 +81,7 @@ impl NodeRounds {
         self.0.borrow().lost_at.map_or(Duration::ZERO, |at| at.elapsed())
     }
 
-    /// Also fails if every node is too old, or is behind the id with which the call `resumes`.
+    /// Also fails if every node is behind the id with which the call `resumes`.
     pub(super) async fn open(&self, call: Call, resumes: bool) -> Result<Response, Error> {
         call.request.check_head()?;
         let endpoints = call.endpoints();
@@ -113,15 +113,8 @@ impl NodeRounds {
                 self.set_failure(Some(format!("{node}: {}", root(&error))));
                 let is_unanimous = codes.iter().all(|code| *code == codes[at]);
                 match (codes[at], advice) {
-                    (Some(Code::UnknownParameter), _) if is_unanimous => {
-                        return Err(Error::Invalid(format!(
-                            "{node} is too old: this client needs Guardian 0.3 or later"
-                        )));
-                    }
                     (Some(Code::Behind), _) if is_unanimous && resumes => return Err(error),
-                    (code, Some(Disposition::Final)) if code != Some(Code::UnknownParameter) => {
-                        return Err(error);
-                    }
+                    (_, Some(Disposition::Final)) => return Err(error),
                     (_, Some(Disposition::Later)) => {
                         sleep(wait.min(RETRY_AFTER_MAX)).await;
                         break;
@@ -137,7 +130,7 @@ impl NodeRounds {
 /// Asks the node in use, and once more if a refused token can be renewed. The outer error is that of the credential.
 async fn attempt(call: &Call, limit: Duration) -> Result<Result<Response, AttemptFailure>, Error> {
     let Transport { nodes, credential, .. } = &*call.transport;
-    let request_id = Uuid::now_v7().to_string();
+    let request_id = new_request_id();
     let mut may_renew = true;
     loop {
         let token = credential.token(nodes).await?;

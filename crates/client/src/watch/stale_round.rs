@@ -6,7 +6,7 @@ use crate::call::Call;
 use crate::credential::Credential;
 use crate::environment::EnvironmentClient;
 use crate::error::{Error, root};
-use crate::nodes::{Extra, Nodes};
+use crate::nodes::{Extra, Nodes, new_request_id};
 use crate::patience::patient;
 use crate::secrets::{REVEAL, SecretReading};
 use futures_util::StreamExt as _;
@@ -16,7 +16,6 @@ use sse_stream::SseByteStream;
 use std::cmp::Reverse;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
-use uuid::Uuid;
 
 const ROUND_TIMEOUT: Duration = Duration::from_secs(2);
 const AGE_HEADER: &str = "Guardian-Stale-For-Ms";
@@ -117,7 +116,7 @@ async fn open(call: &Call, node: &Nodes) -> Result<Response, String> {
     };
     let token = token.map_err(|error| root(&error))?;
 
-    let request_id = Uuid::now_v7().to_string();
+    let request_id = new_request_id();
     // The round has the time limit.
     let extra = Extra { request_id: &request_id, token: token.as_ref(), body: None, limit: Duration::MAX };
     node.attempt(&call.request, extra, &async |response| Ok(response))

@@ -253,11 +253,12 @@ async fn timed_out(method: Method) -> (Error, usize) {
     panic!("the call was never repeated");
 }
 
-/// The text of a `put` of the config `k`, as an older server sends it.
+/// The text of a `put` of the config `k`.
 fn put(version: u64, revision: u64) -> String {
     format!(
         "event: put\ndata: {{\"project\":\"p\",\"environment\":\"e\",\"key\":\"k\",\"version\":{version},\
-         \"revision\":{revision},\"schema\":null,\"updated_at\":\"\",\"updated_by\":\"\",\"content\":{version}}}\n"
+         \"revision\":{revision},\"schema\":null,\"message\":\"\",\"created_at\":\"\",\
+         \"updated_at\":\"\",\"updated_by\":\"\",\"content\":{version}}}\n"
     )
 }
 

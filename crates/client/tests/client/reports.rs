@@ -2,7 +2,6 @@
 
 use axum::Router;
 use axum::http::{Method, StatusCode, Uri};
-use axum::response::IntoResponse as _;
 use guardian_client::{Client, InstanceOptions, InstanceReporter, InstanceStatus, Selection};
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -13,7 +12,7 @@ use tokio::time::{advance, pause, resume, timeout};
 /// The requests as `METHOD REVISION`, or the notices.
 type RecordedLines = watch::Sender<Vec<String>>;
 
-/// A reporter whose server has no route for the revisions below 3. Also returns the requests and the notices.
+/// A reporter whose server refuses the revisions below 3. Also returns the requests and the notices.
 async fn reporter() -> (InstanceReporter, RecordedLines, RecordedLines) {
     let requests = RecordedLines::default();
     let notices = RecordedLines::default();
@@ -25,8 +24,8 @@ async fn reporter() -> (InstanceReporter, RecordedLines, RecordedLines) {
         if revision.as_u64().is_none_or(|revision| revision >= 3) {
             return (StatusCode::NO_CONTENT, String::new());
         }
-        let problem = json!({"type": "t", "title": "t", "status": 404, "detail": "d", "instance": "i", "code": "route_not_found"});
-        (StatusCode::NOT_FOUND, problem.to_string())
+        let problem = json!({"type": "t", "title": "t", "status": 403, "detail": "d", "instance": "i", "code": "forbidden"});
+        (StatusCode::FORBIDDEN, problem.to_string())
     };
     let options = InstanceOptions::new("web-1")
         .on_notice(move |text| collected.send_modify(|lines| lines.push(text.to_owned())));
@@ -69,42 +68,31 @@ async fn a_report_is_repeated_within_15_seconds_and_the_last_one_precedes_the_go
 }
 
 #[tokio::test]
-async fn a_server_without_a_fleet_is_mentioned_once() {
+async fn a_refusal_is_mentioned_once() {
     let (reporter, requests, notices) = reporter().await;
     for (count, revision) in (1..).zip(1..=3) {
         reporter.report(at(revision));
         has(&requests, count).await;
     }
     let instance = "the instance web-1 of the environment e";
-    let refusal =
-        format!("{instance} cannot report, but goes on reading: the server is of a release without a fleet");
+    let refusal = format!("{instance} cannot report, but goes on reading: d");
     assert_eq!(has(&notices, 2).await, [refusal, format!("{instance} reports again")]);
 }
 
 #[tokio::test]
-async fn new_members_are_sent_only_while_the_server_takes_them() {
+async fn the_first_report_is_complete_and_the_goodbye_names_its_process() {
     let requests = RecordedLines::default();
     let received = requests.clone();
-    // The server is of an older release for the revision 2.
     let answer = async move |uri: Uri, body: String| {
         let body = serde_json::from_str::<Value>(&body).unwrap_or_default();
-        let line = format!("{} {}", body["applied_revision"], body["pending"]);
+        let line = format!("{} {}", body["pending"], body["measures"].is_object());
         received.send_modify(|lines| lines.push(uri.query().map_or(line, |query| query[..7].to_owned())));
-        if body["applied_revision"] != 2 {
-            return (StatusCode::NO_CONTENT, [("guardian-report-after-ms", "15000")]).into_response();
-        }
-        if body["sdk"].is_null() {
-            return StatusCode::NO_CONTENT.into_response();
-        }
-        let problem = json!({"type": "t", "title": "t", "status": 400, "detail": "d", "instance": "i", "code": "invalid_body"});
-        (StatusCode::BAD_REQUEST, problem.to_string()).into_response()
+        StatusCode::NO_CONTENT
     };
     let reporter = reporter_at(Router::new().fallback(answer), &InstanceOptions::new("web-1")).await;
     reporter.condition(|condition| condition.take(&[7].into()));
-    for (revision, count) in [(1, 2), (2, 4), (3, 6)] {
-        reporter.report(at(revision));
-        has(&requests, count).await;
-    }
+    reporter.report(at(1));
+    has(&requests, 1).await;
     reporter.goodbye().await;
-    assert_eq!(has(&requests, 7).await, ["1 null", "1 [7]", "2 [7]", "2 null", "3 null", "3 [7]", "boot_id"]);
+    assert_eq!(has(&requests, 2).await, ["[7] true", "boot_id"]);
 }

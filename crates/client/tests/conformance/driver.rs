@@ -1,5 +1,4 @@
 //! The driver of the conformance suite. `sdks/conformance/README.md` describes its commands.
-//! The drivers in `examples` are those of earlier releases, which stay unchanged like every released example.
 
 mod flags;
 

@@ -114,16 +114,13 @@ impl Drop for CrashGuard {
         let Some(instance) = &self.instance else { return };
         let Some(reason) = self.reason() else { return };
         let reason = instance.ledger.borrow().mask.apply(&reason);
-        let endpoints = &self.environment.transport.nodes.endpoints;
-        let report = instance.reporter.crash_report(reason, endpoints.takes_routes());
+        let report = instance.reporter.crash_report(reason);
 
-        if endpoints.takes_measures() {
-            thread::scope(|scope| {
-                // A second panic must not reach this thread, where it would abort the process.
-                if let Ok(sending) = thread::Builder::new().spawn_scoped(scope, || self.send(&report)) {
-                    drop(sending.join());
-                }
-            });
-        }
+        thread::scope(|scope| {
+            // A second panic must not reach this thread, where it would abort the process.
+            if let Ok(sending) = thread::Builder::new().spawn_scoped(scope, || self.send(&report)) {
+                drop(sending.join());
+            }
+        });
     }
 }

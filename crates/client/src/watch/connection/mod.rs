@@ -1,5 +1,4 @@
-//! The connection of a watch, which is opened again after a failure. Each time it may meet a node with the state stream
-//! or one without it.
+//! The connection of a watch, which is opened again after a failure. It is a state stream, or a stream of changes.
 
 mod state;
 
@@ -7,7 +6,7 @@ use super::candidates::MixedSnapshot;
 use super::delivered::DeliveredConfigs;
 use super::silence::{LastArrival, Silence};
 use super::state_link::StateLink;
-use super::{ConfigOrigin, ReportAllowance, WatchCalls, WatchExtras, WatchUpdate};
+use super::{ConfigOrigin, WatchCalls, WatchExtras, WatchUpdate};
 use crate::answer::Download;
 use crate::call::Call;
 use crate::error::Error;
@@ -22,7 +21,6 @@ use serde::Deserialize;
 use sse_stream::{Sse, SseByteStream};
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -82,21 +80,10 @@ impl WatchConnection {
 
     pub(super) async fn connect(&mut self) -> Result<(), Error> {
         if self.calls.wants_state {
-            match Box::pin(self.connect_state()).await {
-                Err(error) if error.code() == Some(Code::UnknownParameter) => {}
-                connected => return connected,
-            }
-            self.calls.watch.endpoints().takes_new_reports.store(false, Ordering::Relaxed);
-            if !self.extras.unreadable.is_empty() {
-                // A resumed watch would not send the missing documents.
-                self.delivered.forget_revisions();
-            }
+            Box::pin(self.connect_state()).await
+        } else {
+            self.connect_changes().await
         }
-        self.connect_changes().await?;
-        self.state_id = None;
-        self.extras.unreadable = Arc::default();
-        self.extras.report_allowance = ReportAllowance::default();
-        Ok(())
     }
 
     /// Resumes the stream after the last complete revision. Starts a new watch if the cluster does not have that

@@ -6,7 +6,7 @@ use crate::error::Error;
 use crate::secrets::{REVEAL, SecretReading};
 use crate::watch::state_link::{StateLink, StateNews};
 use crate::watch::{ConfigOrigin, NodeRounds};
-use guardian_api::{Code, REPORT_AFTER_HEADER, UnreadableConfig};
+use guardian_api::{Code, UnreadableConfig};
 use reqwest::Response;
 use std::sync::atomic::Ordering;
 
@@ -29,10 +29,6 @@ impl WatchConnection {
         let is_restored = matches!(&answer, Err(error) if error.code() == Some(Code::Behind));
         let response = if is_restored { open(rounds.as_ref(), call, false).await } else { answer }?;
         let endpoints = self.calls.watch.endpoints();
-        endpoints
-            .takes_new_reports
-            .store(response.headers().contains_key(REPORT_AFTER_HEADER), Ordering::Relaxed);
-        endpoints.note_report_version(response.headers());
         endpoints.streams.fetch_add(1, Ordering::Relaxed);
         if self.delivered.synced().is_some() {
             endpoints.reconnected.notify_waiters();
