@@ -3,7 +3,7 @@
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
 use clap::Args;
-use guardian_client::api::{Code, KeyUseItem, LastUseBody};
+use guardian_client::api::{KeyUseItem, LastUseBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
@@ -51,7 +51,6 @@ impl UnusedArgs {
                 Ok(Some(ListedUses { by_key, is_filter }))
             }
             Err(error) if is_filter => Err(error.into()),
-            Err(error) if error.code() == Some(Code::RouteNotFound) => Ok(None),
             Err(error) => {
                 note(&format!("note: the last uses cannot be read: {error}"));
                 Ok(None)

@@ -16,6 +16,7 @@ use guardian_client::{Error, Method, ProjectClient};
 use guardian_toolkit::advice::{self, is_outage};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::pauses::doubling;
 use operating_system::signals::SignalDeferral;
 use std::time::Duration;
 use time::OffsetDateTime;
@@ -224,7 +225,7 @@ impl<'a> RequestWait<'a> {
             Ok(reached) if reached.is_empty() => printed,
             Ok(reached) => printed.and_then(|()| out.remark(&reached.text())),
             // The rights to propose and to apply a request are enough to wait for it.
-            Err(failure) if matches!(failure.code, Some(Code::Forbidden | Code::RouteNotFound)) => {
+            Err(failure) if failure.code == Some(Code::Forbidden) => {
                 note(&format!("warning: {}", failure.message()));
                 printed
             }
@@ -245,7 +246,7 @@ impl<'a> RequestWait<'a> {
         let id = self.request.id;
         let started = Instant::now();
         let mut status = LiveStatus::new(!self.invocation.target.is_verbose());
-        let mut pause = PAUSE_MIN;
+        let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
         let mut is_away = false;
         let mut stage_started = started;
         while !self.has_ended() {
@@ -277,9 +278,10 @@ impl<'a> RequestWait<'a> {
             }
             is_away = outage.is_some();
 
+            let longest = if is_in_progress(&self.request) { PAUSE_ROLLING } else { PAUSE_MAX };
+            let pause = pauses.next().unwrap_or(longest).min(longest);
             let slept = interruptible(&deferral, tokio::time::sleep(pause)).await;
             slept.map_err(|interrupted| interrupted.advise(self.resume_advice()))?;
-            pause = (pause * 2).min(if is_in_progress(&self.request) { PAUSE_ROLLING } else { PAUSE_MAX });
         }
         Ok(())
     }

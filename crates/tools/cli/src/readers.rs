@@ -10,6 +10,7 @@ use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::context::Target;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::pauses::doubling;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -223,11 +224,7 @@ impl ReachedReaders {
 }
 
 fn unknown(failure: Failure) -> Failure {
-    let failure = failure.during("the change was made, but its readers are not known");
-    match failure.code {
-        Some(Code::RouteNotFound) => failure.advise("the server has an older release; omit --wait"),
-        _ => failure,
-    }
+    failure.during("the change was made, but its readers are not known")
 }
 
 /// What the readers have answered. The lists have a line for each instance.
@@ -259,7 +256,7 @@ struct ReaderWait<'a> {
 impl ReaderWait<'_> {
     async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<ReachedReaders> {
         let started = Instant::now();
-        let mut pause = PAUSE_MIN;
+        let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
         loop {
             let is_last = started.elapsed() >= timeout;
             match self.read(&mut status).await {
@@ -279,9 +276,8 @@ impl ReaderWait<'_> {
             }
 
             let next_list = (started.elapsed() + WHOLE_LIST_INTERVAL).min(timeout);
-            loop {
+            for pause in pauses.by_ref() {
                 tokio::time::sleep(pause.min(timeout.saturating_sub(started.elapsed()))).await;
-                pause = (pause * 2).min(PAUSE_MAX);
                 let may_sample = self.live.len() > FEW_READERS_MAX && started.elapsed() < next_list;
                 if !may_sample || !self.has_pending_sample().await {
                     break;

@@ -108,12 +108,7 @@ async fn set(invocation: &Invocation, environment: &EnvironmentClient, args: &Se
         let call = args.call(environment, condition.as_ref()).await?;
         invocation.change_config(&args.key, call, &args.change, confirmation).await
     };
-    Box::pin(until_unopposed(attempt)).await.map_err(|failure| match failure.code {
-        Some(Code::UnknownSchema) => failure.advise(
-            "segments need format version 5: upgrade all members, then run `guardian cluster activate`",
-        ),
-        _ => failure,
-    })
+    Box::pin(until_unopposed(attempt)).await
 }
 
 impl SegmentSetArgs {

@@ -109,8 +109,7 @@ fn has_bare_lines(text: &str) -> bool {
     lines.next().is_some_and(|first| !first.starts_with(['|', '>', '"', '\''])) && lines.next().is_some()
 }
 
-/// The string of a file that is nothing but one JSON string, or one block of YAML. Scripts write these, because earlier
-/// releases opened a text as YAML.
+/// The string of a file that is nothing but one JSON string, or one block of YAML. A script may write these.
 fn quoted(text: &str) -> Option<Document> {
     if let Ok(string) = serde_json::from_str::<String>(text) {
         return Document::from_value(&string).ok();

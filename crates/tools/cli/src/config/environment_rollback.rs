@@ -11,7 +11,6 @@ use crate::readers::ChangedConfigs;
 use clap::Args;
 use guardian_client::api::{Code, EffectBody, EnvironmentRollbackBody, TransactionAnswer};
 use guardian_client::{Call, EnvironmentClient, Method};
-use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The advice after a plan has become outdated.
@@ -120,22 +119,7 @@ impl EnvironmentRollbackRun<'_> {
     /// Makes the planned changes, unless one of the configs has changed since.
     async fn commit_exactly(&self, to_revision: u64, plan: &BatchPlan) -> Result<Option<TransactionAnswer>> {
         let call = self.call(to_revision, Some(plan.answer.body.revision));
-        match self.commit(&call, Some(plan.transactions)).await {
-            Err(failure)
-                if failure.code == Some(Code::UnknownField) && self.options.if_revision.is_none() =>
-            {
-                note(
-                    "warning: the server has an older release, so a change made in this very moment may be undone",
-                );
-                if self.plan(to_revision).await?.answer.dry_run != plan.answer.dry_run {
-                    let name = self.environment.name();
-                    let changed = Failure::new(exit::CONFLICT, format!("{name} has changed since the plan"));
-                    return Err(changed.advise(NEW_PLAN));
-                }
-                self.commit(&self.call(to_revision, None), None).await
-            }
-            done => done.map_err(|failure| self.outdated(failure)),
-        }
+        self.commit(&call, Some(plan.transactions)).await.map_err(|failure| self.outdated(failure))
     }
 
     async fn commit(&self, call: &Call, planned: Option<usize>) -> Result<Option<TransactionAnswer>> {

@@ -61,7 +61,8 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         }
         return Ok(());
     }
-    let content = suggest(&environment, &key, sealed_content(call).await.map_err(Failure::from)).await?;
+    let content = if reveal { call.json().await } else { sealed_content(call).await };
+    let content = suggest(&environment, &key, content.map_err(Failure::from)).await?;
     let selected = pointer.as_deref().unwrap_or_default();
     // A script that asks for one value would use the ciphertext as its password.
     if (pointer.is_some() || string || out.format() == Some(Format::Raw))

@@ -60,16 +60,8 @@ impl<'a> ConfigUpdate<'a> {
         let mut reading = environment.call(Method::GET, &["configs", key]);
         let mut scheduled = None;
         if let Some(time) = &review.at {
-            let call =
-                reading.clone().query("scheduled_at", time.timestamp()).query_if("replaces", review.replaces);
-            match call.clone().send().await {
-                // An older server has no steps.
-                Err(error) if error.code() == Some(Code::UnknownParameter) => {}
-                answer => {
-                    scheduled = Some(answer?);
-                    reading = call;
-                }
-            }
+            reading = reading.query("scheduled_at", time.timestamp()).query_if("replaces", review.replaces);
+            scheduled = Some(reading.clone().send().await?);
         }
         let config: ConfigBody = match &scheduled {
             Some(answer) => answer.json()?,

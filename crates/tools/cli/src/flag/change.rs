@@ -155,9 +155,6 @@ impl FlagChange<'_> {
         let call = call.body(&ConfigPut { schema, ..put_body(&tree(&definition)?)? });
         let created = self.send(call.precondition(CallPrecondition::Absent), false).await;
         created.map_err(|failure| match failure.code {
-            Some(Code::UnknownSchema) => failure.advise(
-                "flags need format version 3: upgrade all members, then run `guardian cluster activate`",
-            ),
             Some(Code::LayerModeRequired) => {
                 let key = &self.args.key;
                 let environment = self.environment.name();

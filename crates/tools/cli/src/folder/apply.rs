@@ -105,7 +105,7 @@ impl Plan {
             schema.apply(&mut submission).await?;
         }
         let batches = self.batches();
-        // An older server could not check the documents before it had their environments and schemas.
+        // The check of a large plan may have left out the documents.
         if !self.changes_only_configs() && batches.len() > 1 {
             self.check_configs(submission.project).await?;
         }

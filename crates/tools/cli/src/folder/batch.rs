@@ -9,40 +9,22 @@ use guardian_toolkit::warnings;
 
 /// Maximum size of the documents in a transaction.
 const DOCUMENT_BYTES_MAX: usize = 8 * 1024 * 1024;
-
-/// What one transaction may have.
-#[derive(Clone, Copy, Debug)]
-pub struct BatchLimits {
-    operations: usize,
-    body_bytes: usize,
-}
-
-impl BatchLimits {
-    /// What every release accepts, in every format version. The body may have 8 MiB, including the message.
-    pub const SMALL: Self = Self { operations: 128, body_bytes: 8 * 1024 * 1024 - 4096 };
-
-    /// The limits of a server that allows this many operations.
-    pub fn of(operations: u64) -> Self {
-        let operations = usize::try_from(operations).unwrap_or(usize::MAX);
-        // Older members may serve requests until large transactions are active.
-        if operations <= Self::SMALL.operations {
-            return Self::SMALL;
-        }
-        Self { operations, body_bytes: 10 * 1024 * 1024 - 4096 }
-    }
-}
+/// Maximum number of operations in a transaction.
+const OPERATIONS_MAX: usize = 2000;
+/// Maximum size of the operations. The body may have 10 MiB, including the message.
+const BODY_BYTES_MAX: usize = 10 * 1024 * 1024 - 4096;
 
 /// Splits the changes into transactions that the server accepts.
-pub fn batches(configs: &[PlannedChange], limits: BatchLimits) -> Vec<&[PlannedChange]> {
+pub fn batches(configs: &[PlannedChange]) -> Vec<&[PlannedChange]> {
     let mut batches = Vec::new();
     let mut rest = configs;
     while !rest.is_empty() {
         let mut documents = 0;
         let mut body = 0;
-        let fitting = rest.iter().take(limits.operations).take_while(|config| {
+        let fitting = rest.iter().take(OPERATIONS_MAX).take_while(|config| {
             documents += config.document_bytes();
             body += config.bytes();
-            documents <= DOCUMENT_BYTES_MAX && body <= limits.body_bytes
+            documents <= DOCUMENT_BYTES_MAX && body <= BODY_BYTES_MAX
         });
         // An oversized document is sent anyway, so that the server refuses it and gives the reason.
         let (batch, after) = rest.split_at(whole_keys(rest, fitting.count().max(1)));
@@ -76,10 +58,8 @@ pub async fn try_batch(project: &ProjectClient, batch: &[PlannedChange]) -> Resu
 pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
     let response = warnings::silently(Box::pin(send_or_propose(call))).await?;
     if let Some(impact) = response.impact()? {
-        // An older server sends no codes.
-        let mut codes = impact.warning_details.iter().map(|warning| warning.code.as_str());
-        for message in &impact.warnings {
-            warnings::print(codes.next().unwrap_or_default(), message);
+        for warning in &impact.warning_details {
+            warnings::print(&warning.code, &warning.message);
         }
     }
     Ok(response)
@@ -91,7 +71,7 @@ async fn send_or_propose(call: Call) -> std::result::Result<ApiResponse, Error> 
     match call.send().await {
         Err(refusal) if refusal.code() == Some(Code::Forbidden) => {
             proposal.send().await.map_err(|error| match error.code() {
-                Some(Code::Forbidden | Code::UnknownParameter | Code::UpgradeIncomplete) => refusal,
+                Some(Code::Forbidden) => refusal,
                 _ => error,
             })
         }

@@ -1,6 +1,6 @@
 //! Checks a plan on the server, without changing anything.
 
-use super::batch::{self, BatchLimits, batches, check_call, try_batch};
+use super::batch::{self, batches, check_call, try_batch};
 use super::change::PlannedChange;
 use super::environments::EnvironmentDifference;
 use super::impact;
@@ -41,21 +41,9 @@ enum CheckVerdict {
 }
 
 impl Plan {
-    /// Asks the server how large a transaction may be, if that matters.
-    pub async fn fit(&mut self, project: &ProjectClient) -> Result {
-        if self.batches().len() > 1 {
-            match send(project, Vec::new()).await {
-                Ok(checked) => self.limits = BatchLimits::of(checked.transaction_operations_max),
-                Err(error) if error.code() == Some(Code::RouteNotFound) => {}
-                Err(error) => return Err(error.into()),
-            }
-        }
-        Ok(())
-    }
-
     /// The changes to configs, as transactions.
     pub(super) fn batches(&self) -> Vec<ConfigBatch<'_>> {
-        batches(&self.configs, self.limits)
+        batches(&self.configs)
     }
 
     /// Checks every change, and prints the warnings about schemas and the demands of policies.
@@ -145,9 +133,6 @@ impl Plan {
                 }
                 Err(error) => {
                     return match error.code() {
-                        Some(Code::RouteNotFound) => {
-                            Ok(CheckVerdict::Unchecked("the server has an older release"))
-                        }
                         Some(Code::BodyTooLarge) => Ok(too_large),
                         _ => Err(refusal(error, &sources)),
                     };

@@ -1,6 +1,5 @@
 //! The changes that `guardian apply` would make, and their text.
 
-use super::batch::{BatchLimits, batches};
 use super::change::{Action, PlannedChange};
 use super::environments::EnvironmentDifference;
 use super::layout::FolderLayout;
@@ -20,6 +19,9 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+/// A plan with more configs says how many transactions it takes, even if that is one.
+const FEW_CONFIGS_MAX: usize = 128;
+
 /// The differences between the folder and the server.
 #[derive(Debug)]
 pub struct Plan {
@@ -31,8 +33,6 @@ pub struct Plan {
     pub configs: Vec<PlannedChange>,
     /// The number of configs that only the server has. Without `--prune` they stay.
     pub extra: usize,
-    /// What one transaction may have; see [`Self::fit`].
-    pub limits: BatchLimits,
     /// By key, over all environments that were read.
     pub(super) traces: BTreeMap<String, KeyTrace>,
     /// The dry runs of [`Self::find_secrets`], if they have checked the whole plan.
@@ -49,7 +49,6 @@ impl Plan {
             schemas,
             configs: Vec::new(),
             extra: 0,
-            limits: BatchLimits::SMALL,
             traces: BTreeMap::new(),
             dry_runs: None,
             unpermitted: None,
@@ -91,7 +90,6 @@ impl Plan {
             // invalidate the document in an environment that inherits from that base.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
-        plan.fit(project).await?;
         Ok(plan)
     }
 
@@ -153,10 +151,10 @@ impl Plan {
         self.environments.is_empty() && self.schemas.is_empty()
     }
 
-    /// How many transactions the configs take; `None` for the few that fit into one on every server.
+    /// How many transactions the configs take; `None` if they are few, and fit into one.
     pub(super) fn transactions(&self) -> Option<String> {
-        let is_small = batches(&self.configs, BatchLimits::SMALL).len() <= 1;
-        (!is_small).then(|| crate::batches::count_text(self.batches().len()))
+        let count = self.batches().len();
+        (count > 1 || self.configs.len() > FEW_CONFIGS_MAX).then(|| crate::batches::count_text(count))
     }
 
     /// Prints the differences, with diffs for users.

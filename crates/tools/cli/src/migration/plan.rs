@@ -57,7 +57,6 @@ impl Layers {
         }
         // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.
         plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
-        plan.fit(project).await?;
         Ok(plan)
     }
 }

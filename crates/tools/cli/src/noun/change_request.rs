@@ -209,12 +209,7 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Inbox => {
             let call = invocation.call(Method::GET, &["changes"])?;
             let mut requests = call.clone().pages().all().await?;
-            match call.query("select", "to_confirm").pages().all().await {
-                // An older server has no assistants.
-                Err(error)
-                    if matches!(error.code(), Some(Code::UnknownParameter | Code::InvalidParameter)) => {}
-                proposals => requests.extend(proposals?),
-            }
+            requests.extend(call.query("select", "to_confirm").pages().all().await?);
             out.list(&requests, &table("change requests wait for your approval", true))
         }
         ChangeRequestVerb::Show(IdArg { id }) => {

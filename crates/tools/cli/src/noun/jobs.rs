@@ -26,10 +26,7 @@ pub async fn list(invocation: &Invocation, all: bool) -> Result {
         });
     invocation.out.list(&jobs.items, &table)?;
     if !jobs.unreported.is_empty() {
-        note(&format!(
-            "warning: no jobs are known of {}: no response, or an older release",
-            jobs.unreported.join(", ")
-        ));
+        note(&format!("warning: no jobs are known of {}: no response", jobs.unreported.join(", ")));
     }
     Ok(())
 }

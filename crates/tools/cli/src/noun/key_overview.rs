@@ -45,7 +45,7 @@ pub async fn run(invocation: &Invocation, args: KeyOverviewArgs) -> Result {
     out.value(&body, &names.join("\n"), || page(&body, out.width()))?;
     if !body.unreported.is_empty() {
         let members = body.unreported.join(", ");
-        note(&format!("warning: the keys of {members} are not known: no response, or an older release"));
+        note(&format!("warning: the keys of {members} are not known: no response"));
     }
     for omission in &body.omissions {
         note(&format!("warning: {omission}"));

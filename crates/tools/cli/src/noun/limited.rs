@@ -18,7 +18,7 @@ pub async fn list(invocation: &Invocation) -> Result {
     invocation.out.list(&limited.items, &table)?;
     if limited.unreported_members > 0 {
         note(&format!(
-            "warning: the counts of {} of the members are missing: no response, or an older release",
+            "warning: the counts of {} of the members are missing: no response",
             limited.unreported_members
         ));
     }

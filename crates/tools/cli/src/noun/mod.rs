@@ -80,7 +80,7 @@ fn creating(call: Call, create_only: bool) -> Call {
 }
 
 /// Asks the server to keep the stored value of each field that is marked `true`, so that a concurrent change to it is not
-/// lost. An earlier release ignores this, so the body must have the values that were read.
+/// lost.
 fn keeping<'a>(call: Call, fields: impl IntoIterator<Item = (&'a str, bool)>) -> Call {
     let names: Vec<_> = fields.into_iter().filter_map(|(name, is_kept)| is_kept.then_some(name)).collect();
     if names.is_empty() { call } else { call.header("Guardian-Keep", names.join(",")) }

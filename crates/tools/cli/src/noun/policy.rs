@@ -179,13 +179,9 @@ impl ProtectedArg {
                 version = policy.version;
                 body.freezes = policy.freezes;
                 body.min_plan = policy.min_plan;
-                // An older server refuses this field, even if it is false.
-                body.automatic = policy.automatic.then_some(true);
-                // An older server refuses `exceptions`. Without them, a newer one keeps the members that are left out.
-                let is_newer =
-                    !policy.exceptions.is_empty() || body.min_plan.as_ref().is_some_and(has_format_4);
-                body.exceptions = is_newer.then_some(policy.exceptions);
-                body.weekly_freezes = Some(policy.weekly_freezes).filter(|all| !all.is_empty());
+                body.automatic = Some(policy.automatic);
+                body.exceptions = Some(policy.exceptions);
+                body.weekly_freezes = Some(policy.weekly_freezes);
             }
             Err(error) if error.code() == Some(Code::PolicyNotFound) && approvals.is_some() => {}
             Err(error) => return Err(error.into()),
@@ -269,16 +265,6 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
     }
 }
 
-/// Whether a plan has a member that came with exceptions.
-fn has_format_4(plan: &RolloutPlanBody) -> bool {
-    plan.guard_seconds.is_some()
-        || plan.max_unavailable_percent.is_some()
-        || plan.untested.is_some()
-        || plan.signals.is_some()
-        || plan.min_events.is_some()
-        || plan.stages.iter().any(|stage| !stage.environments.is_empty())
-}
-
 fn print_warnings(policy: &PolicyBody) {
     for warning in &policy.warnings {
         // The response to the change may repeat it.
@@ -305,7 +291,7 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
         if args.automatic {
             policy.automatic = Some(true);
         } else if args.no_automatic {
-            policy.automatic = policy.automatic.map(|_| false);
+            policy.automatic = Some(false);
         }
         args.plan.edit(&mut policy.min_plan)
     };
@@ -372,7 +358,7 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
                 "warning: the freeze is in force, so it also holds the request to lift it; to lift it now, use --emergency REASON",
             );
         }
-        if policy.weekly_freezes.is_some() {
+        if policy.weekly_freezes.as_ref().is_some_and(|all| !all.is_empty()) {
             note("note: this ignores weekly freezes; see `guardian policy weekly-freeze remove --help`");
         }
         if !lifted.is_empty() {

@@ -50,7 +50,6 @@ pub async fn run(invocation: &Invocation, args: CreateArgs) -> Result {
     let project = client.project(&args.name);
     let read = || client.call(Method::GET, &["projects", &args.name]);
 
-    protection::require_support(&project.environment(PROD)).await?;
     let InitPlan { steps, findings } = match read().send().await {
         Ok(_) => complete_existing(&client, &project).await?,
         Err(error) if error.code() == Some(Code::ProjectNotFound) => {

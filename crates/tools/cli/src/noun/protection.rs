@@ -7,9 +7,7 @@ use crate::invocation::{Confirmation, Invocation};
 use clap::Args;
 use guardian_client::api::{Code, PolicyBody, PolicyPut, RolloutPlanBody, StageBody, UntestedBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
-use guardian_toolkit::exit;
-use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::warnings;
+use guardian_toolkit::failure::Result;
 
 const FIRST_STAGE_PERCENT: u8 = 5;
 const BAKE_SECONDS: u32 = 60;
@@ -34,7 +32,6 @@ pub async fn protect(invocation: &Invocation, ProtectArgs { name, change }: Prot
         Err(error) => return Err(error.into()),
     }
 
-    require_support(&environment).await?;
     let done = |_: &PolicyBody| Confirmation::new(&name, confirmation(&name));
     invocation.change(creation(&environment), &change.into(), done).await.map_err(|failure| {
         match failure.code {
@@ -83,23 +80,4 @@ pub(super) fn confirmation(name: &str) -> String {
     format!(
         "Protected {name}: a change goes to {FIRST_STAGE_PERCENT}% of the instances first, and is undone if they fail."
     )
-}
-
-/// Fails if the cluster cannot store an automatic policy yet. The environment need not exist, because a node checks
-/// the body and the format version first. Any other refusal is left to the change itself.
-pub(super) async fn require_support(environment: &EnvironmentClient) -> Result {
-    let tried = warnings::silently(creation(environment).query("dry_run", true).send()).await;
-    let Err(error) = tried else { return Ok(()) };
-
-    let failure = Failure::from(error);
-    if failure.problem.is_none() {
-        return Err(failure);
-    }
-    let is_older_release = failure.status == exit::USAGE && failure.message().contains("automatic");
-    if !is_older_release && failure.code != Some(Code::UpgradeIncomplete) {
-        return Ok(());
-    }
-    let text = "the cluster cannot store an automatic policy until format version 6 is active, so nothing was changed";
-    Err(Failure::new(exit::CONFLICT, text)
-        .advise("upgrade all members to this release, and then run `guardian cluster activate`"))
 }

@@ -124,7 +124,7 @@ fn status(body: &SecretKeyBody, width: Option<usize>) -> String {
         .column("ROOT KEYS", |member| member.root_keys.join(", "));
     let mut lines = vec![members.render(&body.members, width).trim_end().to_owned()];
     lines.extend(body.members.iter().flat_map(|member| faults(body, member)));
-    lines.extend(body.unreported.iter().map(|name| format!("{name}: no response, or an older release")));
+    lines.extend(body.unreported.iter().map(|name| format!("{name}: no response")));
     lines.extend(remarks(&body.members).map(str::to_owned));
     if body.seeds.is_empty() {
         lines.push("\nNo project has secrets.".to_owned());

@@ -137,8 +137,7 @@ async fn locked(invocation: &Invocation) -> Result<Vec<UserBody>> {
     Ok(whole(invocation.call(Method::GET, &["locked-users"])?).pages().all().await?)
 }
 
-/// Names the locked users, or the one with the id `only`: their status does not show a lock. A server of an earlier
-/// release has no locks, and no list of them.
+/// Names the locked users, or the one with the id `only`: their status does not show a lock.
 async fn note_locks(invocation: &Invocation, only: Option<&str>) {
     for user in locked(invocation).await.unwrap_or_default() {
         if only.is_none_or(|id| id == user.id) {
@@ -234,7 +233,7 @@ async fn reset_password(invocation: &Invocation, user: &str) -> Result {
         "Give this token to {user}, for `guardian account reset-password`:\n{}",
         reset.token.expose()
     );
-    // Released scripts read the whole response from `-o raw`.
+    // Scripts read the whole response from `-o raw`.
     ShownOnce { name: user, raw: &json_text(&reset)?, text: &text }.print(&invocation.out, &reset)
 }
 
@@ -289,7 +288,7 @@ pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
         return Err(refusal);
     }
 
-    // The list has similar addresses, and it is all that a server of an earlier release offers.
+    // The list has similar addresses. It also finds the user if the project of the context does not exist.
     let users = match whole(invocation.call(Method::GET, &["users"])?).pages::<UserBody>().all().await {
         Err(error) if error.code() == Some(Code::Forbidden) && refusal.code == Some(Code::UserNotFound) => {
             let missing = Failure::new(exit::NOT_FOUND, format!("there is no user {name} that you may see"));

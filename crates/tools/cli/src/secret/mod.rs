@@ -16,7 +16,7 @@ pub use report::SuspectReport;
 
 use crate::invocation::Invocation;
 use crate::output::inert;
-use guardian_client::api::{Code, ConfigBody, Document};
+use guardian_client::api::{ConfigBody, Document};
 use guardian_client::{Call, Error};
 
 /// Whether `pointer` is `outer`, or points into its value.
@@ -34,16 +34,11 @@ pub fn places<'a>(pointers: impl IntoIterator<Item = &'a String>) -> String {
     pointers.into_iter().map(|pointer| place(pointer)).collect::<Vec<_>>().join(", ")
 }
 
-/// Reads `/content` with its secrets as ciphertext. The first request has no `reveal`, which older servers refuse.
+/// Reads `/content` with its secrets as ciphertext.
 pub async fn sealed_content(call: Call) -> Result<Document, Error> {
-    match call.clone().json().await {
-        Err(error) if error.code() == Some(Code::RevealRequired) => {
-            let document: Document = call.query("reveal", false).json().await?;
-            let secrets = mask::sealed_pointers(&document);
-            Ok(document.with_secrets(secrets))
-        }
-        read => read,
-    }
+    let document: Document = call.query("reveal", false).json().await?;
+    let secrets = mask::sealed_pointers(&document);
+    Ok(document.with_secrets(secrets))
 }
 
 /// Prints the warnings about the secrets of a config that was just written. Without secrets, it makes no request.

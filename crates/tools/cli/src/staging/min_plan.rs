@@ -49,7 +49,7 @@ pub struct MinPlanArgs {
 impl MinPlanArgs {
     /// Changes only the parts of the plan that the options name.
     pub fn edit(&self, plan: &mut Option<RolloutPlanBody>) -> Result {
-        // The server keeps a list of either kind that is left out, and an older server refuses an empty one.
+        // The server keeps a list of either kind that is left out, so only an empty one removes it.
         let no_measures = plan.as_ref().is_some_and(|plan| plan.ignore.is_some()).then(Vec::new);
         let no_routes = plan.as_ref().is_some_and(|plan| plan.ignore_routes.is_some()).then(Vec::new);
         let mut base = self.min_plan.clone().or(plan.take()).filter(|_| !self.no_min_plan);

@@ -103,7 +103,7 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
     }
 }
 
-/// Prints the warning of a rule, which an older node would not send. Returns whether there is one.
+/// Prints the warning of a rule, which need not exist yet. Returns whether there is one.
 fn warn(name: &str, issuer: &str, claims: &BTreeMap<String, String>) -> bool {
     let Some(warning) = trust_warning(issuer, claims) else { return false };
     note(&format!("warning: trust rule {}: {warning}", inert(name)));
