@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -43,7 +43,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -63,7 +63,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
 ---
@@ -75,7 +75,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: guardian/templates/settings.yaml
@@ -86,7 +86,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 data:
   guardian.toml: |
@@ -133,7 +133,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 rules:
   - apiGroups: [""]
@@ -156,7 +156,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -175,7 +175,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   type: ClusterIP
@@ -197,7 +197,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: peers
 spec:
@@ -224,7 +224,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   serviceName: guardian-peers
@@ -285,7 +285,7 @@ spec:
               app.kubernetes.io/component: server
       containers:
         - name: guardian
-          image: guardian:0.5.0
+          image: guardian:0.6.0
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/guardian/settings/guardian.toml]
           ports:
@@ -393,7 +393,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   backoffLimit: 10
@@ -416,7 +416,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: pki
-          image: guardian:0.5.0
+          image: guardian:0.6.0
           imagePullPolicy: IfNotPresent
           args:
             - pki
@@ -446,7 +446,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   schedule: "17 3 * * *"
@@ -475,7 +475,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: pki
-              image: guardian:0.5.0
+              image: guardian:0.6.0
               imagePullPolicy: IfNotPresent
               args:
                 - pki

@@ -19,7 +19,7 @@ import (
 	"time"
 )
 
-const sdkName = "go/0.5.0"
+const sdkName = "go/0.6.0"
 
 // closeTimeout leaves a margin to the two seconds that Close promises.
 var closeTimeout = patient(1800 * time.Millisecond)

@@ -18,7 +18,7 @@ export interface Snippet {
   parts: Record<string, string>;
 }
 
-const SDK_VERSION = '0.5.0';
+const SDK_VERSION = '0.6.0';
 const UNPUBLISHED =
   'The SDK is in no registry, so never install it by name. Set GUARDIAN to the path of a clone of Guardian.';
 const MAVEN = 'mvn -f "$GUARDIAN/sdks/java" install -DskipTests';

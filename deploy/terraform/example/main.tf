@@ -6,7 +6,7 @@ terraform {
   required_providers {
     guardian = {
       source  = "guardian.example/guardian/guardian"
-      version = "~> 0.5.0"
+      version = "~> 0.6.0"
     }
   }
 }

@@ -6,7 +6,7 @@ require (
 	github.com/diegoholiveira/jsonlogic/v3 v3.10.2
 	github.com/open-feature/flagd/core v0.19.3
 	github.com/open-feature/go-sdk v1.20.0
-	guardian.example/guardian v0.5.0
+	guardian.example/guardian v0.6.0
 )
 
 require (

@@ -4,7 +4,7 @@ go 1.25.0
 
 require (
 	google.golang.org/grpc v1.84.0
-	guardian.example/guardian v0.5.0
+	guardian.example/guardian v0.6.0
 )
 
 require (

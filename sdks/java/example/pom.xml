@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-example</artifactId>
   <description>A web service with a live config.</description>
@@ -11,7 +11,7 @@
     <dependency>
       <groupId>guardian.config</groupId>
       <artifactId>guardian-sdk</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.tomcat.embed</groupId>

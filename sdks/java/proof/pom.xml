@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-proof</artifactId>
   <description>Tests the installed packages in a Spring Boot application, against a running server.</description>
@@ -23,7 +23,7 @@
     <dependency>
       <groupId>guardian.config</groupId>
       <artifactId>${starter}</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-sdk</artifactId>
   <description>Typed configs that are always current and take part in rollouts.</description>

@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-spring-boot-starter</artifactId>
   <description>Imports configs into Spring Boot 3, and keeps bound properties current.</description>
@@ -11,7 +11,7 @@
     <dependency>
       <groupId>guardian.config</groupId>
       <artifactId>guardian-sdk</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-spring-boot4-starter</artifactId>
   <description>Imports configs into Spring Boot 4, and keeps bound properties current.</description>
@@ -15,7 +15,7 @@
     <dependency>
       <groupId>guardian.config</groupId>
       <artifactId>guardian-sdk</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>guardian-tools</artifactId>
   <description>The libraries with which scripts/sdk/java builds the driver, the benchmark and the example.</description>

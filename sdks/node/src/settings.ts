@@ -4,7 +4,7 @@ import { readCertificates } from './certificates.js';
 import { GuardianError, type Logger } from './log.js';
 import { TIMER_MAX_MS } from './time.js';
 
-export const SDK = 'node/0.5.0';
+export const SDK = 'node/0.6.0';
 export const LABEL_NAME = /^[a-z][a-z0-9._-]{0,62}$/;
 
 /** An option wins over its variable. */

@@ -3,7 +3,7 @@
   <parent>
     <groupId>guardian.config</groupId>
     <artifactId>guardian-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../../../java</relativePath>
   </parent>
   <artifactId>guardian-drill</artifactId>

@@ -11,10 +11,10 @@ require (
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.2
 	google.golang.org/grpc v1.84.0
 	google.golang.org/protobuf v1.36.12
-	guardian.example/guardian v0.5.0
-	guardian.example/guardian/contract v0.5.0
-	guardian.example/guardian/flags v0.5.0
-	guardian.example/guardian/grpcstats v0.5.0
+	guardian.example/guardian v0.6.0
+	guardian.example/guardian/contract v0.6.0
+	guardian.example/guardian/flags v0.6.0
+	guardian.example/guardian/grpcstats v0.6.0
 )
 
 require (

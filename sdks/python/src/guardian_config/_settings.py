@@ -11,7 +11,7 @@ from urllib.parse import quote, urlsplit
 from . import _process
 from ._errors import SettingsError
 
-VERSION = "0.5.0"
+VERSION = "0.6.0"
 SDK = f"python/{VERSION}"
 LABEL_NAME = re.compile(r"[a-z][a-z0-9._-]{0,62}")
 ITEMS_MAX = 16

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Sends requests to a node. It does not choose the node. */
 final class Transport {
-  static final String CLIENT = "java/0.5.0";
+  static final String CLIENT = "java/0.6.0";
 
   private static final Set<String> REPORT_METHODS = Set.of("PUT", "DELETE");
 
