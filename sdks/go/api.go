@@ -27,9 +27,8 @@ const (
 	retryLater    = "later"
 	retryNever    = "never"
 
-	codeUnknownParameter = "unknown_parameter"
-	codeRouteNotFound    = "route_not_found"
-	codeBehind           = "behind"
+	codeRouteNotFound = "route_not_found"
+	codeBehind        = "behind"
 
 	maxResponseBytes = 1 << 20
 	minPause         = 50 * time.Millisecond
@@ -81,7 +80,7 @@ func (a *api) environmentURL(node int) string {
 // send returns a response with a status of 2xx, whose body the caller must close.
 func (a *api) send(ctx context.Context, r request) (*http.Response, error) {
 	var body bytes.Buffer
-	header := http.Header{"Guardian-Client": {sdkName}}
+	header := http.Header{}
 	maps.Copy(header, r.header)
 	// This entry is not sent. It lets the transport repeat a request whose kept connection turns out closed.
 	header["Idempotency-Key"] = nil
@@ -187,8 +186,6 @@ func readRefusal(response *http.Response) error {
 		retry:      response.Header.Get("Guardian-Retry"),
 	}
 	switch {
-	case problem.Code == codeUnknownParameter:
-		refusal.retry = retryNextNode // the others may be upgraded
 	case problem.Code == codeRouteNotFound:
 		refusal.Detail = "there is no API at this URL: check the path in GUARDIAN_SERVER or the option Servers"
 	case err != nil || problem.Code == "":
@@ -221,12 +218,6 @@ func encodeJSON(w io.Writer, value any) error {
 func headerDuration(response *http.Response, name string, unit time.Duration) time.Duration {
 	count, _ := strconv.ParseUint(response.Header.Get(name), 10, 32)
 	return time.Duration(count) * unit
-}
-
-// announcedVersion returns the newest version of the report that the node takes.
-func announcedVersion(response *http.Response) int {
-	version, _ := strconv.Atoi(response.Header.Get("Guardian-Report-Version"))
-	return max(version, 1)
 }
 
 // retryPause returns the pause after err, which followed so many other failures.

@@ -14,7 +14,6 @@ func TestARecoveredPanicOfAnotherGoroutineEndsInALateShutdown(t *testing.T) {
 	survivalTime = 50 * time.Millisecond
 	shutdown := make(chan time.Time, 1)
 	c, err := Open(t.Context(), serve(t, func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Guardian-Report-Version", "2")
 		body, _ := io.ReadAll(r.Body)
 		equal(t, strings.Contains(string(body), `"crash"`), false)
 		if r.Method == http.MethodDelete {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"time"
 )
 
@@ -18,8 +17,7 @@ var (
 	// ErrClosed means that the client was closed.
 	ErrClosed = errors.New("guardian: the client is closed")
 
-	errOldCluster = errors.New("this SDK needs Guardian 0.3 or later")
-	errSilent     = errors.New("no answer in time")
+	errSilent = errors.New("no answer in time")
 )
 
 // A ServerError is a refusal by a node.
@@ -65,12 +63,6 @@ func refusalOf(err error) ServerError {
 	return ServerError{}
 }
 
-// isInvalid reports whether a node has refused the content of a request.
-func isInvalid(err error) bool {
-	status := refusalOf(err).StatusCode
-	return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity
-}
-
 func isTimeout(err error) bool {
 	var failure net.Error
 	return errors.Is(err, errSilent) || errors.As(err, &failure) && failure.Timeout()
@@ -78,5 +70,5 @@ func isTimeout(err error) bool {
 
 // isFinal reports whether neither waiting nor another node is expected to help.
 func isFinal(err error) bool {
-	return refusalOf(err).retry == retryNever || errors.Is(err, errOldCluster)
+	return refusalOf(err).retry == retryNever
 }

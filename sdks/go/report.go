@@ -26,22 +26,14 @@ type report struct {
 	Pending   []uint64                `json:"pending"`
 	Health    verdict                 `json:"health"`
 	Signals   map[string]signalCounts `json:"signals,omitempty"`
-	reportVersion2
-	reportVersion3
-}
 
-// reportVersion2 has the fields that a node refuses unless it announces that version.
-type reportVersion2 struct {
 	Measures      *measures `json:"measures,omitempty"`
 	HeldBack      []string  `json:"held_back,omitempty"`
 	HeldBackSince uint64    `json:"held_back_since,omitempty"`
 	Unused        []string  `json:"unused,omitempty"`
 	NeedsRestart  []string  `json:"needs_restart,omitempty"`
 	Crash         string    `json:"crash,omitempty"`
-}
 
-// reportVersion3 has the fields that a node refuses unless it announces that version.
-type reportVersion3 struct {
 	Routes   *routesReport `json:"routes,omitempty"`
 	Used     []string      `json:"used,omitempty"`
 	UsesMore bool          `json:"uses_more,omitempty"`
@@ -64,6 +56,7 @@ type candidateReport struct {
 }
 
 func (c *Client) reportLocked() *report {
+	unused := c.unusedKeysLocked()
 	r := &report{
 		BootID:    c.instance.bootID,
 		SDK:       sdkName,
@@ -75,7 +68,15 @@ func (c *Client) reportLocked() *report {
 		Pending:   []uint64{},
 		Health:    verdict{State: "ok"},
 
-		reportVersion2: c.reportVersion2Locked(),
+		HeldBack:     firstItems(c.ledger.heldBack),
+		Unused:       unused[:min(len(unused), maxUnusedKeys)],
+		NeedsRestart: firstItems(c.keysNeedingRestartLocked()),
+	}
+	if len(c.ledger.heldBack) > maxReportItems {
+		r.HeldBackSince = c.ledger.accepted.revision
+	}
+	if trace := c.closingPanic; trace != nil && trace.inMain {
+		r.Crash = oneLine("panic in " + trace.function + ", at " + trace.place)
 	}
 	if c.settings.check != nil {
 		r.Health = verdict{State: c.health.state(), Reason: c.health.reason}
@@ -108,22 +109,6 @@ func (c *Client) reportLocked() *report {
 	return r
 }
 
-func (c *Client) reportVersion2Locked() reportVersion2 {
-	unused := c.unusedKeysLocked()
-	r := reportVersion2{
-		HeldBack:     firstItems(c.ledger.heldBack),
-		Unused:       unused[:min(len(unused), maxUnusedKeys)],
-		NeedsRestart: firstItems(c.keysNeedingRestartLocked()),
-	}
-	if len(c.ledger.heldBack) > maxReportItems {
-		r.HeldBackSince = c.ledger.accepted.revision
-	}
-	if trace := c.closingPanic; trace != nil && trace.inMain {
-		r.Crash = oneLine("panic in " + trace.function + ", at " + trace.place)
-	}
-	return r
-}
-
 // readCounters puts the measures and the signals into a report. It may log, so it runs without the client's lock.
 func (c *Client) readCounters(r *report) {
 	reading, newlySlow := c.meter.read(c.settings.slowAfter)
@@ -143,18 +128,6 @@ func (r *report) events() (sum uint64) {
 		sum += counts.Total
 	}
 	return sum
-}
-
-func (r *report) inVersion1() *report {
-	older := *r
-	older.reportVersion2, older.reportVersion3 = reportVersion2{}, reportVersion3{}
-	older.Signals = maps.Clone(r.Signals)
-	for _, name := range []string{flagsSignal, jobSignal} {
-		if len(older.Signals) > maxSignals {
-			delete(older.Signals, name)
-		}
-	}
-	return &older
 }
 
 func firstItems[T any](items []T) []T { return items[:min(len(items), maxReportItems)] }

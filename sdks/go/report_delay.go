@@ -54,6 +54,7 @@ func (d *reportDelay) withholds(applied uint64) bool {
 }
 
 func withoutProgress(r report) report {
-	r.Revision, r.Measures, r.Signals, r.reportVersion3 = 0, nil, nil, reportVersion3{}
+	r.Revision, r.Measures, r.Signals = 0, nil, nil
+	r.Routes, r.Used, r.UsesMore = nil, nil, false
 	return r
 }

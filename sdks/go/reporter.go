@@ -30,7 +30,6 @@ type reportQueue struct {
 	wanted, answered uint64 // wanted grows with each news
 	node             int    // that of the stream
 	abandon          context.CancelFunc
-	version          int // that of the latest stream or response
 	failedBinds      map[string]failedBind
 	delay            reportDelay
 }
@@ -112,7 +111,7 @@ func (r *reporter) owesReport() bool {
 		return true
 	}
 	hasNews := r.reports.wanted > r.reports.answered
-	hasKeys := r.reports.version >= 3 && len(r.dueKeysLocked(r.api.server(r.reports.node+r.failures)).keys) > 0
+	hasKeys := len(r.dueKeysLocked(r.api.server(r.reports.node+r.failures)).keys) > 0
 	return r.reports.enabled && (r.closingPanic != nil || hasRejected && hasNews || hasKeys || counters.events() > r.events)
 }
 
@@ -132,47 +131,33 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 	var body *report
-	var version int
 	var used keyBatch
 	r.update(func() {
 		body, r.sent = r.reportLocked(), r.reports.wanted
 		r.node, r.reports.abandon = r.reports.node+r.failures, cancel
-		version = r.reports.version
 		r.reports.delay.beginReport()
 		used = r.dueKeysLocked(r.api.server(r.node))
 	})
 	r.readCounters(body)
-	if version >= 3 {
-		body.Routes = r.routes.report(body.Measures.Work != nil)
-		body.Used, body.UsesMore = used.keys, used.next != "" && r.ctx.Err() != nil
-	}
+	body.Routes = r.routes.report(body.Measures.Work != nil)
+	body.Used, body.UsesMore = used.keys, used.next != "" && r.ctx.Err() != nil
 	r.retireKey(ctx)
 
-	interval, err := r.put(ctx, body, version)
-	isNamed := err == nil && version >= 3
-	r.hasMore = isNamed && used.next != ""
-	r.locked(func() {
-		if isNamed {
-			r.usedKeys.noteAccepted(used)
-		} else if err != nil {
-			r.usedKeys.repeat()
-		}
+	interval, err := r.put(ctx, body)
+	r.hasMore = err == nil && used.next != ""
+	if err != nil {
+		r.locked(r.usedKeys.repeat)
+		return 0, err
+	}
+	r.events = body.events()
+	r.update(func() {
+		r.usedKeys.noteAccepted(used)
+		r.reports.delay.accepted = body
 	})
-	if version >= 2 && isInvalid(err) { // The report has reached an older node than the stream.
-		r.update(func() { r.reports.version = 1 })
-		interval, err = r.put(ctx, body, 1)
-	}
-	if err == nil {
-		r.events = body.events()
-		r.update(func() { r.reports.delay.accepted = body })
-	}
-	return interval, err
+	return interval, nil
 }
 
-func (r *reporter) put(ctx context.Context, body *report, version int) (time.Duration, error) {
-	if version < 2 {
-		body = body.inVersion1()
-	}
+func (r *reporter) put(ctx context.Context, body *report) (time.Duration, error) {
 	header := http.Header{"Guardian-Report-Version": {"3"}} // It says that the client names its used keys.
 	response, err := r.api.sendAuthorized(ctx, r.node, request{method: http.MethodPut, url: r.url(), header: header, body: body})
 	if err == nil || refusalOf(err).Code != "" {
@@ -182,7 +167,6 @@ func (r *reporter) put(ctx context.Context, body *report, version int) (time.Dur
 		return 0, err
 	}
 	discardBody(response)
-	r.update(func() { r.reports.version = announcedVersion(response) })
 	asked := parseAskedRoutes(response.Header.Get("Guardian-Routes"))
 	r.routes.use(func(table *routeTable, _ time.Duration) { table.asked = asked })
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
@@ -200,7 +184,7 @@ func (r *reporter) awaitNews(interval time.Duration) {
 		r.update(func() {
 			seen = r.reports.wanted
 			delay := r.reports.delay.allowedFor(r.reportLocked())
-			if delay > 0 && r.reports.version >= 3 && r.routes.hasItems() {
+			if delay > 0 && r.routes.hasItems() {
 				delay = 0
 			}
 			if at := time.Now().Add(delay); at.Before(sendAt) {

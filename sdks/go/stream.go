@@ -86,7 +86,6 @@ func (s *stream) connect(ctx context.Context) error {
 
 	s.openedAt = time.Now()
 	s.update(func() {
-		s.reports.version = announcedVersion(response)
 		s.reports.moveTo(s.node)
 		s.usedKeys.noteStream()
 		s.streamIsOpen = true
@@ -227,9 +226,6 @@ func (s *stream) fail(err error) error {
 	s.codes[s.node] = refusal.Code
 	if s.allRefuseWith(codeBehind) {
 		s.lastID = ""
-	}
-	if s.allRefuseWith(codeUnknownParameter) {
-		err = fmt.Errorf("%w: %w", errOldCluster, err)
 	}
 	server, cause := s.api.server(s.node), err
 	err = fmt.Errorf("%s: %w", server, cause)

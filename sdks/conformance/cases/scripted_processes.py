@@ -51,11 +51,7 @@ def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Testbed) -> None:
 def an_uncaught_error_is_a_crash_without_a_shutdown(t: Testbed) -> None:
     secret = secrets.token_hex(12)
     script = t.script({"a": limits(1), "db": Secret(limits(1, secret))})
-    old = t.script()
-    old.report_version = 1
     driver = t.own_driver()
-    t.open(old)
-    old.hears()
     app = t.open(script).bind("a")
     script.offer({7: {"a": limits(2)}})
     script.hears(applied=[7])
@@ -67,8 +63,7 @@ def an_uncaught_error_is_a_crash_without_a_shutdown(t: Testbed) -> None:
     contains("the crash", report.get("crash", ""), "main.go:" if t.language == "go" else "no shards for ***")
     lacks("the crash", report["crash"], secret[:9])
     equal("stopping", report.get("stopping", False), False)
-    equal("shutdowns", len(script.shutdowns + old.shutdowns), 0)
-    equal("reports that the old node refused", len(old.refused_reports), 0)
+    equal("shutdowns", len(script.shutdowns), 0)
     contains("what the runtime printed", driver.logged(), f"no shards for {secret}")
 
 

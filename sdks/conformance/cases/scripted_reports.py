@@ -27,7 +27,7 @@ def requests_name_the_instance_and_its_selection(t: Testbed) -> None:
              f'"{instance}"', ';zone="north"', f';service="{t.service}"')
     equal("the selection", {name: report.get(name) for name in selection}, selection)
     equal("the labels", report["labels"], {"zone": "north", "service": t.service})
-    equal("sdk", report["sdk"], stream.headers["Guardian-Client"])
+    equal("sdk without its version", re.sub(r"/\d+\.\d+\.\d+$", "/VERSION", report["sdk"]), f"{t.language}/VERSION")
     lacks("the log", t.driver.logged(), script.token)
 
 

@@ -8,7 +8,6 @@ from typing import Any
 from flags.answers import flag
 from harness.checks import contains, equal, eventually, lacks
 from harness.driver import Client
-from harness.reports import fits_version
 from harness.routes import Route, ask, describe, hears_routes
 from harness.script import Script
 from harness.states import Flag, limits
@@ -22,14 +21,12 @@ MAIL = Route("job mail")
 PRINT = Route("job print")
 PROBE = "kube-probe/1.33"
 ON_FOR_ANN = Flag(flag(targeting={"if": [{"==": [{"var": "targetingKey"}, "ann"]}, "on", "off"]}))
-GROWTH_BYTES_MAX = 20
 CUT_OFF_S = 60
 
 
-def start(t: Testbed, report_version: int = 3) -> tuple[Script, Client]:
+def start(t: Testbed) -> tuple[Script, Client]:
     script = t.script({"a": limits(1), "cart": Flag(flag()), "ready": ON_FOR_ANN})
     script.report_after_ms = 200
-    script.report_version = report_version
     app = t.open(script, slow_after_ms=NEVER_SLOW_MS).bind("a")
     script.hears()
     return script, app
@@ -44,45 +41,6 @@ def run_jobs(app: Client, name: str, ok: int = 0, fail: int = 0) -> None:
 
 def only_item(script: Script) -> dict[str, Any]:
     return dict(script.report()["routes"]["items"][0])
-
-
-@case()
-def routes_wait_for_version_3_and_add_few_bytes(t: Testbed) -> None:
-    def size() -> int:
-        """Counters get more digits by themselves."""
-        return len(re.sub(rb"\d+", b"0", script.reports[-1].body))
-
-    script, app = start(t, report_version=2)
-    run_jobs(app, "mail", ok=5)
-    script.hears_work(started=5, finished=5, timed=5)
-    equal("refused reports", len(script.refused_reports), 0)
-    before = size()
-
-    script.report_version = 3
-    # The first report of this version also names the bound key.
-    eventually("a routine report", lambda: [script.report().get(name) for name in ("routes", "used")], [{}, None])
-    growth = size() - before
-    equal(f"a growth of {growth} bytes is small enough", growth <= GROWTH_BYTES_MAX, True)
-
-
-@case()
-def a_refused_report_is_repeated_without_routes(t: Testbed) -> None:
-    def refuse_routes(request: Request) -> None:
-        if b'"routes"' in request.body:
-            request.refuse(422, "unknown_field", "never")
-        else:
-            script.acknowledge(request)
-
-    script, app = start(t)
-    script.on_report = refuse_routes
-    run_jobs(app, "mail", ok=5)
-    eventually("a report after one with routes", lambda: any(b'"routes"' in it.body for it in script.reports[:-1]))
-    reports = [json.loads(request.body) for request in script.reports]
-    refused = next(index for index, report in enumerate(reports) if "routes" in report)
-    equal("the repetition fits version 1", fits_version(reports[refused + 1], 1), True)
-
-    script.report_version = 2
-    eventually("the newer members", lambda: script.report().keys() & {"measures", "routes"}, {"measures"})
 
 
 @case()

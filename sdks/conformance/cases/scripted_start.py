@@ -135,22 +135,6 @@ def a_wrong_key_fails_at_once_despite_a_cache(t: Testbed) -> None:
 
 
 @case()
-def a_server_of_release_0_2(t: Testbed) -> None:
-    def answer(request: Request) -> None:
-        """As recorded from 2985cfe6, which sends no Guardian-Retry."""
-        request.respond(400, {"Content-Type": "application/problem+json"}, json.dumps({
-            "type": "/problems/unknown_parameter", "title": "Unknown query parameter", "status": 400,
-            "detail": 'the operation has no parameter "form"', "instance": "01a2cbc33ae373f29de9596626585dc8",
-            "code": "unknown_parameter", "parameter": "form"}).encode())
-
-    old, mixed = t.script(nodes=2), t.script(nodes=2)
-    old.on_stream = answer
-    contains("the error", t.open_fails(old, timeout_ms=ENDLESS_MS), "needs Guardian 0.3")
-    mixed.next_streams.append(answer)
-    t.open(mixed).bind("a").runs("a", 1)
-
-
-@case()
 def a_start_from_the_cache_goes_on_connecting(t: Testbed) -> None:
     script = t.script()
     equal("the mode of the cache", oct(fill_cache(t, script).stat().st_mode & 0o777), "0o600")

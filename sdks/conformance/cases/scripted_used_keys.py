@@ -113,18 +113,6 @@ def the_report_of_a_crash_names_keys(t: Testbed) -> None:
     equal("the named keys", set(named(script)), {"cart"})
 
 
-@case()
-def keys_stay_due_while_a_node_has_version_2(t: Testbed) -> None:
-    script = t.script()
-    script.report_version, script.report_after_ms = 2, 200
-    t.open(script).bind("a")
-    await_reports(script)
-    equal("refused reports", len(script.refused_reports), 0)
-    equal("the header", {it.headers["Guardian-Report-Version"] for it in script.reports}, {"3"})
-    script.report_version = 3
-    eventually("the named keys", lambda: named(script), ["a"])
-
-
 @case(needs="fork")
 def a_forked_child_names_its_keys(t: Testbed) -> None:
     script = t.script()

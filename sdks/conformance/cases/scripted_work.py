@@ -1,6 +1,4 @@
-"""What the middleware and the job timer count, and the two versions of the report."""
-import json
-from typing import Any
+"""What the middleware and the job timer count."""
 
 from harness.checks import equal, eventually
 from harness.driver import Client
@@ -15,10 +13,9 @@ PROBES = ("kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/", "Cons
 ROUTINE_REPORT_BYTES_MAX = 700
 
 
-def start(t: Testbed, report_version: int = 2, slow_after_ms: int = NEVER_SLOW_MS) -> tuple[Script, Client]:
+def start(t: Testbed, slow_after_ms: int = NEVER_SLOW_MS) -> tuple[Script, Client]:
     script = t.script()
     script.report_after_ms = 200
-    script.report_version = report_version
     return script, t.open(script, slow_after_ms=slow_after_ms).bind("a")
 
 
@@ -126,35 +123,10 @@ def close_reports_the_last_work_before_the_shutdown(t: Testbed) -> None:
 
 
 @case()
-def new_fields_wait_until_a_node_announces_them(t: Testbed) -> None:
-    script, app = start(t, report_version=1)
+def the_signal_of_jobs_takes_none_of_the_eight_slots(t: Testbed) -> None:
+    script, app = start(t)
     app.call("job", outcome="ok", count=1)
-    script.hears_signal("job", total=1, bad=0)
     names = {f"own{number}" for number in range(8)}
     for name in names:
         app.call("observe", name=name, ok=True, count=1)
-    eventually("the signals", lambda: set(script.report()["signals"]), names)
-    script.publish({"a": limits(-1), "b": limits(2)})
-    script.hears(rejected=["a"])
-    equal("refused reports", len(script.refused_reports), 0)
-
-    script.report_version = 2
-    script.hears_work(started=1, finished=1, timed=1)
-    equal("the signals", set(script.report()["signals"]), names | {"job"})
-
-
-@case()
-def a_refused_report_is_repeated_in_version_1(t: Testbed) -> None:
-    """The stream stays on a new node, while the reports reach an old one."""
-    script = t.script()
-    app = t.open(script).bind("a")
-    app.call("observe", name="orders", ok=True, count=4)
-    eventually("there are measures", lambda: "measures" in script.report())
-    script.report_version = 1
-    script.offer({7: {"a": limits(2)}})
-    script.hears(applied=[7])
-    reports = [json.loads(request.body) for request in script.reports]
-    announcement: dict[str, Any] = next((report for report in reports if report.get("pending") == [7]), {})
-    equal("the health beside the pending candidate", announcement.get("health", {}).get("state"), "ok")
-    equal("its signals", announcement.get("signals"), {"orders": {"total": 4, "bad": 0}})
-    equal("at most one report was refused", len(script.refused_reports) <= 1, True)
+    eventually("the signals", lambda: set(script.report().get("signals", {})), names | {"job"})

@@ -5,11 +5,10 @@ from typing import Any
 
 from .source import reasons
 
-FIRST_FIELDS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
-                 "sdk", "pending", "health", "stopping", "signals"}
 KEY_LISTS = {"held_back", "unused", "needs_restart", "used"}
-THIRD_FIELDS = {"routes", "used", "uses_more"}
-FIELDS = FIRST_FIELDS | KEY_LISTS | THIRD_FIELDS | {"measures", "held_back_since", "crash"}
+FIELDS = KEY_LISTS | {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
+                      "sdk", "pending", "health", "stopping", "signals", "measures", "held_back_since", "crash",
+                      "routes", "uses_more"}
 LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "held_back": 16, "unused": 100,
                "needs_restart": 16, "used": 200}
 SIGNALS_MAX = 8
@@ -19,12 +18,6 @@ ROUTE_LISTS_MAX = {"items": 40, "unknown": 16}
 ROUTE_TEXT_BYTES_MAX = {"name": 160, "flag": 255, "variant": 64}
 PAST_FIELDS = {"elapsed_ms", "successes", "redirects", "client_errors", "failures"}
 RUN_FIELDS = {"kind", "results", "began_ms", "last_ms"}
-
-
-def fits_version(report: dict[str, Any], version: int) -> bool:
-    if version > 1:
-        return version > 2 or not report.keys() & THIRD_FIELDS
-    return report.keys() <= FIRST_FIELDS and len(report.get("signals", {})) <= SIGNALS_MAX
 
 
 def report_faults(report: dict[str, Any]) -> Iterator[str]:

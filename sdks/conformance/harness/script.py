@@ -1,6 +1,5 @@
 """Scripted nodes. They follow the protocol until a case says otherwise, and record and check every request."""
 import json
-import re
 import secrets
 import socket
 import ssl
@@ -10,12 +9,13 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from .checks import eventually
-from .reports import fits_version, report_faults
+from .reports import report_faults
 from .source import Source
 from .states import Configs, event_id, heartbeat, state
 from .wire import Listener, Request, requests
 
 Action = Callable[[Request], object]
+VERSION_HEADER = {"Guardian-Report-Version": 3}
 
 
 def no_leader(request: Request) -> None:
@@ -26,8 +26,6 @@ class Script(Source):
     def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
         self.report_after_ms = 60000
-        # The nodes refuse the fields of later versions. With 1, they announce no version.
-        self.report_version = 3
         # The numbers in `Guardian-Routes`.
         self.asked_routes: list[int] = []
         # Further fields of each state.
@@ -44,7 +42,6 @@ class Script(Source):
         self.streams: list[Request] = []
         self.stale_streams: list[Request] = []
         self.reports: list[Request] = []
-        self.refused_reports: list[Request] = []
         self.shutdowns: list[Request] = []
         self.exchanges: list[Request] = []
         self.faults: set[str] = set()
@@ -98,7 +95,7 @@ class Script(Source):
 
     def follow(self, request: Request) -> None:
         """Serves a stream as a real node does."""
-        request.begin_stream(headers=self._version_header())
+        request.begin_stream(headers=VERSION_HEADER)
         last_id, sent = request.last_id or "", None
 
         def is_interrupted() -> bool:
@@ -129,21 +126,13 @@ class Script(Source):
 
     def acknowledge(self, request: Request) -> None:
         asked = ", ".join(map(str, self.asked_routes))
-        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms, **self._version_header(),
+        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms, **VERSION_HEADER,
                               **({"Guardian-Routes": asked} if asked else {})})
 
-    def _version_header(self) -> dict[str, int]:
-        return {"Guardian-Report-Version": self.report_version} if self.report_version > 1 else {}
-
     def _take_report(self, request: Request) -> None:
-        report = json.loads(request.body)
-        self.faults.update(report_faults(report))
-        if fits_version(report, self.report_version):
-            self.reports.append(request)
-            self.on_report(request)
-        else:
-            self.refused_reports.append(request)
-            request.refuse(422, "unknown_field", "never")
+        self.faults.update(report_faults(json.loads(request.body)))
+        self.reports.append(request)
+        self.on_report(request)
 
     def _take_stale_stream(self, request: Request) -> None:
         for header in ("Guardian-Instance", "Last-Event-ID"):
@@ -157,8 +146,6 @@ class Script(Source):
             if request.path != "/api/v1/auth/exchange" and f"/projects/{self.name}/" not in request.path:
                 request.refuse(404, "not_found", "never")
                 continue
-            if not re.fullmatch(r"[a-z]+/\d\S*", request.headers.get("Guardian-Client", "")):
-                self.faults.add(f"{request.method} has Guardian-Client: {request.headers['Guardian-Client']}")
             if request.query.get("consistency") == ["stale"]:
                 self._take_stale_stream(request)
             elif request.method == "GET":

@@ -91,7 +91,7 @@ export class LiveConnection extends Connection {
 
   protected connect(start: StreamListener): void {
     const listener: StreamListener = {
-      connected: (node, reportVersion) => this.#reporter.moveTo(node, reportVersion),
+      connected: (node) => this.#reporter.moveTo(node),
       assembled: (state, reportWithinMs) => this.#reporter.delay.noteState(state, reportWithinMs),
       state: (state) => {
         this.#isolation.noteContact();

@@ -3,7 +3,6 @@
 import type { Reasons } from './bindings.js';
 import type { HealthMonitor } from './health.js';
 import type { Instance } from './instance.js';
-import { withinSignalLimit } from './signals.js';
 
 const ITEMS_MAX = 16;
 const UNUSED_KEYS_MAX = 100;
@@ -46,11 +45,6 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
     needs_restart: listOf(instance.keysNeedingRestart().sort()),
     routes: work || !instance.routes.isEmpty ? instance.routes.list(performance.now()) : undefined,
   };
-}
-
-/** The report for a node that has not announced version 2, and refuses unknown fields. */
-export function asVersion1({ applied_revision, rejected, changes, pending, health, signals }: Report): object {
-  return { applied_revision, rejected, changes, pending, health, signals: withinSignalLimit(signals) };
 }
 
 /** A sum that grows whenever a counter of work or of a signal does. */

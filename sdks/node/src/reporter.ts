@@ -2,13 +2,13 @@
 
 import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
-import { asVersion1, eventCount, type Report } from './report.js';
+import { eventCount, type Report } from './report.js';
 import { ReportDelay } from './report-delay.js';
 import { askedIn } from './routes/listing.js';
 import { SDK, type Settings } from './settings.js';
 import { SerialTask } from './task.js';
 import { atMost, backoffMs, patient, within } from './time.js';
-import { readBody, Refusal, reportVersionOf, type Transport } from './transport.js';
+import { readBody, Refusal, type Transport } from './transport.js';
 import type { DueKeys, UsedKeys } from './used-keys.js';
 
 const INTERVAL_MS = 15_000;
@@ -16,6 +16,7 @@ const INTERVAL_MIN_MS = 100;
 const REPORT_MS = patient(5000);
 const CHECK_WAIT_MS = 1000;
 const LAST_REPORT_MS = patient(1000);
+/** It says that the client names its used keys. */
 const REPORT_HEADERS = { 'Guardian-Report-Version': '3' };
 export const CLOSE_MS = patient(1900);
 
@@ -41,8 +42,6 @@ export class Reporter {
   #wait: { readonly endsAt: number; readonly timer: NodeJS.Timeout } | undefined;
   #isUrgent = false;
   #failures = 0;
-  /** From the latest stream or reply. */
-  #version = 1;
   #reportedEvents = 0;
   #crash: string | undefined;
   #isClosing = false;
@@ -69,8 +68,7 @@ export class Reporter {
   }
 
   /** Follows the stream, which may have left a node that hangs. */
-  moveTo(node: string, reportVersion: number): void {
-    this.#version = reportVersion;
+  moveTo(node: string): void {
     // Even at the same URL, the node may have restarted or be another one.
     this.source.usedKeys.repeat();
     if (node !== this.#nodes[0]) this.#request?.abort();
@@ -117,16 +115,14 @@ export class Reporter {
   }
 
   #needsLastReport(): boolean {
-    if (this.#crash !== undefined && this.#version >= 2) return true;
-    if (this.#dueKeys(this.#version)) return true;
+    if (this.#crash !== undefined || this.#dueKeys()) return true;
     const report = this.source.report();
     return eventCount(report) > this.#reportedEvents || this.delay.withholds(report);
   }
 
-  #dueKeys(version: number): DueKeys | undefined {
-    // The reads get their day even while no node accepts them.
+  #dueKeys(): DueKeys | undefined {
     const due = this.source.usedKeys.due();
-    return version >= 3 && due.keys.length > 0 ? due : undefined;
+    return due.keys.length > 0 ? due : undefined;
   }
 
   async #sendOrWait(): Promise<void> {
@@ -178,15 +174,14 @@ export class Reporter {
   }
 
   /** Returns the time after which the node wants the next report. */
-  async #put(node: string, report: Report, signal: AbortSignal, version = this.#version): Promise<number> {
+  async #put(node: string, report: Report, signal: AbortSignal): Promise<number> {
     try {
-      const due = this.#dueKeys(version);
-      const call = { method: 'PUT', headers: REPORT_HEADERS, body: this.#body(report, version, due), signal } as const;
+      const due = this.#dueKeys();
+      const call = { method: 'PUT', headers: REPORT_HEADERS, body: this.#body(report, due), signal } as const;
       const response = await this.transport.send(node, this.#path(), call);
       await readBody(response);
       if (response.statusCode !== 204) throw new Refusal(response, {});
 
-      this.#version = reportVersionOf(response);
       this.source.answered(askedIn(response.headers['guardian-routes']));
       this.#reportedEvents = eventCount(report);
       this.delay.accepted = report;
@@ -195,28 +190,22 @@ export class Reporter {
     } catch (error) {
       // A proxy's refusal has no `retry`.
       if (error instanceof Refusal && error.retry !== undefined) this.source.answered([]);
-      // Behind a load balancer, a report may reach an older node than the stream did.
-      if (version >= 2 && error instanceof Refusal && meansInvalid(error.status)) {
-        this.source.usedKeys.repeat();
-        return this.#put(node, report, signal, 1);
-      }
       throw error;
     }
   }
 
-  #putBlocking(node: string, deadline: number, version = this.#version): number | undefined {
-    const body = this.#body(this.source.report(), version, this.#dueKeys(version));
+  #putBlocking(node: string, deadline: number): number | undefined {
+    const body = this.#body(this.source.report(), this.#dueKeys());
     const call = { method: 'PUT', headers: { ...this.#ownerHeaders(), ...REPORT_HEADERS }, body } as const;
     const status = this.transport.sendBlocking(node, this.#path(), call, deadline);
     if (status !== 204) this.source.usedKeys.repeat();
-    return version >= 2 && meansInvalid(status) ? this.#putBlocking(node, deadline, 1) : status;
+    return status;
   }
 
-  #body(report: Report, version: number, due: DueKeys | undefined): object {
+  #body(report: Report, due: DueKeys | undefined): object {
     const { labels, keys, prefixes, consumers } = this.settings;
     const selection = Object.entries({ keys, prefixes, consumers }).filter(([, items]) => items.length > 0);
-    const routes = version >= 3 ? report.routes : undefined;
-    const fields = version >= 2 ? { ...report, routes, crash: this.#crash } : asVersion1(report);
+    const fields = { ...report, crash: this.#crash };
     const used = { used: due?.keys, uses_more: (this.#isClosing && due?.overflows) || undefined };
     return { boot_id: this.#bootId, sdk: SDK, labels, ...Object.fromEntries(selection), ...fields, ...used };
   }
@@ -253,8 +242,4 @@ export class Reporter {
       return error instanceof Refusal && error.retry === 'never';
     }
   }
-}
-
-function meansInvalid(status: number | undefined): boolean {
-  return status === 400 || status === 422;
 }

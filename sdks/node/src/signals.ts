@@ -9,12 +9,6 @@ const EXTRA_SIGNALS = ['job', 'flags'];
 
 export type SignalCounts = Record<string, { total: number; bad: number }>;
 
-/** A report of version 1 has the extra signals only if all signals together are within the limit. */
-export function withinSignalLimit(counts: SignalCounts): SignalCounts {
-  if (Object.keys(counts).length <= SIGNALS_MAX) return counts;
-  return Object.fromEntries(Object.entries(counts).filter(([name]) => !EXTRA_SIGNALS.includes(name)));
-}
-
 export class Signals {
   readonly #counts = new Map<string, SignalCounts[string]>();
 

@@ -7,7 +7,7 @@ import { debug, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import { EMPTY_STATE, integer, type State, StateBuilder } from './state.js';
 import { backoffMs, DeadlineError, patient, pause, TIMER_MAX_MS } from './time.js';
-import { Refusal, reportVersionOf, type Transport } from './transport.js';
+import { Refusal, type Transport } from './transport.js';
 import { openWatch, parseEvent } from './watch.js';
 
 /** A node that is behind waits for 5 s before it says so. */
@@ -20,7 +20,7 @@ export interface StreamListener {
   /** A node has completed a step of the request, or has sent more bytes. */
   progressed?: () => void;
   /** A node has sent its first state or heartbeat. */
-  connected?(node: string, reportVersion: number): void;
+  connected?(node: string): void;
   /** Precedes `state`, except for a heartbeat. It has the state's unchecked `report_within_ms`. */
   assembled?(state: State, reportWithinMs: unknown): void;
   /** A state is complete, or a heartbeat has advanced its revision. */
@@ -45,7 +45,6 @@ export class StateStream {
   #builder: StateBuilder | undefined;
   // The nodes that have lately shown each of these conditions.
   readonly #behind = new Set<string>();
-  readonly #tooOld = new Set<string>();
   readonly #leaderless = new Set<string>();
   readonly #withoutKey = new Set<string>();
 
@@ -121,15 +120,14 @@ export class StateStream {
 
   /** Returns whether the failure is final. */
   #noteFailure(error: unknown, refusal?: Refusal): boolean {
-    const isTooOld = refusal?.code === 'unknown_parameter';
-    const cause = isTooOld ? 'the SDK needs Guardian 0.3 or later' : messageOf(error);
+    const cause = messageOf(error);
     if (!(error instanceof DeadlineError && this.failures.has(this.node))) this.failures.set(this.node, cause);
     this.freshness.noteLoss();
     this.lastError = this.log.reason(`${this.node}: ${cause}`);
     debug('the connection to %s has ended', this.node);
     const count = this.settings.servers.length;
     if (refusal?.code === 'behind' && this.#behind.add(this.node).size === count) this.lastId = undefined;
-    return isTooOld ? this.#tooOld.add(this.node).size === count : refusal?.retry === 'never';
+    return refusal?.retry === 'never';
   }
 
   /** Reads one connection, and fails with the cause of its end. */
@@ -161,7 +159,7 @@ export class StateStream {
           const state = name === 'state' ? this.#addPart(body) : this.#advance(body);
           if (!state) continue;
           this.#remember(state, id);
-          if (!isConnected) listener.connected?.(this.node, reportVersionOf(response));
+          if (!isConnected) listener.connected?.(this.node);
           isConnected = true;
           if (name === 'state') listener.assembled?.(state, body.report_within_ms);
           listener.state(state);
@@ -222,7 +220,6 @@ export class StateStream {
     this.lastId = id ?? this.lastId;
     this.lastError = undefined;
     this.#behind.clear();
-    this.#tooOld.clear();
     this.log.resolve('refusal');
     this.log.resolve('outage');
   }

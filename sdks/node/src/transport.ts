@@ -6,7 +6,7 @@ import https from 'node:https';
 import { sendBlocking } from './blocking-request.js';
 import { isObject } from './json.js';
 import { codeOf, GuardianError, messageOf } from './log.js';
-import { type CredentialSource, SDK, type Settings } from './settings.js';
+import type { CredentialSource, Settings } from './settings.js';
 
 const BODY_LENGTH_MAX = 64 * 1024;
 const RETRY_AFTER_MAX_MS = 60_000;
@@ -160,13 +160,8 @@ export async function readBody(response: IncomingMessage): Promise<Record<string
   }
 }
 
-/** The newest form of a report that the node of this response accepts. */
-export function reportVersionOf(response: IncomingMessage): number {
-  return Number(response.headers['guardian-report-version']) || 1;
-}
-
 function headersOf({ body, headers }: Omit<Call, 'signal'>): Record<string, string> {
-  return { 'Guardian-Client': SDK, ...(body ? { 'Content-Type': 'application/json' } : {}), ...headers };
+  return { ...(body ? { 'Content-Type': 'application/json' } : {}), ...headers };
 }
 
 async function readToken(source: CredentialSource): Promise<string> {

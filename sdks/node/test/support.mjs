@@ -47,7 +47,6 @@ export async function standIn(t) {
   const reports = [];
   let streams = 0;
   const { server, url } = await serve(t, async (request, response) => {
-    response.setHeader('Guardian-Report-Version', '2');
     if (request.method === 'PUT') reports.push(await json(request).catch(() => ({})));
     if (request.method === 'DELETE') shutdowns.push(request.url);
     if (request.method !== 'GET') return response.writeHead(204).end();

@@ -74,7 +74,6 @@ class Handler(BaseHTTPRequestHandler):
         self.send_error(204)
 
     def end_headers(self):
-        self.send_header("Guardian-Report-Version", "3")
         self.send_header("Guardian-Routes", self.server.asked_routes)
         self.send_header("Guardian-Report-After-Ms", str(self.server.report_after_ms))
         super().end_headers()

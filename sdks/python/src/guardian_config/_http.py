@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 from . import _process
 from ._errors import describe
-from ._settings import ITEMS_MAX, SDK
+from ._settings import ITEMS_MAX
 
 BODY_BYTES_MAX = 64 * 1024
 RETRY_AFTER_SECONDS_MAX = 60
@@ -127,7 +127,7 @@ class Channel:
         return self._connection
 
     def _ask(self, connection: HTTPConnection, request: Request, token: str) -> HTTPResponse:
-        headers = {"Guardian-Client": SDK, **request.headers}
+        headers = dict(request.headers)
         if token:
             headers["Authorization"] = f"Bearer {token}"
         body = None
@@ -151,10 +151,6 @@ def backoff(failures: int) -> float:
 def header_number(response: HTTPResponse, name: str, default: int) -> int:
     text = response.getheader(name, "")
     return int(text) if text.isdecimal() else default
-
-
-def report_version(response: HTTPResponse) -> int:
-    return header_number(response, "Guardian-Report-Version", 1)
 
 
 def asked_routes(response: HTTPResponse) -> list[int]:

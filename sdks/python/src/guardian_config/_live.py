@@ -316,7 +316,7 @@ class LiveSource(ClusterSource):
                 for count, state in enumerate(self._stream.states()):
                     self._event_at = time.monotonic()
                     if count == 0 and (reporter := self._reporter):
-                        reporter.follow(self._stream.node, self._stream.report_version)
+                        reporter.follow(self._stream.node)
                     self._offer(state)
                     self.engine.faults.clear("stream")
             except Exception as cause:

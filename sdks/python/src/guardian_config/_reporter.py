@@ -12,11 +12,10 @@ from ._credential import Credential
 from ._errors import log
 from ._faults import Faults
 from ._health import HealthMonitor
-from ._http import Channel, NodeError, Request, asked_routes, backoff, header_number, report_version
+from ._http import Channel, NodeError, Request, asked_routes, backoff, header_number
 from ._patience import patient
 from ._report_delay import Report, ReportDelay
 from ._settings import SDK, Settings
-from ._signals import EXTRA_SIGNALS, SIGNALS_MAX
 from ._slot import Slot
 from ._used_keys import DueKeys, UsedKeys
 
@@ -27,10 +26,8 @@ CHECK_WAIT_SECONDS = 1
 CLOSE_SECONDS = patient(1.9)
 #: The rest of `CLOSE_SECONDS` belongs to the shutdown report.
 LAST_REPORT_SECONDS = CLOSE_SECONDS / 2
-VERSION_2_FIELDS = ("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash")
-VERSION_3_FIELDS = ("routes",)
+#: It says that the client names its used keys.
 REPORT_HEADERS = {"Guardian-Report-Version": "3"}
-INVALID_STATUSES = (400, 413, 422)
 
 
 class Reporter:
@@ -70,7 +67,6 @@ class Reporter:
         self._reported_streams = 0
         self._failures = 0
         self._refusal = ""
-        self._version = 1
         self._reported_counts = 0
         self._crash: str | None = None
         self._stopped_at = 0.0
@@ -101,9 +97,8 @@ class Reporter:
         self._wake.set()
         return response
 
-    def follow(self, node: str, version: int) -> None:
+    def follow(self, node: str) -> None:
         """Report to the node of a new stream, without waiting for the old one, which may hang."""
-        self._version = version
         self._stream_node, self._failures = node, 0
         self._streams += 1
         self.delay.note_stream()
@@ -157,7 +152,7 @@ class Reporter:
         send_at = pause_end = time.monotonic() + pause
         while (left := send_at - time.monotonic()) > 0 and self._wake.wait(left):
             self._wake.clear()
-            if self._stopped.is_set() or not (seconds := self.delay.allowed_for(self._known_part(self._preview()))):
+            if self._stopped.is_set() or not (seconds := self.delay.allowed_for(self._preview())):
                 return True
             send_at = min(send_at, time.monotonic() + seconds)
         return send_at < pause_end
@@ -195,7 +190,10 @@ class Reporter:
             if self._api_key not in (None, api_key):
                 self._report_shutdown()
             self._api_key = api_key
-            after_ms = self._put(body, due, deadline)
+            after_ms = self._put(body | due.members(is_last=self.is_stopped), deadline)
+            self._used_keys.mark_named(due)
+            if due.overflows:
+                after_ms = 0
             self._reported_counts = _sum_of_counts(body)
             self.delay.accepted = report
             self._refusal = ""
@@ -220,26 +218,10 @@ class Reporter:
         if streams != self._reported_streams or (streams and self._node != self._node_after(self._failures)):
             self._reported_streams = streams
             self._used_keys.repeat()
-        due = self._used_keys.due()
-        return due if self._version >= 3 else DueKeys()
+        return self._used_keys.due()
 
-    def _put(self, body: Report, due: DueKeys, deadline: float) -> int:
-        """Send the newest form that the node accepts, and return the milliseconds until it wants the next report."""
-        if self._version >= 2:
-            try:
-                after_ms = self._put_once(self._known_part(body) | due.members(is_last=self.is_stopped), deadline)
-                self._used_keys.mark_named(due)
-                return 0 if due.overflows else after_ms
-            except NodeError as error:
-                if error.status not in INVALID_STATUSES:
-                    raise
-                self._used_keys.repeat()
-        return self._put_once(_version_1(body), deadline)
-
-    def _known_part(self, report: Report) -> Report:
-        return report if self._version >= 3 else _without(report, VERSION_3_FIELDS)
-
-    def _put_once(self, body: Report, deadline: float) -> int:
+    def _put(self, body: Report, deadline: float) -> int:
+        """Return the milliseconds until the node wants the next report."""
         present = {name: value for name, value in body.items() if value != []}
         timeout = max(deadline - time.monotonic(), 0.05)
         request = Request(self._node, "PUT", self._path, timeout, present, REPORT_HEADERS)
@@ -247,7 +229,6 @@ class Reporter:
             if response.status != 204:
                 raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
             self.contact_at = time.monotonic()
-            self._version = report_version(response)
             self._on_asked(asked_routes(response))
             return header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
 
@@ -271,17 +252,6 @@ class Reporter:
     def _node_after(self, steps: int) -> str:
         servers = self._settings.servers
         return servers[(servers.index(self._stream_node) + steps) % len(servers)]
-
-
-def _without(body: Report, fields: tuple[str, ...]) -> Report:
-    return {name: value for name, value in body.items() if name not in fields}
-
-
-def _version_1(body: Report) -> Report:
-    older = _without(body, VERSION_2_FIELDS + VERSION_3_FIELDS)
-    if len(body["signals"]) > SIGNALS_MAX:
-        older["signals"] = {name: counts for name, counts in body["signals"].items() if name not in EXTRA_SIGNALS}
-    return older
 
 
 def _sum_of_counts(body: Report) -> int:

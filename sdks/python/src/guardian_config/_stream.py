@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 
 from ._credential import Credential
 from ._errors import log
-from ._http import Channel, NodeError, Request, backoff, header_number, report_version
+from ._http import Channel, NodeError, Request, backoff, header_number
 from ._patience import patient
 from ._settings import Settings
 from ._state import State, StateDraft, expect, parse_event
@@ -43,8 +43,6 @@ class Stream:
         self.channel = Channel(settings.tls)
         #: The value of `Guardian-Instance`, if the reader is an instance.
         self.instance = ""
-        #: The version of reports that the node of the latest connection accepts.
-        self.report_version = 1
         self.received: State | None = None
         self._settings = settings
         self._credential = credential
@@ -89,7 +87,6 @@ class Stream:
         self._credential.reload()
         with self._credential.send(self.channel, self._request(instance, _within(silence, head_deadline))) as response:
             _require_event_stream(response)
-            self.report_version = report_version(response)
             if instance == self.instance:
                 self.is_open = True
                 try:
@@ -99,13 +96,9 @@ class Stream:
         raise NodeError("the stream has ended")
 
     def failed(self, error: NodeError) -> float:
-        """Record the end of a connection, and return the pause before the next one. It may change `error.retry`."""
+        """Record the end of a connection, and return the pause before the next one."""
         self._codes[self.node] = error.code
-        is_unanimous = all(self._codes.get(node) == error.code for node in self._settings.servers)
-        if error.code == "unknown_parameter":
-            error.detail = "the SDK needs Guardian 0.3 or later"
-            error.retry = "never" if is_unanimous else "next-node"
-        elif error.code == "behind" and is_unanimous:
+        if all(self._codes.get(node) == "behind" for node in self._settings.servers):
             self.forget_event_id()
         if not error.is_timeout or self.node not in self.node_failures:
             self.node_failures[self.node] = error.detail

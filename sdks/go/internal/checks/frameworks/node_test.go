@@ -67,7 +67,6 @@ func open(t *testing.T) (*guardian.Client, *node) {
 }
 
 func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Guardian-Report-Version", "3")
 	if r.Method == http.MethodGet {
 		w.Header().Set("Content-Type", "text/event-stream")
 		io.WriteString(w, "event: state\nid: 5\ndata: "+firstState+"\n\n")

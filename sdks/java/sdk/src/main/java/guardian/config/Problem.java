@@ -24,20 +24,10 @@ final class Problem extends IOException {
   }
 
   private static String detail(JsonNode body) {
-    return switch (body.path("code").asText()) {
-      case "route_not_found" ->
-          "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers";
-      case "unknown_parameter" -> "this SDK needs Guardian 0.3 or later";
-      default -> body.path("detail").asText("unexpected response");
-    };
-  }
-
-  boolean isOutdated() {
-    return code.equals("unknown_parameter");
-  }
-
-  boolean isInvalid() {
-    return status == 400 || status == 422;
+    if (body.path("code").asText().equals("route_not_found")) {
+      return "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers";
+    }
+    return body.path("detail").asText("unexpected response");
   }
 
   /** A proxy may answer with JSON too. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -12,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends the reports, one at a time, and then the shutdown or the crash. */
 final class Reporter {
+  private static final String SDK = "java/0.6.0";
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final long INTERVAL_MS_MIN = 50;
   private static final Duration REQUEST_TIME = Patience.of(Duration.ofSeconds(3));
@@ -22,10 +22,6 @@ final class Reporter {
 
   /** Half of the time to close, so that the rest is left for the shutdown report. */
   private static final Duration LAST_REPORT_TIME = Patience.of(Duration.ofMillis(900));
-
-  private static final List<String> VERSION_2_FIELDS =
-      List.of("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash");
-  private static final List<String> VERSION_3_FIELDS = List.of("routes", "used", "uses_more");
 
   private final Settings settings;
   private final Transport transport;
@@ -125,9 +121,7 @@ final class Reporter {
   }
 
   private boolean hasDueKeys(StateStream stream) {
-    return ledger.hasRevision()
-        && transport.reportVersion() >= 3
-        && !changes.usedKeys.dueFor(stream.node()).keys().isEmpty();
+    return ledger.hasRevision() && !changes.usedKeys.dueFor(stream.node()).keys().isEmpty();
   }
 
   private void reportCrash(StateStream stream) throws InterruptedException {
@@ -150,7 +144,7 @@ final class Reporter {
       reportShutdown();
     }
     apiKey = streamKey;
-    ObjectNode body = Json.object().put("boot_id", identity.bootId).put("sdk", Transport.CLIENT);
+    ObjectNode body = Json.object().put("boot_id", identity.bootId).put("sdk", SDK);
     settings.labels.forEach(body.putObject("labels")::put);
     settings.keys.forEach(body.putArray("keys")::add);
     settings.prefixes.forEach(body.putArray("prefixes")::add);
@@ -167,11 +161,9 @@ final class Reporter {
     used.describe(body, isCrash || lastReportEnd != null);
     hasMoreKeys = false;
     try {
-      Duration pause = putCompatibly(body);
-      if (body.has("used")) { // The form for an older node has lost the member.
-        changes.usedKeys.noteAccepted(used);
-        hasMoreKeys = used.hasMore();
-      }
+      Duration pause = put(body);
+      changes.usedKeys.noteAccepted(used);
+      hasMoreKeys = used.hasMore();
       reportDone.complete(null);
       ledger.delay.noteAccepted(verdicts);
       reportedEvents = events;
@@ -208,39 +200,6 @@ final class Reporter {
     return backoff.next();
   }
 
-  /** A report may reach an older node than the one that announced the version. */
-  private Duration putCompatibly(ObjectNode body) throws IOException, InterruptedException {
-    if (transport.reportVersion() < 3) {
-      body.remove(VERSION_3_FIELDS);
-    }
-    if (transport.reportVersion() >= 2) {
-      try {
-        return put(body);
-      } catch (Problem problem) {
-        if (!problem.isInvalid()) {
-          throw problem;
-        }
-        changes.usedKeys.repeat();
-      }
-    }
-    body.remove(VERSION_3_FIELDS);
-    Signals.fitVersion1((ObjectNode) body.get("signals"));
-    return putVersion1(body.remove(VERSION_2_FIELDS));
-  }
-
-  /** During an upgrade, a node may refuse the fields that release 0.2 lacks. */
-  private Duration putVersion1(ObjectNode body) throws IOException, InterruptedException {
-    try {
-      return put(body);
-    } catch (Problem problem) {
-      if (!problem.isInvalid()) {
-        throw problem;
-      }
-      body.get("changes").forEach(change -> ((ObjectNode) change).remove("proven_ms"));
-      return put(body.remove(List.of("sdk", "pending", "health", "signals")));
-    }
-  }
-
   private Duration put(JsonNode body) throws IOException, InterruptedException {
     var request = Transport.withBody(transport.request(node, path()), "PUT", body);
     request.header("Guardian-Report-Version", "3"); // It says that the client names its used keys.
@@ -248,7 +207,6 @@ final class Reporter {
     try (Response response = transport.sendAs(apiKey, node, request, deadline)) {
       response.json(deadline); // The connection is reused only after the end of the body.
       changes.isolation.restart(System.nanoTime());
-      transport.learnReportVersion(response);
       changes.routes.ask(response.header("Guardian-Routes"));
       long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
       return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));

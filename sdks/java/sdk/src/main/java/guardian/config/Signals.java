@@ -34,13 +34,6 @@ final class Signals {
     return counters.values().stream().mapToLong(each -> each.good().sum() + each.bad().sum()).sum();
   }
 
-  /** Keeps counts within the maximum of a node that knows no built-in signals. */
-  static void fitVersion1(ObjectNode counts) {
-    if (counts.size() > SIGNALS_MAX) {
-      counts.remove(BUILT_IN);
-    }
-  }
-
   ObjectNode counts() {
     ObjectNode counts = Json.object();
     counters.forEach(

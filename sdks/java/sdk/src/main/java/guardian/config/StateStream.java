@@ -43,7 +43,6 @@ final class StateStream {
   private final String instanceHeader;
   private final Backoff backoff = new Backoff();
   private final Set<String> tried = new HashSet<>();
-  private final Set<String> outdated = new HashSet<>();
   private final Set<String> behind = new HashSet<>();
   private final Set<String> leaderless = new HashSet<>();
   private final Set<String> keyless = new HashSet<>();
@@ -273,7 +272,6 @@ final class StateStream {
   private void read(String node, Response response, Deadline end)
       throws IOException, InterruptedException {
     response.requireEventStream();
-    transport.learnReportVersion(response);
     long heartbeatMs = response.number("Guardian-Heartbeat-Ms", 15_000);
     var parser = new EventParser();
     var connection = new Connection(node);
@@ -301,7 +299,7 @@ final class StateStream {
   }
 
   private synchronized void refused(String node, Problem problem) {
-    boolean isFinal = problem.isOutdated() ? isLast(outdated, node) : problem.isFinal();
+    boolean isFinal = problem.isFinal();
     hasWarned |= isFinal;
     failed(node, problem.getMessage());
     if (problem.code.equals("behind") && isLast(behind, node)) {
@@ -361,7 +359,6 @@ final class StateStream {
       isRefused = false;
       hasWarned = false;
       behind.clear();
-      outdated.clear();
       supervisor.succeeded();
       changes.flags.noteLeader(!data.path("leaderless").asBoolean());
       publish(next, null);

@@ -25,8 +25,6 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Sends requests to a node. It does not choose the node. */
 final class Transport {
-  static final String CLIENT = "java/0.6.0";
-
   private static final Set<String> REPORT_METHODS = Set.of("PUT", "DELETE");
 
   /** How late a working client may notice the timeout of a request. */
@@ -34,7 +32,6 @@ final class Transport {
 
   private final Settings settings;
   private final AtomicReference<HttpClient> client;
-  private volatile long reportVersion = 1;
 
   /** The node that answered the last report, to which the HTTP client thus keeps a connection. */
   private String keptAuthority;
@@ -50,15 +47,6 @@ final class Transport {
       builder.sslContext(settings.tls);
     }
     return builder.build();
-  }
-
-  /** Returns the form of reports that the latest stream or reply has announced. */
-  long reportVersion() {
-    return reportVersion;
-  }
-
-  void learnReportVersion(Response response) {
-    reportVersion = response.number("Guardian-Report-Version", 1);
   }
 
   /** Begins a request for a path below the environment. */
@@ -173,7 +161,6 @@ final class Transport {
     if (http == null) {
       throw new IOException("the client is closed");
     }
-    request.setHeader("Guardian-Client", CLIENT);
     request.timeout(Duration.ofNanos(Math.max(1, deadline.nanosLeft())));
     try {
       return sendInTime(http, request.build(), deadline);

@@ -120,7 +120,7 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
     String reason = NestedExceptionUtils.getMostSpecificCause(failure).toString();
     if (health == null) {
       reason = "the start failed: " + reason;
-      guardian.reject(reason); // An older server learns the reason only from this.
+      guardian.reject(reason); // The crash alone does not name the keys.
     }
     integration.crash(reason);
   }

@@ -107,7 +107,6 @@ final class ScriptedNode implements AutoCloseable {
       return;
     }
 
-    exchange.getResponseHeaders().add("Guardian-Report-Version", "2");
     if (exchange.getRequestMethod().equals("GET")) {
       request = exchange.getRequestURI() + " " + exchange.getRequestHeaders().get("Authorization");
       exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
