@@ -1,6 +1,5 @@
 """How routes are named and counted, what a report says of them, and how a client recovers without a node."""
 import json
-import re
 import secrets
 import time
 from typing import Any

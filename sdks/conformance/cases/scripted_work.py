@@ -3,7 +3,6 @@
 from harness.checks import equal, eventually
 from harness.driver import Client
 from harness.script import Script
-from harness.states import limits
 from harness.testbed import Testbed, case
 from harness.web import NEVER_SLOW_MS, WebServer
 
@@ -26,11 +25,13 @@ def responses_are_counted_by_their_status(t: Testbed) -> None:
     equal("the work without a middleware", script.work(), {})
     server = WebServer(app)
     script.hears_work()
-    for status in (200, 302, 400, 404, 429, 500, 503):
+    # Two errors of one kind in a row would list the route, and the report would be no routine one.
+    for status in (200, 400, 500, 404, 302, 503, 429):
         server.get(f"/status/{status}")
     script.hears_work(started=7, finished=7, timed=2, client_errors=2, throttled=1, failed=2)
     script.hears_signal("http", total=7, bad=2)
     script.hears_signal("http_slow", total=7, bad=0)
+    equal("the routes", script.report()["routes"], {})
     size = len(script.reports[-1].body)
     equal(f"a routine report of {size} bytes is small enough", size < ROUTINE_REPORT_BYTES_MAX, True)
 
