@@ -389,7 +389,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-d4b0a12e
+  name: guardian-pki-fa34c787
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
@@ -423,9 +423,7 @@ spec:
             - kubernetes
             - --name=guardian
             - --cluster-id=guardian-guardian
-          env:
-            - name: GUARDIAN_ADD_ROOT_KEY
-              value: "true"
+            - --add-root-key
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -482,9 +480,7 @@ spec:
                 - kubernetes
                 - --name=guardian
                 - --cluster-id=guardian-guardian
-              env:
-                - name: GUARDIAN_ADD_ROOT_KEY
-                  value: "true"
+                - --add-root-key
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true

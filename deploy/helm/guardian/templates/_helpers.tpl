@@ -290,12 +290,6 @@ spec:
       image: {{ include "guardian.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: {{- toYaml $arguments | nindent 8 }}
-      {{- /* A variable instead of the flag, which an older image would refuse. */}}
-      {{- if and (eq $component "pki") (include "guardian.addsRootKey" .) }}
-      env:
-        - name: GUARDIAN_ADD_ROOT_KEY
-          value: "true"
-      {{- end }}
       securityContext: {{- include "guardian.containerSecurity" . | nindent 8 }}
       resources:
         requests:
@@ -312,6 +306,9 @@ spec:
 {{- $arguments := list "pki" "kubernetes" $name (printf "--cluster-id=%s" (include "guardian.clusterId" .)) }}
 {{- if ne .Values.peerTls.source "job" }}
 {{- $arguments = append $arguments "--no-certificates" }}
+{{- end }}
+{{- if include "guardian.addsRootKey" . }}
+{{- $arguments = append $arguments "--add-root-key" }}
 {{- end }}
 {{- include "guardian.jobPod" (list . "pki" $arguments) }}
 {{- end }}

@@ -3,7 +3,6 @@ package provider
 import (
 	"cmp"
 	"encoding/json"
-	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
@@ -24,8 +23,6 @@ type policy struct {
 	Version       int64    `tfsdk:"version"`
 	// Freezes are set by people during an incident or a sale, and only written back.
 	Freezes json.RawMessage `tfsdk:"-"`
-	// IgnoresRoutes says whether a stored plan has `ignore_routes`.
-	IgnoresRoutes bool `tfsdk:"-"`
 }
 
 type policyBody struct {
@@ -42,14 +39,8 @@ type policyBody struct {
 
 func (b policyBody) isAutomatic() bool { return b.Automatic != nil && *b.Automatic }
 
-func (b policyBody) hasMinPlan() bool { return len(b.minPlans()) > 0 }
-
-func (b policyBody) ignoresRoutes() bool {
-	return slices.ContainsFunc(b.minPlans(), func(plan api.Object) bool { return plan["ignore_routes"] != nil })
-}
-
-// minPlans includes those of the exceptions.
-func (b policyBody) minPlans() []api.Object {
+// hasMinPlan also counts the plans of the exceptions.
+func (b policyBody) hasMinPlan() bool {
 	own, _ := exactjson.Parse(string(b.MinPlan))
 	exceptions, _ := exactjson.Parse(string(b.Exceptions))
 
@@ -57,7 +48,7 @@ func (b policyBody) minPlans() []api.Object {
 	for _, exception := range objectsIn(exceptions) {
 		plans = append(plans, exception["min_plan"])
 	}
-	return objectsIn(plans)
+	return len(objectsIn(plans)) > 0
 }
 
 var policyKind = kind[policy]{
@@ -92,7 +83,6 @@ var policyKind = kind[policy]{
 
 	update: func(o *operation, change transition[policy]) error {
 		change.wanted.Freezes = change.current.Freezes
-		change.wanted.IgnoresRoutes = change.current.IgnoresRoutes
 		return writePolicy(o, change.wanted, change.prior.Version)
 	},
 
@@ -135,7 +125,6 @@ func readPolicy(o *operation, known policy) (policy, error) {
 		WeeklyFreezes: cmp.Or(string(body.WeeklyFreezes), "[]"),
 		Version:       body.Version,
 		Freezes:       body.Freezes,
-		IgnoresRoutes: body.ignoresRoutes(),
 	}
 	// A resource that does not name the attribute leaves it to others.
 	if known.Automatic != nil {
@@ -173,22 +162,20 @@ func (p policy) put() (api.Request, error) {
 	var err error
 	body.Exceptions, err = editList(p.Exceptions, func(exception api.Object) {
 		if plan, has := exception["min_plan"].(api.Object); has {
-			p.spellOutIgnored(plan)
+			spellOutIgnored(plan)
 		}
 	})
 	if err == nil && p.MinPlan != nil {
-		body.MinPlan, err = edit(*p.MinPlan, p.spellOutIgnored)
+		body.MinPlan, err = edit(*p.MinPlan, spellOutIgnored)
 	}
 	return api.PutPolicy(p.Project, p.Environment).WithBody(body), err
 }
 
 // spellOutIgnored keeps the server from carrying the ignored measures and routes of the earlier plan over.
-func (p policy) spellOutIgnored(plan api.Object) {
-	if plan["ignore"] == nil {
-		plan["ignore"] = []any{}
-	}
-	// An older server refuses this member, even if it is empty.
-	if plan["ignore_routes"] == nil && p.IgnoresRoutes {
-		plan["ignore_routes"] = []any{}
+func spellOutIgnored(plan api.Object) {
+	for _, member := range []string{"ignore", "ignore_routes"} {
+		if plan[member] == nil {
+			plan[member] = []any{}
+		}
 	}
 }
