@@ -36,7 +36,7 @@ test('a flag beyond the first page is found by its text, its state and its age',
   await link(page, 'Flags').click();
   await expect(field(page, 'Filter')).toHaveValue('');
 
-  await page.goto(`${demo.url}/ui${root}/flags?prefix=flag-15`);
+  await page.goto(`${demo.url}/ui${root}/flags?q=flag-15`);
   await expect(status(page)).toHaveText('Found 10 of 60 flags.');
   await field(page, 'Filter').fill('');
   await expect(status(page)).toHaveText('More than 50 flags. The first 50 are shown.');

@@ -49,9 +49,7 @@ export function Jobs(): ReactElement {
               }}
             />
             {body.unreported.length > 0 && (
-              <Notice tone="warn">
-                No jobs are known of {body.unreported.join(', ')}: no response, or an older release.
-              </Notice>
+              <Notice tone="warn">No jobs are known of {body.unreported.join(', ')}: no response.</Notice>
             )}
           </>
         )}

@@ -67,9 +67,7 @@ function NextStep({ kind, keys, differing_members, next_step }: Schemas['KeyGrou
 function Overview({ kinds, platform_keys, unreported, omissions }: Schemas['KeyOverview']): ReactElement {
   return (
     <>
-      {unreported.length > 0 && (
-        <Notice tone="warn">No keys are known of {unreported.join(', ')}: no response, or an older release.</Notice>
-      )}
+      {unreported.length > 0 && <Notice tone="warn">No keys are known of {unreported.join(', ')}: no response.</Notice>}
       <WarningNotices texts={omissions} />
       {kinds.map((group) => (
         <NextStep key={group.kind} {...group} />

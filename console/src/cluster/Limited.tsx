@@ -41,8 +41,7 @@ export function Limited(): ReactElement {
             />
             {body.unreported_members > 0 && (
               <Notice tone="warn">
-                The refusals of {counted(body.unreported_members, 'member')} are missing: no response, or an older
-                release.
+                The refusals of {counted(body.unreported_members, 'member')} are missing: no response.
               </Notice>
             )}
           </>

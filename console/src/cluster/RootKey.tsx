@@ -91,9 +91,7 @@ function Keys({ member, members, seeds, current_root_key, unreported }: KeyState
           ),
         }}
       />
-      {unreported.length > 0 && (
-        <Notice tone="warn">No keys are known of {unreported.join(', ')}: no response, or an older release.</Notice>
-      )}
+      {unreported.length > 0 && <Notice tone="warn">No keys are known of {unreported.join(', ')}: no response.</Notice>}
       <p className="muted">
         The current key wraps {current.length} of {counted(seeds.length, 'seed')}.
       </p>

@@ -1,5 +1,5 @@
 // The filters of the list of flags, which are parameters of the URL.
-import { useEffect, useMemo, type ReactElement } from 'react';
+import { useMemo, type ReactElement } from 'react';
 import { useQueryString } from '../shell/links';
 import { Select } from '../ui/controls';
 import { FilterField, useFilterText } from '../ui/FilterField';
@@ -17,11 +17,6 @@ export function useFlagFilter(): FlagFilter | undefined {
 
 export function FlagFilters({ environments }: { environments: string[] }): ReactElement {
   const { get, set } = useQueryString();
-  // Saved links of release 0.4.0 have `prefix`, which becomes the text of the filter.
-  const prefix = get('prefix');
-  useEffect(() => {
-    if (prefix) set({ q: prefix, prefix: '' });
-  }, [prefix, set]);
   return (
     <div className="filters">
       <FilterField searched="Key, description or metadata" />

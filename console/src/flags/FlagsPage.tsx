@@ -36,7 +36,7 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
   const [, navigate] = useLocation();
   const { get } = useQueryString();
   const filter = useFlagFilter();
-  const obstacle = useObstacle(project, FLAG_SCHEMA.name, 3);
+  const obstacle = useObstacle(project, FLAG_SCHEMA.name);
   const environments = useEnvironments(project);
   const refusal = useWriteRefusal(project);
   const only = get('env');

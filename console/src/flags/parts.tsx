@@ -3,7 +3,6 @@ import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useRead } from '../api/queries';
 import { request, type Schemas } from '../api/request';
-import { hasCode } from '../api/transport';
 import { isBuiltIn } from '../schemas/builtIn';
 import { useQueryString } from '../shell/links';
 import { Badge, Button } from '../ui/controls';
@@ -14,13 +13,9 @@ export function Origin({ meta: { inherited, layers = [] } }: { meta: Schemas['Co
   return <Badge tone="accent">own{layers[1] && `, over ${layers[1].environment}`}</Badge>;
 }
 
-/** Why the project cannot use a built-in schema, which exists from the format version `format`. */
-export function useObstacle(project: string, schema: string, format: number): string | undefined {
-  const { data, error } = useRead(
-    request('get', '/projects/{project}/schemas/{schema}', { path: { project, schema } }),
-  );
-  if (hasCode(error, 'schema_not_found'))
-    return `This needs format version ${format}, which the cluster has not activated.`;
+/** Why the project cannot use a built-in schema. */
+export function useObstacle(project: string, schema: string): string | undefined {
+  const { data } = useRead(request('get', '/projects/{project}/schemas/{schema}', { path: { project, schema } }));
   if (!data || isBuiltIn(data.body)) return undefined;
   return `This project has its own schema ${schema}, which hides the built-in one.`;
 }

@@ -181,7 +181,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         approvals: Number(values.text('approvals')),
         approvers: approvers.length > 0 ? approvers : undefined,
         freezes: freezesOf(values),
-        weekly_freezes: weeklyOf(values, policy?.weekly_freezes),
+        weekly_freezes: weeklyOf(values),
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
         // Without these fields, the server would keep what was removed in the form.
         automatic: values.text('automatic') !== '',

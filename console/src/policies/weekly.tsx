@@ -100,11 +100,9 @@ export function WeeklyFields({ freezes }: { freezes: Weekly[] }): ReactElement {
   );
 }
 
-/** Nothing if the policy neither has nor gets one, because a node of an older release refuses the field. */
-export function weeklyOf({ all }: FormValues, before: Weekly[] = []): Weekly[] | undefined {
-  const freezes = all('weekly-reason').map((reason, at) => {
+export function weeklyOf({ all }: FormValues): Weekly[] {
+  return all('weekly-reason').map((reason, at) => {
     const typed = (name: string): string => all(`weekly-${name}`)[at] ?? '';
     return { from: typed('from'), until: typed('until'), time_zone: typed('zone'), reason };
   });
-  return freezes.length + before.length > 0 ? freezes : undefined;
 }

@@ -9,7 +9,7 @@ export type Warning = Schemas['Warning'];
 const CODES = ['key_in_use', 'incomplete'];
 
 /** The warnings that a key is in use, or that the server cannot tell, except those in `shown`. */
-export function removalWarnings(result: DryRun & Pick<Warned, 'warning_details'>, shown: Warning[] = []): Warning[] {
+export function removalWarnings(result: DryRun & Warned, shown: Warning[] = []): Warning[] {
   return (result.warning_details ?? warningsOf(result.impact)).filter(
     ({ code, message }) => CODES.includes(code) && !shown.some((one) => one.message === message),
   );

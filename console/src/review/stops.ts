@@ -1,12 +1,9 @@
 // The warnings of a dry run, and the scheduled requests that they say the change stops.
 import type { Schemas } from '../api/request';
 
-export type Warned = Pick<Schemas['Impact'], 'warnings' | 'warning_details'>;
+export type Warned = Pick<Schemas['Impact'], 'warning_details'>;
 
-/** A node of an earlier release gives only the messages. */
-export function warningsOf({ warnings = [], warning_details }: Warned = {}): NonNullable<Warned['warning_details']> {
-  return warning_details ?? warnings.map((message) => ({ code: '', message }));
-}
+export const warningsOf = (warned?: Warned): Schemas['Warning'][] => warned?.warning_details ?? [];
 
 /** Whether the change is a kill or a rollback that ends a rollout. It then does something, even if no document changes. */
 export const abortsRollout = (impact?: Warned): boolean =>

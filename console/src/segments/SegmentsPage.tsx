@@ -46,7 +46,7 @@ function List({ project }: { project: string }): ReactElement {
   const [, navigate] = useLocation();
   const list = useEnvironmentList(project);
   const environments = useEnvironments(project);
-  const obstacle = useObstacle(project, SEGMENT_SCHEMA.name, 5);
+  const obstacle = useObstacle(project, SEGMENT_SCHEMA.name);
   const refusal = useWriteRefusal(project);
   const names = environments.map(({ name }) => name);
   const create = (): void =>

@@ -22,7 +22,10 @@ export const USE_FILTERS: UseFilter[] = [
 const DAY_MS = 86_400_000;
 
 const REASONS = new Map<string | undefined, [brief: string, reason: string]>([
-  ['bulk', ['read in bulk', 'A program fetches it only in bulk, or follows it with an older SDK, and may use it.']],
+  [
+    'bulk',
+    ['read in bulk', 'A program fetches it only in bulk, or follows it without reporting its reads, and may use it.'],
+  ],
   ['new_record', ['too early to tell', 'Uses have been recorded for less than 7 days.']],
   ['segment', ['a segment', 'Segments are copied into flags, so no program reads them.']],
   ['no_access', ['no access', 'You may not read an environment that inherits it.']],

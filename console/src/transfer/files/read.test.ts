@@ -5,6 +5,8 @@ import { readFile } from './read';
 
 const read = (name: string, content: string | Uint8Array) => readFile(new File([content], name));
 const bytes = (latin1: string) => Buffer.from(latin1, 'latin1');
+const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+const utf32 = (text: string) => Buffer.from(Uint32Array.from(text, (one) => one.codePointAt(0) ?? 0).buffer);
 const HEADER = '{"export":{"format":1,"project":"a"}}\n{"config":{"environment":"e","key":"k","content":1.10}}\n';
 
 test.each([
@@ -38,11 +40,9 @@ test.each([
   ['.env.prod', 'A=\'$x\\n\ny\' # c\nB="\\$x\\n\\"\\\\\\d 5$"', String.raw`{"A":"$x\\n\ny","B":"$x\n\"\\\\d 5$"}`],
   ['a.properties', '# a\n! b\n\n  z = 1 \nb:2\nc 3\nd\n', '{"b":"2","c":"3","d":"","z":"1 "}'],
   ['a.properties', 'a\\ b\\=c = x\\\n    y\\\\\nz==\\t\\u00fc\\ud83d\\ude00\\q', '{"a b=c":"xy\\\\","z":"=\\tü😀q"}'],
-])('%s is read exactly, in every form of Unicode: %j', async (name, text, json) => {
+])('%s is read exactly, in UTF-8 and UTF-16: %j', async (name, text, json) => {
   const windows = '\ufeff' + text.replaceAll('\n', '\r\n');
-  const wide = (source: string) => Buffer.from(source, 'utf16le');
-  const utf32 = new Uint8Array(Uint32Array.from(windows, (one) => one.codePointAt(0) ?? 0).buffer);
-  for (const content of [text, windows, wide(text), wide(windows), wide(windows).swap16(), utf32]) {
+  for (const content of [text, windows, utf16(windows), utf16(windows).swap16()]) {
     expect(await read(name, content)).toMatchObject({ json });
   }
 });
@@ -54,9 +54,17 @@ test.each<[string, string | Uint8Array, string]>([
   ['a.env', ' # a\r\n', 'is empty'],
   ['a.properties', '! a', 'is empty'],
   ['a.yaml', bytes('a: 1\r\nb: gr\xfcn'), 'Line 2: The file is not UTF-8'],
-  ['a.properties', bytes('a=\x80'), 'Line 1: The file is not UTF-8'],
-  ['a.yaml', bytes('\xff\xfea\0b'), 'not UTF-16 here, or is cut off'],
-  ['a.json', bytes('\x1f\x8b\x08'), 'compressed'],
+  ['a.properties', bytes('\xef\xbb\xbfa=gr\xfcn'), 'Line 1: The file is not UTF-8'],
+  ['a.yaml', bytes('\xff\xfea\0b'), 'not UTF-16LE here, or is cut off'],
+  ['a.json', bytes('\x1f\x8b\x08'), 'not UTF-8'],
+  ...['a.env', 'a.properties'].flatMap((name) =>
+    [utf16('a=1'), utf16('a=1').swap16(), utf32('a=1'), utf32('\ufeffa=1')].map(
+      (content): [string, Uint8Array, string] => [name, content, 'UTF-32, or UTF-16 without a byte order mark'],
+    ),
+  ),
+  ['a.env', utf32('\ufeffa=1').swap32(), 'Save it as UTF-8'],
+  ['a.properties', utf32('\ufeffa=1').swap32(), 'A zero byte'],
+  ['a.properties', utf16('a=grün'), 'A zero byte'],
   ['a.env', 'a=1\n<<<<<<< HEAD\nb=1\n=======\nb=2\n>>>>>>> x\n', 'Line 2: An unresolved merge'],
   ['a.env', 'a=1\n\0\0', 'Line 2: A zero byte'],
   ['a.toml', 'a = 1', 'does not read TOML'],
@@ -101,6 +109,7 @@ test.each<[string, string | Uint8Array, string]>([
 test('variables stay text on request, properties may be Latin-1, and an export is known by its content', async () => {
   expect(await readFile(new File(['A=${B}'], '.env'), { variables: true })).toEqual({ json: '{"A":"${B}"}' });
   expect(await read('a.properties', bytes('a=gr\xfcn'))).toEqual({ json: '{"a":"grün"}' });
+  expect(await read('a.properties', bytes('a=\x80'))).toEqual({ json: '{"a":"\u0080"}' });
   expect((await read('backup.txt', `${HEADER}{"end":{}}\r\n`)).exported?.configs.get('e/k')?.line).toContain('1.10');
 });
 
