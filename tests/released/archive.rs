@@ -1,4 +1,4 @@
-//! An archive of `data`, unpacked: the files of a released program, and the responses that it gave.
+//! An archive, unpacked: the files of a released program, and the responses that it gave.
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -64,9 +64,15 @@ pub struct Archive {
 }
 
 impl Archive {
+    /// An archive of the folder `data`.
     pub fn unpack(name: &str) -> Self {
+        Self::unpack_from("data", name)
+    }
+
+    /// `place` is a folder of `tests/released`.
+    pub fn unpack_from(place: &str, name: &str) -> Self {
         let folder = RunFolder::new();
-        let file = workspace().join(format!("tests/released/data/{name}.tar.xz"));
+        let file = workspace().join(format!("tests/released/{place}/{name}.tar.xz"));
         run(Command::new("tar").arg("-xJf").arg(file).arg("-C").arg(folder.path()));
         let manifest = std::fs::read(folder.path().join("manifest.json")).expect("a manifest");
         Self { manifest: serde_json::from_slice(&manifest).expect("a valid manifest"), folder }

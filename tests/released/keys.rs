@@ -2,6 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
+use bech32::{Bech32, Hrp};
 use domain::Digest;
 use rcgen::{KeyPair, SigningKey as _};
 use serde_json::{Value, json};
@@ -32,6 +33,12 @@ pub fn write_secrets(folder: &Path) {
     for name in ["pepper", "cluster", "root"] {
         write_private(&folder.join(format!("{name}-1.key")), &STANDARD.encode(derived(name)));
     }
+}
+
+/// A secret key for backups, in the format of `age`.
+pub fn age_identity(name: &str) -> String {
+    let prefix = Hrp::parse("age-secret-key-").expect("a valid prefix");
+    bech32::encode_upper::<Bech32>(prefix, &derived(name)).expect("a short key")
 }
 
 pub fn write_private(file: &Path, text: &str) {

@@ -37,7 +37,14 @@ impl UpgradedNode {
     }
 
     /// A node of a new cluster with the backup of the archive, and the identity database after the clean stop.
-    pub fn on_backup(mut archive: Archive) -> Self {
+    pub fn on_backup(archive: Archive) -> Self {
+        let new = Self::before_restore(archive);
+        run(new.command("restore").arg("--from").arg(new.archive.path("cluster.backup")));
+        new
+    }
+
+    /// As [`Self::on_backup`], but the caller runs `guardian restore`.
+    pub fn before_restore(mut archive: Archive) -> Self {
         // A restore invalidates access tokens. Sessions continue with a refresh.
         archive.manifest.credentials.access_token = None;
         let with_api_key = |exchange: &Exchange| {
@@ -46,7 +53,6 @@ impl UpgradedNode {
         archive.manifest.exchanges.retain(|exchange| with_api_key(exchange) && !exchange.changed_by_restore);
         let mut new = Self::create(archive, "restored", "stopped");
         new.is_restored = true;
-        run(new.command("restore").arg("--from").arg(new.archive.path("cluster.backup")));
         new
     }
 

@@ -55,7 +55,9 @@ fn released_files_are_unchanged() {
 fn released_data_and_the_migrations_of_closed_formats_are_listed() {
     let open = format!("_format_{FORMAT_VERSION_MAX}.sql");
     let mut released =
-        ["tests/released/data", "migrations/postgres", "migrations/sqlite"].map(files).concat();
+        ["tests/released/chains", "tests/released/data", "migrations/postgres", "migrations/sqlite"]
+            .map(files)
+            .concat();
     released.retain(|path| !path.ends_with(&open));
 
     let list = list();
