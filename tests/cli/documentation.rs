@@ -15,9 +15,6 @@ const EVERY_COMMAND: &str = "tests/cli/every_command.md";
 /// Operations that no command calls.
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
     ("GET", "/.well-known/jwks.json", "for services that verify access tokens"),
-    ("GET", "/api/v1/groups/{group}/people", "deprecated"),
-    ("PUT", "/api/v1/groups/{group}/people/{user}", "deprecated"),
-    ("DELETE", "/api/v1/groups/{group}/people/{user}", "deprecated"),
     ("GET", "/docs", "a page for browsers"),
     ("GET", "/livez", "for the supervisor of the node"),
     ("GET", "/openapi.yaml", "`guardian openapi` prints it without a server"),

@@ -34,8 +34,8 @@ fn the_encoding_of_a_secret_is_named() {
         let marked = format!("\u{feff}{text}");
         for (bytes, cause) in [
             (marked.clone().into_bytes(), MARK),
-            (marked.encode_utf16().flat_map(u16::to_le_bytes).collect(), "is UTF-16"),
-            (text.encode_utf16().flat_map(u16::to_be_bytes).collect(), "is UTF-16"),
+            (marked.encode_utf16().flat_map(u16::to_le_bytes).collect(), "is not UTF-8 text"),
+            (text.encode_utf16().flat_map(u16::to_be_bytes).collect(), "is not UTF-8 text"),
         ] {
             // A node starts with any text as its client secret.
             let starts = name == "client" && str::from_utf8(&bytes).is_ok();

@@ -1,7 +1,7 @@
 //! Repeats recorded requests, and compares the responses with those of the released program.
 //!
-//! A response may have new fields. Every recorded field must have its recorded value, except as `may_differ` and
-//! `migrated.rs` say.
+//! A response may have new fields. Every recorded field must have its recorded value, except as `may_differ`,
+//! `RENAMED` and `migrated.rs` say.
 
 use crate::archive::Exchange;
 use crate::migrated::{correct_watchers, migrate_projects};
@@ -10,6 +10,18 @@ use serde_json::{Value, json};
 
 /// Maximum number of differences that a failure shows for one response.
 const SHOWN_MAX: usize = 3;
+
+/// Members of list items that have lost their old name: the end of the list's path, the old name, and the present one.
+const RENAMED: [(&str, &str, &str); 8] = [
+    ("/api/v1/audit", "at", "created_at"),
+    ("/api/v1/groups", "label", "display_name"),
+    ("/api/v1/invitations", "invited_by", "created_by"),
+    ("/api/v1/organisations", "label", "display_name"),
+    ("/members", "given_at", "created_at"),
+    ("/members", "given_by", "created_by"),
+    ("/sessions", "present", "current"),
+    ("/sessions", "used_at", "last_used_at"),
+];
 
 /// Panics with all responses that differ.
 pub async fn check_responses<'a>(
@@ -22,11 +34,10 @@ pub async fn check_responses<'a>(
     let mut compared = 0;
     let mut found = Vec::new();
     for exchange in exchanges {
-        // The contract need not contain the deprecated routes.
-        let mut call = client
-            .anonymous()
-            .call(exchange.method.parse().expect("a method"), &exchange.path)
-            .undocumented();
+        // The only recorded route that has a new name.
+        let path = exchange.path.replace("/groups/on-call/people", "/groups/on-call/members");
+        let mut call =
+            client.anonymous().call(exchange.method.parse().expect("a method"), &path).undocumented();
         for (name, value) in &exchange.headers {
             call = call.header(name, value);
         }
@@ -61,8 +72,22 @@ fn differences(recorded: &Exchange, format_version: u64, status: u16, text: &str
         migrate_projects(&mut expected);
     }
     correct_watchers(&mut expected);
+    rename_members(&recorded.path, &mut expected);
     compare("", &expected, &values(text), &mut found);
     found
+}
+
+/// Gives the members in `RENAMED` their present names, so that their values are still compared.
+fn rename_members(path: &str, recorded: &mut Value) {
+    let route = path.split_once('?').map_or(path, |(route, _)| route);
+    let Some(Value::Array(items)) = recorded.pointer_mut("/0/items") else { return };
+    for item in items.iter_mut().filter_map(Value::as_object_mut) {
+        for (_, old, new) in RENAMED.iter().filter(|(end, ..)| route.ends_with(end)) {
+            if let Some(value) = item.remove(*old) {
+                item.entry(*new).or_insert(value);
+            }
+        }
+    }
 }
 
 fn compare(pointer: &str, old: &Value, new: &Value, found: &mut Vec<String>) {

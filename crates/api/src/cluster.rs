@@ -9,10 +9,10 @@ use utoipa::ToSchema;
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "cluster_id": "prod", "node_id": "4611686018427387904", "leader_id": "4611686018427387904", "term": 3,
-    "revision": 1042, "active_version": 2, "read_only": false, "members": [{
+    "revision": 1042, "active_version": 7, "read_only": false, "members": [{
     "id": "4611686018427387904", "name": "node1", "role": "leader", "voter": true, "reachable": true,
     "applied_index": 2093, "lag": 0, "peer_addr": "10.0.0.1:9080", "api_url": "http://10.0.0.1:8080",
-    "release": "0.1.0"
+    "release": "0.6.0"
 }],
     "audit_head": "9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab"
 })))]
@@ -45,7 +45,7 @@ pub struct ClusterBody {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "id": "4611686018427387904", "name": "node1", "role": "leader", "voter": true, "reachable": true,
     "applied_index": 2093, "lag": 0, "peer_addr": "10.0.0.1:9080", "api_url": "http://10.0.0.1:8080",
-    "release": "0.1.0"
+    "release": "0.6.0"
 })))]
 pub struct MemberBody {
     /// The id. A decimal number as a string, because it may exceed 2^53.
@@ -166,7 +166,7 @@ pub struct LogFilterBody {
 
 /// The format version that the cluster uses.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "active_version": 2 })))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "active_version": 7 })))]
 pub struct ActiveVersionBody {
     /// The active format version.
     pub active_version: u32,
@@ -184,7 +184,7 @@ pub struct ReadOnlyChange {
 /// The diagnostics of a node, for support.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
-    "version": "0.1.0", "settings": {"http": {"watchers_max": 10000}}, "log": ["INFO node started"]
+    "version": "0.6.0", "settings": {"http": {"watchers_max": 10000}}, "log": ["INFO node started"]
 })))]
 pub struct DiagnosticsBody {
     /// The version of the program.

@@ -11,7 +11,6 @@ use utoipa::ToSchema;
 pub struct GroupPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
-    #[serde(alias = "label")]
     pub display_name: String,
     /// The parent group. The users of this group also have the parent's roles.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
@@ -49,7 +48,6 @@ pub struct GroupMemberBody {
 pub struct OrganisationPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
-    #[serde(alias = "label")]
     pub display_name: String,
     /// Whether users with a role in the organisation need a second factor.
     #[serde(default)]

@@ -76,7 +76,7 @@ pub struct InstanceReportBody {
     /// of a label's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub signals: BTreeMap<String, SignalCountsBody>,
-    /// The client and its version, such as `rust/0.3.0`, in at most 64 bytes. A client that sends it must send
+    /// The client and its version, such as `rust/0.6.0`, in at most 64 bytes. A client that sends it must send
     /// `pending` too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 64, pattern = "line"))]

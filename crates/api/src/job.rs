@@ -14,7 +14,7 @@ use utoipa::ToSchema;
 pub struct JobListBody {
     /// Sorted by job, then by member.
     pub items: Vec<JobBody>,
-    /// The names of the members that did not respond, or whose release does not report jobs.
+    /// The names of the members that did not respond.
     pub unreported: Vec<String>,
 }
 

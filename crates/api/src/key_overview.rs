@@ -18,7 +18,7 @@ pub struct KeyOverviewBody {
     pub kinds: Vec<KeyGroupBody>,
     /// The API keys of the platform. Empty if the caller may not list them.
     pub platform_keys: Vec<PlatformKeyAgeBody>,
-    /// The names of the members that did not respond, or whose release does not report its keys.
+    /// The names of the members that did not respond.
     pub unreported: Vec<String>,
     /// What could not be counted or listed, and why, as sentences.
     pub omissions: Vec<String>,

@@ -6,9 +6,6 @@ use serde::de::{DeserializeOwned, Error as _, IntoDeserializer, Visitor};
 use serde::{Deserialize, Deserializer, forward_to_deserialize_any};
 use serde_json::{Error, Value};
 
-/// The request header with the version of a client that ignores unknown members of rollout plans.
-pub const CLIENT_HEADER: &str = "guardian-client";
-
 /// Skips the unknown members of nested structs, in spite of `deny_unknown_fields`.
 pub(crate) fn deserialize<'de, D: Deserializer<'de>, T: DeserializeOwned>(
     deserializer: D,

@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 pub struct LimitedListBody {
     /// At most 50, the most refusals first.
     pub items: Vec<LimitedPrincipalBody>,
-    /// The number of members whose refusals are missing: they do not respond, or run an older release.
+    /// The number of members whose refusals are missing, because they do not respond.
     pub unreported_members: u64,
 }
 

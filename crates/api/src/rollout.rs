@@ -135,7 +135,7 @@ pub struct RolloutBody {
     /// What it waits for or why it stopped, and what to do next.
     pub detail: String,
     /// A stable code for what it waits for, or for why Guardian stopped it, such as `baking` or `error_rate`. Absent
-    /// just after a step, without a leader, after any other end, and after an end before format version 5. Later
+    /// just after a step, without a leader, after any other end, and if no code was stored with the end. Later
     /// releases may add codes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason_code: Option<String>,

@@ -22,13 +22,13 @@ pub struct CohortGroupBody {
     pub untested: bool,
     /// Its error rates.
     pub signals: Vec<SignalBody>,
-    /// The cohort beside the stable instances. Empty with `signals: false`, and for requests from before format version 5.
+    /// The cohort beside the stable instances. Empty with `signals: false`, and if no measures were stored with the request.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measures: Vec<crate::MeasureResultBody>,
     /// The route for which the change was stopped, as `ignore_routes` takes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_route: Option<String>,
-    /// Whether its cohort counts work, but has only older clients, which report no routes.
+    /// Whether its cohort counts work, but has only minimal clients, which report no routes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub routes_untested: bool,
 }

@@ -23,7 +23,7 @@ pub struct SecretKeyBody {
     pub seeds: Vec<SeedBody>,
     /// What each member has reported, sorted by name.
     pub members: Vec<MemberKeysBody>,
-    /// The names of the members that did not respond, or whose release has no secret values.
+    /// The names of the members that did not respond.
     pub unreported: Vec<String>,
 }
 

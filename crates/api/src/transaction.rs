@@ -22,7 +22,7 @@ use utoipa::openapi::schema::{ObjectBuilder, OneOfBuilder, Schema, Type};
 })))]
 #[serde(deny_unknown_fields)]
 pub struct TransactionBody {
-    /// 1 to 2,000 operations (128 before format version 3), each on a different config. All of them see the state before
+    /// 1 to 2,000 operations, each on a different config. All of them see the state before
     /// the transaction.
     #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 2000))]
     pub operations: Vec<TransactionOperationBody>,

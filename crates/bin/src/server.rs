@@ -7,7 +7,6 @@ use adapter_telemetry::{flush_log, init_tracing};
 use anyhow::Context as _;
 use guardian_admin::args::SettingsArgs;
 use guardian_admin::signals::StopSignals;
-use guardian_admin::terminal;
 use guardian_settings::load;
 use operating_system::files::raise_open_files;
 use operating_system::memory::use_small_pages;
@@ -20,9 +19,6 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     let mut settings = load(file, overrides).with_context(|| file.display().to_string())?;
     if let Some(identity) = settings.identity.as_mut().filter(|_| args.no_migrate) {
         identity.migrate = false;
-    }
-    if let Some(warning) = settings.hidden_warning() {
-        terminal::print_error(format_args!("{}: warning: {warning}", file.display()));
     }
     if let Some(pid) = args.die_with_parent {
         terminate_with_parent(pid)?;

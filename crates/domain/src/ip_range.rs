@@ -1,5 +1,6 @@
 //! Ranges of IP addresses in CIDR notation (RFC 4632).
 
+use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -7,54 +8,46 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 /// The addresses of one family that share a prefix.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(try_from = "String", into = "String")]
-pub struct IpRange {
-    first: IpAddr,
-    prefix_bits: u32,
-}
+pub struct IpRange(IpNet);
 
 impl IpRange {
     /// All addresses of both families.
     pub const ALL: [Self; 2] = [Self::v4([0; 4], 0), Self::v6([0; 2], 0)];
 
-    pub const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u32) -> Self {
-        Self { first: IpAddr::V4(Ipv4Addr::new(a, b, c, d)), prefix_bits }
+    pub const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u8) -> Self {
+        Self(IpNet::new_assert(IpAddr::V4(Ipv4Addr::new(a, b, c, d)), prefix_bits))
     }
 
     /// A range whose first address begins with these two groups.
-    pub const fn v6([a, b]: [u16; 2], prefix_bits: u32) -> Self {
-        Self { first: IpAddr::V6(Ipv6Addr::new(a, b, 0, 0, 0, 0, 0, 0)), prefix_bits }
+    pub const fn v6([a, b]: [u16; 2], prefix_bits: u8) -> Self {
+        Self(IpNet::new_assert(IpAddr::V6(Ipv6Addr::new(a, b, 0, 0, 0, 0, 0, 0)), prefix_bits))
     }
 
     /// Reads `10.1.0.0/16`, `fd00::/8`, or one address. Refuses an address with bits beyond the prefix, which is probably
     /// a mistake, and an IPv4 address in IPv6 notation, which would never match.
     pub fn parse(text: &str) -> Option<Self> {
-        let (first, prefix) = text.split_once('/').map_or((text, None), |(first, bits)| (first, Some(bits)));
-        let first: IpAddr = first.parse().ok()?;
-        let all_bits = if first.is_ipv4() { Ipv4Addr::BITS } else { Ipv6Addr::BITS };
-        let prefix_bits = match prefix {
-            Some(bits) if bits.bytes().all(|byte| byte.is_ascii_digit()) => bits.parse().ok()?,
-            Some(_) => return None,
-            None => all_bits,
+        // Stored commands contain ranges, so the syntax is fixed. The parser of `ipnet` differs from it in leading zeros.
+        let range = match text.split_once('/') {
+            Some((_, bits)) if bits.starts_with('+') => return None,
+            Some((first, bits)) => IpNet::new(first.parse().ok()?, bits.parse().ok()?).ok()?,
+            None => IpNet::from(text.parse::<IpAddr>().ok()?),
         };
-
-        let is_first = left_aligned(first).checked_shl(prefix_bits).unwrap_or(0) == 0;
-        (prefix_bits <= all_bits && is_first && first == first.to_canonical())
-            .then_some(Self { first, prefix_bits })
+        (range.addr() == range.network() && range.addr() == range.addr().to_canonical())
+            .then_some(Self(range))
     }
 
     pub fn contains(self, address: IpAddr) -> bool {
-        let shared_bits = (left_aligned(self.first) ^ left_aligned(address)).leading_zeros();
-        self.first.is_ipv4() == address.is_ipv4() && shared_bits >= self.prefix_bits
+        self.0.contains(&address)
     }
 
     pub(crate) fn is_within(self, outer: Self) -> bool {
-        self.prefix_bits >= outer.prefix_bits && outer.contains(self.first)
+        outer.0.contains(&self.0)
     }
 }
 
 impl fmt::Display for IpRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.first, self.prefix_bits)
+        self.0.fmt(f)
     }
 }
 
@@ -69,13 +62,6 @@ impl TryFrom<String> for IpRange {
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
         Self::parse(&text).ok_or("not a range of IP addresses")
-    }
-}
-
-fn left_aligned(address: IpAddr) -> u128 {
-    match address {
-        IpAddr::V4(address) => u128::from(address.to_bits()) << (Ipv6Addr::BITS - Ipv4Addr::BITS),
-        IpAddr::V6(address) => address.to_bits(),
     }
 }
 
@@ -104,6 +90,15 @@ mod tests {
         check("fd00::/8", &["fd00::", "fdff::1"], &["fcff::", "fe00::", "253.0.0.0"]);
         check("::1/128", &["::1"], &["::", "::3"]);
         check("::/0", &["ffff::"], &["10.0.0.1"]);
+    }
+
+    #[test]
+    fn the_stored_form_has_the_shortest_address_and_a_prefix() {
+        for (text, stored) in
+            [("10.0.0.7", "10.0.0.7/32"), ("10.0.0.0/0008", "10.0.0.0/8"), ("FD00:0::/8", "fd00::/8")]
+        {
+            assert_eq!(IpRange::parse(text).map(String::from).as_deref(), Some(stored), "{text}");
+        }
     }
 
     #[test]

@@ -92,9 +92,8 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
             let Some(answer) = header(world, "DELETE", &format!("{CONFIGS}/none"), "if-match", value) else {
                 return;
             };
-            // Unlike an entity tag in a read, this version may have leading zeros.
-            let version = |text: &str| number(text.strip_prefix('"')?.strip_suffix('"')?);
-            let good = trimmed.is_some_and(|text| text == "*" || version(text).is_some() || is_pair(text));
+            let good =
+                trimmed.is_some_and(|text| text == "*" || quoted_number(text).is_some() || is_pair(text));
             expect(&answer, good, "invalid_precondition");
         }
         1 => {
@@ -168,7 +167,7 @@ fn check(world: &World, bytes: &[u8]) {
             let target = format!("{CONFIGS}/a/history/{}", encoded(value));
             let Some(answer) = world.as_admin("GET", &target, &[], b"") else { return };
             let text = String::from_utf8_lossy(value);
-            let good = number(&text).is_some_and(|version| version > 0);
+            let good = number(&text).is_some() && !text.starts_with('0');
             if !["uri_too_long", "route_not_found"].contains(&answer.code().as_str()) {
                 expect(&answer, good, "invalid_name");
             }

@@ -4,7 +4,6 @@
 //! - `problem` maps every refusal to a problem document.
 //! - `edge` is the middleware of every response.
 //! - `dialects` serves the drop-in endpoints of another adapter, behind the same middleware.
-//! - `deprecated` keeps the old forms of requests and responses working.
 //! - Every operation is registered together with its documentation.
 //! - [`server`] accepts connections.
 //!
@@ -18,7 +17,6 @@ mod compress;
 mod console;
 mod convert;
 mod cookie;
-mod deprecated;
 mod dialects;
 mod docs;
 mod edge;

@@ -1,10 +1,10 @@
 //! Operation properties for the HTTP middleware (the edge). They are declared with each operation and read from the
 //! `OpenAPI` document.
 
-use crate::deprecated::OldForms;
 use crate::path_item::operations;
 use http::Method;
 use serde::Deserialize;
+use std::collections::BTreeSet;
 use std::collections::HashMap;
 use std::time::Duration;
 use utoipa::openapi::path::{Operation, Parameter, ParameterIn};
@@ -73,8 +73,6 @@ pub(crate) struct OperationInfo {
     pub(crate) headers: Vec<String>,
     /// How the edge handles the operation.
     pub(crate) handling: Handling,
-    /// Its deprecated forms.
-    pub(crate) old_forms: OldForms,
 }
 
 /// The properties of all operations, by route template and method.
@@ -113,7 +111,6 @@ impl OperationInfo {
                 .map(|header| header.name.clone())
                 .collect(),
             handling: handling(operation),
-            old_forms: OldForms::of(operation),
         }
     }
 }
@@ -161,5 +158,5 @@ fn produces(operation: &Operation) -> Vec<String> {
         RefOr::T(response) => Some(response.content.keys().cloned()),
         RefOr::Ref(_) => None,
     });
-    kinds.flatten().collect()
+    kinds.flatten().collect::<BTreeSet<_>>().into_iter().collect()
 }

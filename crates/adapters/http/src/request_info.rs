@@ -75,7 +75,7 @@ impl RequestInfo {
         let trace = headers.get(TRACEPARENT).and_then(|value| trace_id(value.to_str().ok()?));
         let trace_id = trace.map_or_else(|| own_trace(&id), str::to_owned);
         let user_agent = headers.get(USER_AGENT).cloned();
-        // Released versions of the provider do not send the header.
+        // The Terraform provider does not send the header.
         let is_management = headers.get(PURPOSE_HEADER).is_some_and(|purpose| purpose == MANAGEMENT)
             || user_agent.as_ref().is_some_and(|agent| agent == "terraform-provider-guardian");
         Self {

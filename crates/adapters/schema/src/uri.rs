@@ -2,6 +2,7 @@
 
 use domain::{SchemaName, SchemaVersion};
 use jsonschema::Uri;
+use percent_encoding::percent_decode_str;
 
 /// The URI of a document without `$id`.
 const NO_ID: &str = "json-schema:///";
@@ -22,22 +23,7 @@ pub(crate) fn resolve(base: &str, reference: &str) -> Option<(String, String)> {
     let base = Uri::parse(base).ok()?;
     let resolved = jsonschema::uri::resolve_against(&base, reference).ok()?;
     let (address, fragment) = resolved.as_str().split_once('#').unwrap_or((resolved.as_str(), ""));
-    Some((address.to_owned(), percent_decoded(fragment)?))
-}
-
-fn percent_decoded(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte == b'%' {
-            let digit = |byte: Option<u8>| byte.and_then(|byte| char::from(byte).to_digit(16));
-            let value = digit(rest.next())? * 16 + digit(rest.next())?;
-            bytes.push(u8::try_from(value).ok()?);
-        } else {
-            bytes.push(byte);
-        }
-    }
-    String::from_utf8(bytes).ok()
+    Some((address.to_owned(), percent_decode_str(fragment).decode_utf8().ok()?.into_owned()))
 }
 
 /// Appends a member name to a pointer.

@@ -11,6 +11,7 @@ use application::ports::identity::{
     IdentityError, PENDING_MS_MAX, ThrottleRule, ThrottleStatus, ThrottleStore, ThrottledAttempt,
 };
 use async_trait::async_trait;
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use domain::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -139,19 +140,18 @@ impl Database {
         before: u64,
         deadline: Instant,
     ) -> Result<bool, IdentityError> {
-        let mut pause = PAUSE_MIN;
-        loop {
-            if Instant::now() + pause > deadline {
-                return Ok(false);
-            }
+        let pauses = ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX);
+        for pause in
+            pauses.without_max_times().build().take_while(|pause| Instant::now() + *pause <= deadline)
+        {
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(PAUSE_MAX);
             let since = attempt.at.0.saturating_sub(PENDING_MS_MAX);
             let row = self.read_one(PENDING, &values![key, since]).await?;
             if row.map_or(Ok(0), |row| row.count("n"))? < before {
                 return Ok(true);
             }
         }
+        Ok(false)
     }
 
     /// Ends a pending attempt. For the key given as `reset`, deletes all failures. For every other key, deletes the

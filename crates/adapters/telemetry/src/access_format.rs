@@ -1,7 +1,6 @@
 //! Formats the usual line of the access log, in which nothing needs an escape. The general formatter gives the same text
 //! at a higher cost, and handles every other line.
 
-use crate::line_time::push_now;
 use std::fmt::{self, Write as _};
 use tracing::field::{Field, Visit};
 use tracing::{Event, Level, Subscriber};
@@ -38,7 +37,7 @@ where
                 ["", "  INFO access:", "\n"]
             };
             let mut text = String::with_capacity(LINE_BYTES_EXPECTED) + start;
-            push_now(&mut text)?;
+            write!(text, "{:.6}", jiff::Timestamp::now())?;
             let mut line = AccessLine { text: text + level, is_json: self.is_json, is_plain: true };
             event.record(&mut line);
             if line.is_plain {

@@ -22,8 +22,6 @@ pub(crate) struct DatabaseMetrics {
     in_use: IntGaugeVec,
     idle: IntGaugeVec,
     max: IntGaugeVec,
-    /// The deprecated form of `in_use` and `idle`.
-    by_state: IntGaugeVec,
     queries: HistogramVec,
 }
 
@@ -40,12 +38,6 @@ impl DatabaseMetrics {
             max: gauge(
                 "guardian_db_connections_max",
                 "Maximum number of connections from this node to the identity database.",
-            )?,
-            by_state: gauges(
-                registry,
-                "guardian_identity_connections",
-                "Deprecated: use `guardian_db_connections_in_use` and `guardian_db_connections_idle`.",
-                &[("state", &["busy", "idle"])],
             )?,
             queries: histograms(
                 registry,
@@ -64,8 +56,6 @@ impl DatabaseMetrics {
         report(&self.in_use, in_use);
         report(&self.idle, gauges.idle);
         report(&self.max, gauges.max);
-        set(&self.by_state.with_label_values(&["busy"]), in_use);
-        set(&self.by_state.with_label_values(&["idle"]), gauges.idle);
     }
 
     pub(crate) fn queried(&self, operation: &'static str, seconds: f64) {

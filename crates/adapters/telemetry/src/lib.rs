@@ -11,7 +11,6 @@ mod fleet;
 mod http;
 mod identity;
 mod jobs;
-mod line_time;
 mod log_output;
 mod metrics;
 mod new_traces;
@@ -50,6 +49,5 @@ pub use traces::{
     SPANS, Traces, exports_traces, forwarded_span, proposal_step, request_answered, request_span, traceparent,
 };
 pub use tracing_lines::{
-    LogFormat, TracingError, UnknownLogFormat, check_log_filter, init_tracing, log_filter,
-    log_filter_irregularity, set_log_filter, set_regular_log_filter,
+    LogFormat, TracingError, UnknownLogFormat, check_log_filter, init_tracing, log_filter, set_log_filter,
 };

@@ -100,17 +100,17 @@ pub fn set_log_filter(filter: &str) -> Result<(), TracingError> {
     Ok(())
 }
 
-/// Checks that a filter can be used. A bare word that is not a level counts as a module, with all its events.
+/// Checks that a filter can be used.
 pub fn check_log_filter(filter: &str) -> Result<(), TracingError> {
     parse(filter).map(drop)
 }
 
-/// Maximum length of a regular filter, in bytes.
+/// Maximum length of a filter, in bytes.
 const FILTER_BYTES_MAX: usize = 1024;
 
-/// Why a filter is not a list of levels and `module=level`; `None` if it is one. Other forms are deprecated, because a
-/// misspelt level is read as a module and turns the log off.
-pub fn log_filter_irregularity(filter: &str) -> Option<String> {
+/// Why a filter is not a list of levels and `module=level`; `None` if it is one. `EnvFilter` alone would read a
+/// misspelt level as a module, and turn the log off.
+fn irregularity(filter: &str) -> Option<String> {
     if filter.len() > FILTER_BYTES_MAX {
         return Some(format!("it has more than {FILTER_BYTES_MAX} bytes"));
     }
@@ -123,16 +123,11 @@ pub fn log_filter_irregularity(filter: &str) -> Option<String> {
     Some(format!("{irregular:?} is neither a level (off, error, warn, info, debug, trace) nor module=level"))
 }
 
-/// Replaces the filter, unless it has a deprecated form.
-pub fn set_regular_log_filter(filter: &str) -> Result<(), TracingError> {
-    log_filter_irregularity(filter)
-        .map_or_else(|| set_log_filter(filter), |fault| Err(refused(filter, fault)))
-}
-
 fn parse(filter: &str) -> Result<EnvFilter, TracingError> {
-    EnvFilter::try_new(filter).map_err(|error| {
-        refused(filter, log_filter_irregularity(filter).unwrap_or_else(|| error.to_string()))
-    })
+    if let Some(fault) = irregularity(filter) {
+        return Err(refused(filter, fault));
+    }
+    EnvFilter::try_new(filter).map_err(|error| refused(filter, error.to_string()))
 }
 
 fn refused(filter: &str, fault: String) -> TracingError {
@@ -198,12 +193,13 @@ mod tests {
         for format in [LogFormat::Json, LogFormat::Text] {
             let own = Lines::default();
             let general = Lines::default();
-            let reference = fmt::layer().with_ansi(false).with_writer(Mutex::new(general.clone()));
+            let reference = fmt::layer().with_ansi(false).with_writer(std::sync::Mutex::new(general.clone()));
             let reference = match format {
                 LogFormat::Json => reference.json().flatten_event(true).boxed(),
                 LogFormat::Text => reference.boxed(),
             };
-            let both = layer(format, LevelFilter::INFO, Mutex::new(own.clone())).and_then(reference);
+            let both =
+                layer(format, LevelFilter::INFO, std::sync::Mutex::new(own.clone())).and_then(reference);
             tracing::subscriber::with_default(tracing_subscriber::registry().with(both), || {
                 for text in ('\0'..='\u{ff}').map(|character| format!("a{character}")) {
                     tracing::info!(target: "access", text, client = %"::1", status = 200_u16, duration_ms = 0.25);
@@ -245,16 +241,11 @@ mod tests {
             refused.starts_with("the log filter \"info,=,=\" is not valid: \"=\" is neither"),
             "{refused}"
         );
-        for bad in ["guardian=loud", "=debug"] {
+        for bad in ["guardian=loud", "=debug", "inof", "", "info,", "info,openraft", "debug="] {
             assert!(check_log_filter(bad).is_err(), "{bad:?}");
         }
-        for deprecated in ["inof", "", "info,", "info,openraft", "debug="] {
-            assert!(check_log_filter(deprecated).is_ok(), "{deprecated:?}");
-            let refused = set_regular_log_filter(deprecated);
-            assert!(matches!(refused, Err(TracingError::Filter { .. })), "{deprecated:?}");
-        }
         for good in ["info", "WARN", "off", "info,openraft=error", "a::b=trace, warn", "[span]=debug"] {
-            assert!(check_log_filter(good).is_ok() && log_filter_irregularity(good).is_none(), "{good:?}");
+            assert!(check_log_filter(good).is_ok(), "{good:?}");
         }
         assert_eq!("text".parse(), Ok(LogFormat::Text));
         assert!("yaml".parse::<LogFormat>().is_err());

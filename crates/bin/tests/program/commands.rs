@@ -35,7 +35,7 @@ fn an_unknown_setting_is_named_and_exits_with_64() {
 }
 
 #[test]
-fn a_log_filter_with_a_bare_module_is_only_a_warning() {
+fn a_log_filter_with_a_bare_module_is_refused() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("cluster");
     let member = "a=127.0.0.1:9080=http://127.0.0.1:8080";
@@ -46,7 +46,8 @@ fn a_log_filter_with_a_bare_module_is_only_a_warning() {
     for filter in ["log.filter=info,openraft", "log.filter="] {
         let checked = guardian(&["check-config", "--config", file, "--set", filter]);
         let text = String::from_utf8_lossy(&checked.stderr);
-        assert!(checked.status.success() && text.contains("log.filter: has a deprecated form"), "{text}");
+        assert_eq!(checked.status.code(), Some(64), "{text}");
+        assert!(text.contains("log.filter") && text.contains("nor module=level"), "{text}");
     }
 }
 

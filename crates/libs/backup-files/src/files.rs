@@ -115,7 +115,7 @@ impl BackupFiles {
     pub async fn opening_keys(&self, name: &BackupName) -> io::Result<Vec<String>> {
         let bytes = self.stored_beginning(name).await?;
         match &self.keys {
-            Some(keys) if is_encrypted(&bytes) => opening_keys(&bytes, keys),
+            Some(keys) if is_encrypted(&bytes) => Ok(opening_keys(&bytes, keys)),
             _ => Ok(Vec::new()),
         }
     }
@@ -165,6 +165,8 @@ pub fn decrypted(path: &Path, keys: Option<&Keys>, work: &Path) -> io::Result<Pa
     if !is_encrypted(&beginning) {
         return Ok(path.to_owned());
     }
+    // `age` reads a header of any size, so the header must first be found within the beginning.
+    decryptor(beginning.as_slice(), path, keys)?;
     let mut input = decryptor(BufReader::new(File::open(path)?), path, keys)?;
     let to = work.join(path.with_extension("decrypted").file_name().unwrap_or_default());
     let mut copy = File::create(&to)?;
@@ -180,7 +182,7 @@ pub fn decrypted(path: &Path, keys: Option<&Keys>, work: &Path) -> io::Result<Pa
 fn decryptor<R: io::BufRead>(input: R, path: &Path, keys: Option<&Keys>) -> io::Result<Decryptor<R>> {
     let keys =
         keys.ok_or_else(|| invalid(&format!("{} is encrypted, and there is no key", path.display())))?;
-    Decryptor::new(input, keys).map_err(|error| about(path, &error))
+    Decryptor::new(input, &keys.secret).map_err(|error| about(path, &error))
 }
 
 fn about(path: &Path, error: &io::Error) -> io::Error {
@@ -193,7 +195,7 @@ mod tests {
     use object_store::memory::InMemory;
 
     fn keys() -> Arc<Keys> {
-        Arc::new(Keys::parse(&Keys::new_file().expect("a new key")).expect("a key file"))
+        Arc::new(Keys::parse(&Keys::new_file()).expect("a key file"))
     }
 
     /// Writes and reads files. Only complete files get their final names.

@@ -68,7 +68,7 @@ impl DatabaseWatch {
         if url.expose_secret() == self.url.expose_secret() {
             return Ok(());
         }
-        if let Some(rule) = SecretRule::of_encoding(url.expose_secret().as_bytes()) {
+        if let Some(rule) = SecretRule::of_encoding(url.expose_secret()) {
             anyhow::bail!("{rule}");
         }
         database.change_url(url.clone())?;

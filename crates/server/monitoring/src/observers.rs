@@ -3,7 +3,7 @@
 use adapter_http::{FinishedRequest, HttpObserver, LogControl};
 use adapter_raft::observe::{AppendSize, Observer, TracedStep};
 use adapter_telemetry::{
-    Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_regular_log_filter, traceparent,
+    Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_log_filter, traceparent,
 };
 use application::ports::DeliveryAttempt;
 use application::ports::identity::{IdentityObserver, Observation};
@@ -115,7 +115,7 @@ impl LogControl for ProcessLog {
     }
 
     fn set(&self, filter: &str) -> Result<(), String> {
-        set_regular_log_filter(filter).map_err(|error| error.to_string())?;
+        set_log_filter(filter).map_err(|error| error.to_string())?;
         tracing::info!(filter, "log filter changed through the API");
         Ok(())
     }

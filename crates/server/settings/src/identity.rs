@@ -117,7 +117,7 @@ fn database(faults: &mut Faults, own: &IdentitySection, folder: &Path) -> Option
         }
         (false, true) => ("identity.database", SecretString::from(own.database.clone())),
     };
-    if let Some(rule) = SecretRule::of_encoding(text.expose_secret().as_bytes()) {
+    if let Some(rule) = SecretRule::of_encoding(text.expose_secret()) {
         faults.add(key, rule.to_string());
         return None;
     }

@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn the_newest_secret_key_is_the_current_backup_key() {
         let stages = |comments: [&str; 2]| {
-            let files = comments.map(|comment| format!("{comment}\n{}", Keys::new_file().expect("a key")));
+            let files = comments.map(|comment| format!("{comment}\n{}", Keys::new_file()));
             let keys = Keys::parse(&files.concat()).expect("keys");
             backup_keys(&keys).iter().map(|key| key.stage).collect::<Vec<_>>()
         };

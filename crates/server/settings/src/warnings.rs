@@ -5,7 +5,6 @@ use crate::forwarded_for;
 use adapter_egress::GuardedEgress;
 use adapter_raft::NodeMember;
 use adapter_security::SecretRule;
-use adapter_telemetry::log_filter_irregularity;
 use secrecy::ExposeSecret as _;
 use std::net::{IpAddr, SocketAddr};
 
@@ -63,26 +62,12 @@ impl ServerSettings {
         let providers = self.identity.iter().flat_map(|identity| &identity.providers.providers);
         for (at, provider) in providers.enumerate() {
             let secret = provider.client_secret.as_ref();
-            if let Some(rule) =
-                secret.and_then(|text| SecretRule::of_encoding(text.expose_secret().as_bytes()))
-            {
+            if let Some(rule) = secret.and_then(|text| SecretRule::of_encoding(text.expose_secret())) {
                 warn(&format!("identity.providers[{at}].client_secret_file"), rule.to_string());
             }
         }
         warnings.extend(self.values.secrets.warnings(&self.root_keys));
-        warnings.extend(self.log_filter_warning());
         warnings
-    }
-
-    /// The warning about `log.filter`, if this filter has no level and so hides the warning in the log.
-    pub fn hidden_warning(&self) -> Option<Fault> {
-        let has_level = self.values.log.filter.split(',').any(|part| part.parse::<tracing::Level>().is_ok());
-        self.log_filter_warning().filter(|_| !has_level)
-    }
-
-    fn log_filter_warning(&self) -> Option<Fault> {
-        let fault = log_filter_irregularity(&self.values.log.filter)?;
-        Some(Fault { key: "log.filter".to_owned(), message: format!("has a deprecated form: {fault}") })
     }
 }
 

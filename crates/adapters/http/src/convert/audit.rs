@@ -35,8 +35,8 @@ pub(crate) fn verified_body(found: ChainVerification) -> AuditVerificationBody {
     }
 }
 
-/// The header row. The column `at` is deprecated: it repeats `created_at`.
-pub(crate) const CSV_HEAD: &str = "number,created_at,actor,address,user_agent,action,resource,project,outcome,request_id,trace_id,revision,detail,head,at\r\n";
+/// The header row.
+pub(crate) const CSV_HEAD: &str = "number,created_at,actor,address,user_agent,action,resource,project,outcome,request_id,trace_id,revision,detail,head\r\n";
 
 /// Appends the record as a row (RFC 4180).
 pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
@@ -58,7 +58,6 @@ pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
         &revision,
         &detail,
         &body.head,
-        &body.created_at,
     ];
     for (at, cell) in cells.into_iter().enumerate() {
         if at > 0 {

@@ -1,8 +1,7 @@
 //! Bodies of change requests.
 
 use super::dry_run::effect_body;
-use super::policy::readable_plan;
-use super::rollout::{rollout_body, stage_number};
+use super::rollout::{rollout_body, rollout_plan_body, stage_number};
 use super::settings_effect::settings_effect;
 use super::warning::impact_with_warnings;
 use crate::problem::Problem;
@@ -58,7 +57,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         closed_at: summary.ending.map(|_| end.map_or(request.expires_at(), |end| end.at).to_string()),
         closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
         reason: reason(summary),
-        plan: request.plan.as_deref().map(readable_plan),
+        plan: request.plan.as_deref().map(rollout_plan_body),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
         guard: summary

@@ -27,6 +27,7 @@ pub(crate) mod policy;
 pub(crate) mod project;
 pub(crate) mod promotion;
 pub(crate) mod purge;
+pub(crate) mod reduced;
 pub(crate) mod role;
 pub(crate) mod rollout;
 pub(crate) mod schema;

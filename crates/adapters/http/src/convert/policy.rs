@@ -4,15 +4,11 @@ use super::api_key::timestamp;
 use super::invalid;
 use super::rollout::{checked_plan, readers_body, rollout_plan_body, unchecked_plan};
 use super::weekly_freeze::{weekly_freeze_body, weekly_freezes};
-use crate::deprecated::has_strict_client;
 use crate::problem::Problem;
 use domain::{
-    ConfigKey, Freeze, Impact, Policy, PolicyDemand, PolicyException, PolicyRules, Reason, RolloutPlan,
-    SchemaName, UserId,
+    ConfigKey, Freeze, Impact, Policy, PolicyDemand, PolicyException, PolicyRules, Reason, SchemaName, UserId,
 };
-use guardian_api::{
-    FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut, RolloutPlanBody,
-};
+use guardian_api::{FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
@@ -61,11 +57,6 @@ fn exception_body(exception: &PolicyException) -> PolicyExceptionBody {
     body
 }
 
-/// The plan without the members that the client of this request would refuse.
-pub(super) fn readable_plan(plan: &RolloutPlan) -> RolloutPlanBody {
-    if has_strict_client() { rollout_plan_body(&plan.in_format_3()) } else { rollout_plan_body(plan) }
-}
-
 /// The rules as a client would send them.
 pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
@@ -76,7 +67,7 @@ pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
         (!rules.exceptions().is_empty()).then(|| rules.exceptions().iter().map(exception_body).collect());
     body.weekly_freezes =
         rules.weekly_freezes.as_ref().map(|all| all.iter().map(weekly_freeze_body).collect());
-    body.min_plan = rules.min_plan.as_ref().map(readable_plan);
+    body.min_plan = rules.min_plan.as_ref().map(rollout_plan_body);
     body
 }
 
@@ -108,7 +99,7 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
         approvals: demand.given,
         approvers: demand.approvers.as_ref().map(ids),
         freeze: demand.freeze.as_ref().map(freeze_body),
-        min_plan: demand.min_plan.as_ref().map(readable_plan),
+        min_plan: demand.min_plan.as_ref().map(rollout_plan_body),
     };
     ImpactBody {
         environments: impact.environments.iter().map(ToString::to_string).collect(),

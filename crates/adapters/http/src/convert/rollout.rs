@@ -96,7 +96,7 @@ pub(crate) fn waived<'a>(
     consumers.into_iter().map(ConsumerName::parse).collect()
 }
 
-/// The members from format version 4 on are present only if they were given, because older clients refuse them.
+/// The optional members are present only if they were given.
 pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     let stage = |stage: &PlanStage| {
         let mut body = StageBody::new(stage.bake_seconds);

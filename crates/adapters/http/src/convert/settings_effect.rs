@@ -149,7 +149,7 @@ fn environment_settings(
     ])
 }
 
-/// The four quotas of the first release are shown even if they are not set.
+/// The four basic quotas are shown even if they are not set.
 fn quota_settings(quotas: Quotas) -> Value {
     let Quotas {
         documents,

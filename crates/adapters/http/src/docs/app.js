@@ -85,7 +85,7 @@ function typeOf(schema) {
 // The description of a member that may be `null` is in its other alternative.
 function meaning(part) {
   const text = part.description || alternatives(part).map((one) => one.description).filter(Boolean).join(" ");
-  return [part.deprecated ? "Deprecated. " : null, inline(text)];
+  return inline(text);
 }
 
 function bodies(content) {
@@ -112,8 +112,7 @@ function showOperation(path, method, operation) {
   const signIn = el("a", { href: "#section-authentication" }, "authentication");
   return el("details", { id: operation.operationId },
     el("summary", {},
-      el("span", { class: "method" }, method.toUpperCase()), " ", code(path), " ", inline(operation.summary),
-      operation.deprecated ? " (deprecated)" : null),
+      el("span", { class: "method" }, method.toUpperCase()), " ", code(path), " ", inline(operation.summary)),
     prose(operation.description),
     el("p", {},
       "Its id is ", el("a", { href: "#" + operation.operationId }, code(operation.operationId)), ". ",

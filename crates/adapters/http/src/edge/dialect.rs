@@ -1,6 +1,5 @@
 //! What the middleware does differently for a drop-in endpoint: its dialect finds the credential and words refusals.
 
-use crate::deprecated::OldForms;
 use crate::operation::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::request_info::DropInRoute;
@@ -70,6 +69,5 @@ fn described(id: &str, handling: Handling) -> OperationInfo {
         parameters: Vec::new(),
         headers: Vec::new(),
         handling,
-        old_forms: OldForms::default(),
     }
 }

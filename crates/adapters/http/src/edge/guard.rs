@@ -69,20 +69,18 @@ where
         self.inner.poll_ready(cx)
     }
 
-    fn call(&mut self, mut request: Request) -> Self::Future {
+    fn call(&mut self, request: Request) -> Self::Future {
         let info = match RequestInfo::of(request.extensions()) {
             Ok(info) => info.clone(),
             Err(problem) => return Box::pin(async move { Ok(problem.into_response()) }),
         };
         let handling = info.handling();
-        let old_forms = info.operation.map(|operation| operation.old_forms).unwrap_or_default();
         let api = self.api.clone();
 
         let admitted = admit(&request, handling)
             .and_then(|()| count(&api, &request, &info))
             .and_then(|()| refuse_insecure_page(&request, &info))
             .and_then(|()| accept(&request, &info))
-            .and_then(|()| old_forms.rename_parameters(request.uri_mut()))
             .and_then(|()| match info.operation {
                 // Authenticated operations check their parameters later, after the caller's rate limit.
                 Some(operation) if !operation.identifies => check_parameters(operation, request.uri()),
@@ -129,9 +127,6 @@ where
                 to_its_end(answering, limit).await
             };
             let response = match answer {
-                Ok(Some(Ok(response))) if old_forms.extends(&response) => {
-                    Box::pin(old_forms.add_members(response)).await.into_response()
-                }
                 Ok(Some(Ok(response))) => response,
                 Ok(None) => Problem::internal("a handler panicked").into_response(),
                 Err(_elapsed) => too_slow(read_only).into_response(),
@@ -278,11 +273,7 @@ fn refuse_insecure_page(request: &Request, info: &RequestInfo) -> Result<(), Pro
 /// Refuses a request early if its `Accept` header rules out the response.
 fn accept(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     match info.operation {
-        Some(operation)
-            if info.drop_in.is_none()
-                && operation.handling != Handling::Probe
-                && !operation.old_forms.ignores_accept =>
-        {
+        Some(operation) if info.drop_in.is_none() && operation.handling != Handling::Probe => {
             negotiate::accept(request.headers(), &operation.produces)
         }
         _ => Ok(()),

@@ -16,7 +16,6 @@ pub use guard::ProbesOnly;
 
 use crate::client_address::{ClientAddress, is_forwarded};
 use crate::compress::{self, Coding};
-use crate::deprecated::{is_strict_client, serve_strict_client};
 use crate::extract::asked_wait;
 use crate::problem::{Code, Problem};
 use crate::reply::REVISION;
@@ -111,10 +110,9 @@ where
         let api = self.api.clone();
         request.extensions_mut().insert(info.clone());
         let deadline = limiter_deadline(&api, &info, request.uri());
-        let is_strict = is_strict_client(request.headers());
 
         let answering = self.inner.call(request);
-        let serving = Box::pin(limiter::with_deadline(deadline, async move {
+        Box::pin(limiter::with_deadline(deadline, async move {
             let Ok(response) = answering.await;
             // Compression comes first, so that the budget is charged for the bytes that stay in memory.
             let response = compress::whole(response, coding).await;
@@ -139,9 +137,7 @@ where
                 access.set_response(response.status(), code.map(Code::as_str));
             }
             Ok(response)
-        }));
-
-        if is_strict { serve_strict_client(serving) } else { serving }
+        }))
     }
 }
 

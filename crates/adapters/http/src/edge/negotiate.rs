@@ -63,7 +63,7 @@ impl<'a> MediaRange<'a> {
     fn parse(text: &'a str) -> Option<Self> {
         let mut parts = text.split(';').map(str::trim);
         let (kind, subkind) = match parts.next()? {
-            // Sent by some old clients.
+            // The default header of `HttpURLConnection` in Java has this form.
             "*" => ("*", "*"),
             range => range.split_once('/')?,
         };

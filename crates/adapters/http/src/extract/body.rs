@@ -202,7 +202,7 @@ pub(super) async fn receive(
     let body = timeout_at(deadline, read(request, limits.bytes)).await.map_err(|_| {
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
     })??;
-    no_mark(&body)?;
+    check_encoding(&body)?;
 
     let threads = api.document_threads.of(info.tenant());
     Ok(ReceivedBody { bytes: body, envelope: limits.envelope, info, threads, digest: OnceLock::new() })
@@ -270,15 +270,16 @@ pub(super) async fn refuse(headers: &HeaderMap, chunks: &mut BodyDataStream) {
     }
 }
 
-/// Refuses a byte order mark. JSON forbids it (RFC 8259 section 8.1), and it is invisible in editors.
-pub(super) fn no_mark(text: &[u8]) -> Result<(), Problem> {
-    const MARKS: [(&[u8], &str); 3] =
-        [(b"\xef\xbb\xbf", "UTF-8"), (b"\xff\xfe", "UTF-16"), (b"\xfe\xff", "UTF-16")];
-    let found = MARKS.iter().find(|(mark, _)| text.starts_with(mark));
-    found.map_or(Ok(()), |(_, encoding)| {
-        let detail = format!("the body begins with a byte order mark of {encoding}: send UTF-8 without one");
-        Err(Problem::new(Code::InvalidJson, detail).with("line", 1).with("column", 1))
-    })
+/// Refuses any encoding but UTF-8, and a byte order mark, which is invisible in editors (RFC 8259 section 8.1).
+pub(super) fn check_encoding(body: &[u8]) -> Result<(), Problem> {
+    let (detail, valid) = match str::from_utf8(body) {
+        Ok(text) if !text.starts_with('\u{feff}') => return Ok(()),
+        Ok(_) => ("the body begins with a byte order mark: send UTF-8 without one".to_owned(), 0),
+        Err(error) => (format!("the body is not UTF-8: {error}"), error.valid_up_to()),
+    };
+    let mut lines = body[..valid].rsplit(|byte| *byte == b'\n');
+    let column = lines.next().unwrap_or_default().len() + 1;
+    Err(Problem::new(Code::InvalidJson, detail).with("line", lines.count() + 1).with("column", column))
 }
 
 /// Reads and discards the rest of a refused body, within bounds.

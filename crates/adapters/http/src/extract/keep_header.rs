@@ -1,4 +1,4 @@
-//! The header `Guardian-Keep`. It is a header so that a server of an earlier release ignores it.
+//! The header `Guardian-Keep`.
 
 use super::precondition::invalid;
 use crate::problem::Problem;

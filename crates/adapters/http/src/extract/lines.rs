@@ -1,6 +1,6 @@
 //! A streamed body of lines (NDJSON). Size, line length and time are bounded; the whole body is never held in memory.
 
-use super::body::{drain, no_mark, refuse};
+use super::body::{check_encoding, drain, refuse};
 use crate::media_type::{NDJSON, OCTET_STREAM, is_media_type};
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
@@ -77,7 +77,7 @@ impl Lines {
     /// The first line, within [`FIRST_LINE_MAX`].
     pub(crate) async fn first(&mut self) -> Result<Option<(u64, Bytes)>, Problem> {
         let first = timeout(FIRST_LINE_MAX, self.next()).await.unwrap_or_else(|_elapsed| Err(too_late()))?;
-        first.as_ref().map_or(Ok(()), |(_, text)| no_mark(text))?;
+        first.as_ref().map_or(Ok(()), |(_, text)| check_encoding(text))?;
         Ok(first)
     }
 

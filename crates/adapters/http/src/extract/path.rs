@@ -228,11 +228,11 @@ fn schema_version(text: &str) -> Result<SchemaVersion, Problem> {
     number(text).map(SchemaVersion)
 }
 
-/// Parses a version. Leading zeros are deprecated.
+/// Parses a version: digits without a leading zero.
 fn number(text: &str) -> Result<u64, Problem> {
     let digits = text.bytes().all(|byte| byte.is_ascii_digit());
-    text.parse().ok().filter(|number| digits && *number > 0).ok_or_else(|| {
-        let detail = "version must be a whole number, at least 1";
+    text.parse().ok().filter(|_| digits && !text.starts_with('0')).ok_or_else(|| {
+        let detail = "version must be a whole number, at least 1, without leading zeros";
         Problem::new(Code::InvalidName, detail).with("field", "version").with("pattern", "^[1-9][0-9]*$")
     })
 }

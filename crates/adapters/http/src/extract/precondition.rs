@@ -1,6 +1,6 @@
 //! Conditional requests (RFC 9110 section 13): preconditions of changes, and `If-None-Match` on reads.
 
-use super::query::{OverwriteQuery, Query, number};
+use super::query::{OverwriteQuery, Query};
 use crate::entity_tag::{Match, matched, unquoted};
 use crate::operation::OperationInfo;
 use crate::problem::{Code, Problem};
@@ -214,10 +214,7 @@ fn if_match(headers: &HeaderMap) -> Result<Option<Match>, Problem> {
         return Err(invalid("If-Match", "must be a strong entity tag; a weak one never matches"));
     }
 
-    let invalid = || invalid("If-Match", ONE_VERSION);
-    // Leading zeros are deprecated.
-    let padded = || number(text.strip_prefix('"')?.strip_suffix('"')?).map(Match::Version);
-    matched(text).or_else(padded).map(Some).ok_or_else(invalid)
+    matched(text).map(Some).ok_or_else(|| invalid("If-Match", ONE_VERSION))
 }
 
 /// Whether the request has `If-None-Match: *`.

@@ -16,7 +16,6 @@ pub(crate) use refusals::{
     REVEAL, SECRETS, problems, refusals,
 };
 
-use crate::deprecated;
 use crate::extract::{DryRunQuery, MessageQuery};
 use crate::media_type::{JSON_PATCH, MERGE_PATCH};
 use crate::operation::{Handling, handling};
@@ -96,11 +95,8 @@ pub(crate) fn base() -> Document {
     document
 }
 
-/// Adds the deprecated operations, and the common headers, parameters and security of every operation.
+/// Adds the common headers, parameters and security of every operation.
 pub(crate) fn complete(document: &mut Document) {
-    // The deprecated operations come first, so that they get the common parts too.
-    deprecated::add_operations(document);
-
     let mut results = BTreeMap::new();
     for (path, item) in &mut document.paths.paths {
         let api = path.starts_with("/api/");
@@ -227,7 +223,6 @@ fn rewritten(document: &Document) -> Result<yaml_serde::Value, yaml_serde::Error
     let mut document = yaml_serde::to_value(document)?;
     request_rules::add(&mut document);
     schemas::rewrite(&mut document);
-    deprecated::add_schema_members(&mut document["components"]["schemas"]);
     Ok(document)
 }
 

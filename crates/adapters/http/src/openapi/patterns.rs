@@ -11,14 +11,14 @@ const PATTERNS: &[(&str, &str)] = &[
     ("consumer", ConsumerName::PATTERN),
     ("email", Email::INPUT_PATTERN),
     // For `If-Match`. "layered entity tag" below also accepts the tag of an effective document, such as "7.1042".
-    ("entity tag", r#"^([*]|"[0-9]{1,19}")$"#),
+    ("entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
     (
         "instance",
         r#"^"[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}"(;[a-z][a-z0-9._-]{0,62}="([ !#-\[\]-~]|\\["\\]){1,128}"){0,16}$"#,
     ),
     ("key prefix", ConfigKey::PREFIX_PATTERN),
-    ("layered entity tag", r#"^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$"#),
+    ("layered entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$"#),
     ("line", "^[^\\x00-\\x1f\\x7f-\\x9f]*$"),
     ("member id", MemberId::PATTERN),
     ("name", ProjectName::PATTERN),

@@ -108,13 +108,8 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::SecretNotInherited,
 ];
 /// Refusals of reads that can reveal secrets.
-pub(crate) const REVEAL: &[Code] = &[
-    Code::RevealRequired,
-    Code::SecretKeyUnavailable,
-    Code::SecretLost,
-    Code::SecretNotInherited,
-    Code::UpgradeIncomplete,
-];
+pub(crate) const REVEAL: &[Code] =
+    &[Code::RevealRequired, Code::SecretKeyUnavailable, Code::SecretLost, Code::SecretNotInherited];
 /// Refusals of other operations that check or mark secrets.
 pub(crate) const SECRETS: &[Code] =
     &[Code::SecretsNotConfigured, Code::SecretKeyUnavailable, Code::SecretLost];

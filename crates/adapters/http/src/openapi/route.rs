@@ -28,7 +28,6 @@ const REFUSALS: &[Code] = &[
     Code::ChangeNotFound,
     Code::InvalidBody,
     Code::QuotaExceeded,
-    Code::UpgradeIncomplete,
 ];
 
 /// Adds the common parts to the operation, if it has them.

@@ -32,6 +32,7 @@ pub(super) fn rewrite(document: &mut Value) {
         add_names_of_authors(schemas);
         add_effect_of_activity(schemas);
         add_review_members(schemas);
+        add_withheld(schemas);
         super::secret_members::add(schemas);
         split_unions(schemas);
 
@@ -153,6 +154,20 @@ fn add_effect_of_activity(schemas: &mut Mapping) {
     *member = reference("ReaderEffectBody");
     member["description"] =
         "With `include=values`. Absent for the kind `base`, and if the earlier document was pruned.".into();
+}
+
+/// Adds the member with which `convert::reduced` names its placeholders.
+fn add_withheld(schemas: &mut Mapping) {
+    for body in ["ApiKeyBody", "ProjectBody"] {
+        let Some(body) = schemas.get_mut(body) else { continue };
+        let member = &mut body["properties"]["withheld"];
+        member["type"] = "array".into();
+        member["items"]["type"] = "string".into();
+        member["description"] =
+            "Only after a change by a caller without the permission to read: the members that \
+            have a placeholder (empty, 0, `null` or the year 1970) instead of their value."
+                .into();
+    }
 }
 
 /// Adds the members that policies give to bodies whose Rust types are released, and so cannot gain fields.

@@ -11,10 +11,6 @@ use domain::{ConfigId, EnvironmentName, NameError, Rejection, SchemaName, TextEr
 use guardian_api::ViolationBody;
 use serde_json::{Value, json};
 
-/// Members of the `version_conflict` of a config that are `null` if they have no value. Other members of problems are
-/// left out instead. This is a deprecated form, which is never removed.
-pub(crate) const CONFLICT_NULLS: [&str; 3] = ["expected_version", "updated_by", "updated_at"];
-
 fn segment_code(refusal: &SegmentRefusal) -> Code {
     match refusal {
         SegmentRefusal::Unusable(_) => Code::SegmentUnusable,
@@ -273,8 +269,7 @@ impl From<Rejection> for Problem {
                     .with("expected_version", expected.map(|version| version.0))
                     .with("current_version", current.0)
                     .with("updated_by", updated_by.map(|actor| actor.to_string()))
-                    .with("updated_at", updated_at.map(rfc3339))
-                    .or_null(&CONFLICT_NULLS);
+                    .with("updated_at", updated_at.map(rfc3339));
             }
             Rejection::Operation { operation, rejection } => {
                 return Self::from(*rejection).with("operation", operation);
@@ -313,7 +308,6 @@ fn withheld(rejection: &Rejection) -> Problem {
             let what = format!("config {id} does not meet the precondition");
             Problem::new(Code::VersionConflict, needs(&what, "config:document:read"))
                 .with("expected_version", expected.map(|version| version.0))
-                .or_null(&["expected_version"])
         }
         Rejection::SchemaVersionConflict { id, expected, .. } => {
             let what = format!("schema {} does not have the expected version", id.name);

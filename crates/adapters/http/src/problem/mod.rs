@@ -10,7 +10,6 @@ mod secret;
 mod violation;
 
 pub(crate) use guardian_api::Code;
-pub(crate) use map::CONFLICT_NULLS;
 pub(crate) use violation::failure_bodies;
 
 use axum::body::Body;
@@ -90,15 +89,6 @@ impl Problem {
         let value = value.into();
         if !value.is_null() {
             self.members.insert(name.to_owned(), value);
-        }
-        self
-    }
-
-    /// Adds each of these members as `null`, unless it has a value.
-    #[must_use]
-    pub(crate) fn or_null(mut self, names: &[&str]) -> Self {
-        for name in names {
-            self.members.entry(*name).or_insert(Value::Null);
         }
         self
     }

@@ -4,7 +4,7 @@ use super::optional::optional;
 use crate::convert::api_key::{
     api_key_body, create_api_key_request, created_api_key_body, permissions, used,
 };
-use crate::deprecated::reduced_api_key;
+use crate::convert::reduced::reduced_api_key;
 use crate::extract::{
     ApiKeyPath, Caller, ChangeContext, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
@@ -40,7 +40,7 @@ refusals! {
     RotateRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::SecretShownOnce];
     GrantRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
-        &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::UpgradeIncomplete];
+        &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
     RevokeRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
 }
 

@@ -2,7 +2,6 @@
 
 use super::actors::add_emails;
 use crate::convert::audit::{CSV_HEAD, audit_record_body, verified_body, write_csv};
-use crate::deprecated::audit_line;
 use crate::export_stream;
 use crate::extract::{AuditFormat, AuditSearch, AuditStart, Caller, PageQuery, ProjectPath, Query};
 use crate::openapi::{COMMON, IDENTITY, IN_PROJECT, LIST, refusals};
@@ -238,7 +237,7 @@ fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
             if form == AuditFormat::Csv {
                 write_csv(&body, &mut text);
             } else {
-                let line = audit_line(&body).map_err(io::Error::other)?;
+                let line = serde_json::to_string(&body).map_err(io::Error::other)?;
                 writeln!(text, "{line}").map_err(io::Error::other)?;
             }
         }

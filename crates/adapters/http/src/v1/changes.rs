@@ -123,7 +123,7 @@ async fn list_changes(
 /// Submit a change request
 ///
 /// The operations are checked as a transaction, and stored. Any other change becomes a request with its parameter
-/// `propose=true`. Needs format version 3.
+/// `propose=true`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes", tag = "changes", params(ProjectPath),
     request_body = NewChangeRequestBody,
     responses((status = 201, description = "The request", body = ChangeRequestBody,

@@ -30,8 +30,8 @@ refusals! {
     ListRefusals: COMMON, READ, IN_ENVIRONMENT;
     ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::Contended];
     PutRefusals: COMMON, SECRETS, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::SchemaTooLarge,
-        Code::InvalidSchema, Code::QuotaExceeded, Code::SchemaCheckTooExpensive, Code::SchemaChecksBusy, Code::UpgradeIncomplete];
-    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::UpgradeIncomplete];
+        Code::InvalidSchema, Code::QuotaExceeded, Code::SchemaCheckTooExpensive, Code::SchemaChecksBusy];
+    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound];
 }
 
 fn contract_body(contract: &Contract, schema: Option<&Content>) -> ContractBody {
@@ -89,7 +89,7 @@ async fn get_contract(
 ///
 /// From then on, a change is refused if the consumer could not read the effective document. The present document and
 /// its candidates must satisfy the schema; the config need not exist yet. Keywords that check nothing are listed in
-/// `warnings`. Needs format version 3.
+/// `warnings`.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}", tag = "fleet",
     params(ContractPath), request_body = ContractPut,
     responses((status = 200, description = "The contract", body = ContractBody), PutRefusals))]

@@ -94,7 +94,7 @@ async fn get_policy(
 /// Set the policy of an environment
 ///
 /// From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
-/// present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+/// present policy protects itself: unless the new one is at least as strict, it must be proposed.
 /// A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
     params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",

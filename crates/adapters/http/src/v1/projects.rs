@@ -2,7 +2,7 @@
 
 use super::outcome::{gone, respond};
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
-use crate::deprecated::reduced_project;
+use crate::convert::reduced::reduced_project;
 use crate::extract::{Caller, ChangeContext, JsonBody, KeepHeader, PageQuery, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;

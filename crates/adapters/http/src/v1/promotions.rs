@@ -84,7 +84,7 @@ async fn compare_environments(
 /// Promote changes
 ///
 /// Copies the changes in `from` since the last promotion into `to`. This is a three-way merge: values changed only in
-/// `to` are kept. A promotion is one transaction of at most 2,000 configs (128 before format version 3) and 8 MiB;
+/// `to` are kept. A promotion is one transaction of at most 2,000 configs and 8 MiB;
 /// see `batch` for more. It is refused if both environments changed a
 /// value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
 /// see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.

@@ -29,7 +29,7 @@ refusals! {
 ///
 /// Permanently removes up to 1000 deleted configs with their history, and frees their share of the history quotas. The
 /// state of their environments before the newest purged deletion can then no longer be listed or restored. New configs
-/// there start above the purged versions. Needs format version 3.
+/// there start above the purged versions.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/purge", tag = "projects", params(ProjectPath),
     request_body = PurgeBody,
     responses((status = 200, description = "The result", body = PurgeReportBody), PurgeRefusals))]
@@ -64,7 +64,7 @@ async fn get_purge_policy(
 
 /// Set the purge policy
 ///
-/// Configs that were deleted longer ago than the policy allows are purged within a minute. Needs format version 3.
+/// Configs that were deleted longer ago than the policy allows are purged within a minute.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/purge-policy", tag = "projects", params(ProjectPath),
     request_body = PurgePolicyChange,
     responses((status = 200, description = "The policy", body = PurgePolicyBody), PutRefusals))]

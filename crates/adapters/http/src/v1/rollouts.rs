@@ -148,7 +148,7 @@ async fn undo_change(
 /// Retry a change request
 ///
 /// Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
-/// carry over only after an automatic abort, within the window of the first request. Needs format version 4.
+/// carry over only after an automatic abort, within the window of the first request.
 /// `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
 /// changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
 /// repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
@@ -171,7 +171,7 @@ async fn retry_change(
 ///
 /// Makes a new request of the caller with the same content, and withdraws the proposal. The caller must be a user who
 /// could have proposed it. The new request meets the policies like any other, and neither the caller nor the creator of
-/// the assistant's key can approve it. Needs format version 6.
+/// the assistant's key can approve it.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/confirm", tag = "changes", params(ChangePath),
     responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
         headers(("Location" = String, description = "The URL of the new resource"))), ConfirmRefusals))]

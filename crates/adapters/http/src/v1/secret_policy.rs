@@ -42,7 +42,7 @@ async fn get_secret_policy(
 
 /// Set the secret policy
 ///
-/// A secret value past the maximum age opens an alert, and stays valid. Needs format version 4.
+/// A secret value past the maximum age opens an alert, and stays valid.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/secret-policy", tag = "projects", params(ProjectPath),
     request_body = SecretPolicyChange,
     responses((status = 200, description = "The policy", body = SecretPolicyBody), PutRefusals))]

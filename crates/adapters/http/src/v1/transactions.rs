@@ -33,7 +33,7 @@ refusals! {
 ///
 /// Applies all operations at one revision, or none. In a refusal, `operation` is the failed operation's index. With
 /// `validation_failed`, each of the `errors` has the index of its operation. The documents can have up to 8 MiB, and
-/// the body 10 MiB. More than 128 operations need format version 3.
+/// the body 10 MiB.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/transactions", tag = "configs", params(ProjectPath),
     request_body = TransactionBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer),
@@ -59,7 +59,7 @@ async fn transact(
 ///
 /// In one transaction, returns all configs to their state at a revision. Configs that were created since then are
 /// deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
-/// 2,000 configs (128 before format version 3) and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
+/// 2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
 /// effects first, and `expected_revision` to make exactly those changes.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/rollback", tag = "configs",
     params(EnvironmentPath, BatchQuery), request_body = EnvironmentRollbackBody,

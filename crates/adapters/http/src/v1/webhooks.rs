@@ -34,7 +34,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 /// Refusals of all operations on webhooks.
-const ANY: &[Code] = &[Code::UpgradeIncomplete, Code::Unavailable, Code::Behind];
+const ANY: &[Code] = &[Code::Unavailable, Code::Behind];
 const SEALING: &[Code] = &[Code::SecretKeyUnavailable];
 const ONE: &[Code] = &[Code::InvalidName, Code::ProjectNotFound, Code::WebhookNotFound];
 
@@ -75,7 +75,7 @@ async fn list_webhooks(
 /// Create a webhook
 ///
 /// It receives the events from now on: at least once, in order, signed as in Standard Webhooks. The caller must be
-/// allowed to read all that it covers. Only this response contains the `secret`. Needs format version 3.
+/// allowed to read all that it covers. Only this response contains the `secret`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/webhooks", tag = "webhooks", params(ProjectPath),
     request_body = NewWebhookBody,
     responses((status = 201, description = "The webhook with its secret", body = WebhookBody,

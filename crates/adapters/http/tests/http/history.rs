@@ -145,7 +145,7 @@ async fn two_versions_can_be_compared() {
     assert_eq!(
         found,
         json!({
-            "from": 1, "to": 2, "from_version": 1, "to_version": 2, "from_exists": true, "to_exists": true,
+            "from_version": 1, "to_version": 2, "from_exists": true, "to_exists": true,
             "patch": [{"op": "replace", "path": "/n", "value": 1.2}], "text": text, "text_truncated": false
         })
     );
@@ -169,4 +169,15 @@ async fn two_versions_can_be_compared() {
     assert_eq!(diff("?to_version=0").await.is_problem(400, "invalid_parameter")["parameter"], "to_version");
     diff("?from_version=-1").await.is_problem(400, "invalid_parameter");
     server.get(&format!("{CONFIGS}/never/diff")).await.is_problem(404, "config_not_found");
+}
+
+#[tokio::test]
+async fn a_diff_keeps_the_text_of_numbers() {
+    let server = Server::new().await;
+    let numbers = "[1.10,1E30,123456789012345678901234567890]";
+    server.create("a", "0").await;
+    server.put("a", ("if-match", "*"), &format!(r#"{{"content":{numbers}}}"#)).await.is(200);
+    let diff = server.get(&format!("{CONFIGS}/a/diff?from_version=1&to_version=2")).await.is(200);
+    let text = String::from_utf8_lossy(&diff.body);
+    assert!(text.contains(&format!(r#""value":{numbers}"#)), "{text}");
 }

@@ -20,7 +20,6 @@ mod configs;
 mod conformance;
 mod console;
 mod content_disclosure;
-mod deprecated;
 mod documentation;
 mod drop_in;
 mod edge;

@@ -35,8 +35,6 @@ async fn a_learner_has_no_vote_until_it_is_added_again() {
     let added = server.post(MEMBERS, &learner).await.is(201).json();
     assert_eq!((&added["role"], &added["voter"]), (&json!("learner"), &json!(false)));
     assert_eq!(server.post(MEMBERS, FOUR).await.is(200).json()["voter"], true);
-    server.test.node.lower_version();
-    server.post(MEMBERS, &learner).await.is_problem(409, "upgrade_incomplete");
 }
 
 #[tokio::test]
@@ -81,21 +79,18 @@ async fn the_retention_of_the_audit_chain_is_read_and_set() {
         assert_eq!(set(days).await.is_problem(422, "invalid_body")["field"], "age_days");
     }
     server.send("PUT", PATH, &[], "{}").await.is(422);
-    server.test.node.lower_version();
-    set("30").await.is_problem(409, "upgrade_incomplete");
 }
 
 #[tokio::test]
 async fn the_newest_format_version_is_activated_after_an_upgrade() {
     let server = Server::new().await;
     server.test.node.lower_version();
-    let switch = async || server.send("PUT", "/api/v1/cluster/read-only", &[], r#"{"read_only":true}"#).await;
-    switch().await.is_problem(409, "upgrade_incomplete");
+    let before = server.test.node.state().header().active_version;
     let activated = server.post("/api/v1/cluster/activation", "").await.is(200).json();
     let cluster = server.get("/api/v1/cluster").await.is(200).json();
     assert_eq!(activated["active_version"], cluster["active_version"]);
     assert_eq!(cluster["members"][0]["release"], "1.2.3");
-    switch().await.is(204);
+    assert!(activated["active_version"].as_u64() > Some(before.into()), "{activated}");
 }
 
 #[tokio::test]

@@ -18,6 +18,7 @@ async fn a_request_with_an_unacceptable_response_is_refused() {
     let body = r#"{"keys":["a"],"schema":{"name":"s"}}"#;
     server.send("POST", &path, &[("accept", "image/png")], body).await.is_problem(406, "not_acceptable");
     assert_eq!(server.get(&format!("{CONFIGS}/a")).await.json()["version"], 1, "nothing was changed");
+    server.send("GET", PROJECT, &[("accept", "text/html")], "").await.is_problem(406, "not_acceptable");
     for good in ["*/*", "application/*;q=0.2, text/html", "application/json; charset=utf-8"] {
         server.send("GET", &versions, &[("accept", good)], "").await.is(200);
     }
@@ -40,17 +41,22 @@ async fn private_responses_are_not_cached_by_proxies() {
 }
 
 #[tokio::test]
-async fn a_byte_order_mark_is_refused_by_name() {
+async fn a_byte_order_mark_and_other_encodings_are_refused_by_name() {
     let server = Server::new().await;
     let headers = [("if-none-match", "*")];
-    for (mark, name) in [("\u{feff}".as_bytes(), "UTF-8"), (b"\xff\xfe", "UTF-16"), (b"\xfe\xff", "UTF-16")] {
+    for (mark, cause, place) in [
+        ("\u{feff}".as_bytes(), "byte order mark", [1, 1]),
+        (b"\xff\xfe", "not UTF-8", [1, 1]),
+        (b"\n  \xe9", "not UTF-8", [2, 3]),
+    ] {
         let body = [mark, br#"{"content":{}}"#].concat();
         let key = ("x-api-key", server.test.admin_secret.as_str());
         let headers = [headers[0], ("content-type", "application/json"), key];
         let refused = server.raw("PUT", &format!("{CONFIGS}/a"), &headers, body.into()).await;
         let problem = refused.is_problem(400, "invalid_json");
         let detail = problem["detail"].as_str().expect("a detail");
-        assert!(detail.contains("byte order mark") && detail.contains(name), "{detail}");
+        assert!(detail.contains(cause), "{detail}");
+        assert_eq!([&problem["line"], &problem["column"]], place, "{detail}");
     }
 }
 

@@ -129,7 +129,7 @@ async fn a_key_gets_no_wider_credential() {
 }
 
 #[tokio::test]
-async fn bad_ranges_and_an_older_format_change_nothing() {
+async fn bad_ranges_change_nothing() {
     let server = Server::new().await;
     let proposals = server.test.node.proposals();
     for bad in
@@ -140,9 +140,6 @@ async fn bad_ranges_and_an_older_format_change_nothing() {
             assert!(text(&problem["detail"]).contains("networks"), "{problem}");
         }
     }
-    server.test.node.lower_version();
-    let [(path, body), ..] = creations(&json!([INSIDE]));
-    assert_eq!(server.post(&path, &body).await.json()["code"], "upgrade_incomplete");
     assert_eq!(server.test.node.proposals(), proposals);
 }
 

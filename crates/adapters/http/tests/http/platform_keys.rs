@@ -68,21 +68,6 @@ async fn the_only_administrator_key_is_rotated_but_not_revoked() {
 }
 
 #[tokio::test]
-async fn changes_wait_for_the_upgrade() {
-    let server = Server::new().await;
-    server.test.node.lower_version();
-    let listed = server.get(KEYS).await.is(200).json();
-    let path = format!("{KEYS}/{}", text(&listed["items"][0]["id"]));
-    for answer in [
-        server.post(KEYS, &request(&[READ])).await,
-        server.post(&format!("{path}/rotate"), "").await,
-        server.send("DELETE", &path, &[], "").await,
-    ] {
-        assert_eq!(answer.json()["code"], "upgrade_incomplete");
-    }
-}
-
-#[tokio::test]
 async fn a_permission_that_cannot_apply_is_refused_or_named() {
     let server = Server::new().await;
     let in_prod = |permissions: &[&str]| {

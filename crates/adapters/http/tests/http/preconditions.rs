@@ -149,3 +149,21 @@ async fn a_creation_never_replaces_an_organisation_a_group_or_a_role() {
         assert_ne!(server.get(&list).await.json(), before, "{kind}");
     }
 }
+
+#[tokio::test]
+async fn a_version_has_no_leading_zeros() {
+    let server = Server::new().await;
+    server.create("a", "1").await;
+    server.put("a", ("if-match", "\"01\""), r#"{"content":2}"#).await.is_problem(400, "invalid_precondition");
+    server.get(&format!("{CONFIGS}/a/history/01")).await.is_problem(400, "invalid_name");
+}
+
+#[tokio::test]
+async fn a_conflict_leaves_out_what_it_cannot_name() {
+    let server = Server::new().await;
+    let refused = server.put("a", ("if-match", "*"), r#"{"content":1}"#).await;
+    let problem = refused.is_problem(412, "version_conflict");
+    for name in ["expected_version", "updated_by", "updated_at"] {
+        assert_eq!(problem.get(name), None, "{name} of {problem}");
+    }
+}

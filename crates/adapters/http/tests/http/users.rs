@@ -209,3 +209,15 @@ async fn without_an_identity_database_configs_still_work() {
     login.is_problem(503, "identity_unavailable");
     assert_eq!(login.header("retry-after"), "1");
 }
+
+#[tokio::test]
+async fn an_unknown_action_matches_no_audit_record() {
+    let server = Server::with_users().await;
+    server.new_user("ann@example.com", None).await;
+    let found = server.get("/api/v1/audit?action=user.create").await.is(200).json();
+    assert_eq!(found["items"][0]["action"], "user.create");
+    assert_eq!(
+        server.get("/api/v1/audit?action=user.creat").await.is(200).json()["items"],
+        serde_json::json!([])
+    );
+}

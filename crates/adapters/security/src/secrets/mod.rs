@@ -37,15 +37,15 @@ pub enum SecretRule {
     /// There are more than `KEYS_MAX` keys of this kind.
     #[error("has more than 16 keys")]
     TooMany,
-    /// The file is larger than `SECRET_BYTES_MAX` or not text.
+    /// The file is larger than `SECRET_BYTES_MAX`.
     #[error("must be text of at most 16 KiB")]
     NotText,
     /// The text begins with the byte order mark of UTF-8.
     #[error("begins with a byte order mark: save it as UTF-8 without one")]
     ByteOrderMark,
-    /// The text is UTF-16.
-    #[error("is UTF-16: save it as UTF-8 without a byte order mark")]
-    Utf16,
+    /// The bytes are not UTF-8, or one of them is zero.
+    #[error("is not UTF-8 text: save it as UTF-8 without a byte order mark")]
+    NotUtf8,
     /// Not hexadecimal digits or base64.
     #[error("must be base64- or hex-encoded random bytes; create it with `openssl rand -base64 32`")]
     NotEncoded,
@@ -73,15 +73,10 @@ pub enum SecretRule {
 }
 
 impl SecretRule {
-    /// The rule that the encoding of a secret breaks, if any. UTF-16 is recognised by its byte order mark, or by a zero
-    /// in every second byte.
-    pub fn of_encoding(bytes: &[u8]) -> Option<Self> {
-        let are_zero = |first: usize| bytes.iter().skip(first).step_by(2).all(|byte| *byte == 0);
-        match bytes {
-            [0xef, 0xbb, 0xbf, ..] => Some(Self::ByteOrderMark),
-            [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => Some(Self::Utf16),
-            _ => (bytes.len() > 1 && are_zero(0) != are_zero(1)).then_some(Self::Utf16),
-        }
+    /// The rule that an invisible character in the text of a secret breaks, if any.
+    pub fn of_encoding(text: &str) -> Option<Self> {
+        let has_mark = text.starts_with('\u{feff}');
+        has_mark.then_some(Self::ByteOrderMark).or(text.contains('\0').then_some(Self::NotUtf8))
     }
 }
 

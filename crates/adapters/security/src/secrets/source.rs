@@ -62,11 +62,9 @@ impl SecretSource {
     ) -> Result<T, SecretFault> {
         let secret = self.read()?;
         let text = secret.expose_secret();
-        parse(text).map_err(|rule| self.refused(text.as_bytes(), rule))
-    }
-
-    fn refused(&self, bytes: &[u8], rule: SecretRule) -> SecretFault {
-        SecretFault::refused(&self.setting, SecretRule::of_encoding(bytes).unwrap_or(rule))
+        parse(text).map_err(|rule| {
+            SecretFault::refused(&self.setting, SecretRule::of_encoding(text).unwrap_or(rule))
+        })
     }
 
     fn read_file(&self, path: &Path) -> Result<SecretString, SecretFault> {
@@ -81,7 +79,8 @@ impl SecretSource {
         if bytes.len() as u64 > SECRET_BYTES_MAX {
             return Err(SecretFault::refused(&self.setting, SecretRule::NotText));
         }
-        let text = std::str::from_utf8(&bytes).map_err(|_| self.refused(&bytes, SecretRule::NotText))?;
+        let text = std::str::from_utf8(&bytes)
+            .map_err(|_| SecretFault::refused(&self.setting, SecretRule::NotUtf8))?;
         Ok(text.trim().to_owned().into())
     }
 }

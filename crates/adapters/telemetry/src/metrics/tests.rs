@@ -156,8 +156,6 @@ fn recorded_values_are_exported() {
     check(&metrics, "guardian_db_connections_open", "5");
     check(&metrics, "guardian_db_connections_in_use", "2");
     check(&metrics, "guardian_db_connections_idle", "3");
-    check(&metrics, "guardian_identity_connections{state=\"busy\"}", "2");
-    check(&metrics, "guardian_identity_connections{state=\"idle\"}", "3");
     check(&metrics, "guardian_db_query_duration_seconds_count{operation=\"select\"}", "1");
     check(&metrics, "guardian_password_hashes{state=\"waiting\"}", "4");
     check(&metrics, "guardian_audit_lag_revisions", "5");

@@ -32,7 +32,7 @@ fn describe(found: &IdentityMismatch) -> String {
         lines.push(
             "It is older than the backup, or belongs to another cluster: it lacks changes that the \
              backup refers to. The new cluster locks the users whose rights changed after this copy of the \
-             database was made, if format version 3 was active then: see 'guardian user locked'."
+             database was made: see 'guardian user locked'."
                 .to_owned(),
         );
     }

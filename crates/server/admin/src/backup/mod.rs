@@ -90,7 +90,7 @@ fn print_details(backup: &VerifiedBackup) {
 
 /// Prints a new key file.
 pub fn new_key() -> anyhow::Result<()> {
-    let file = format!("# created: {}\n{}", format_time(SystemClock.now()), Keys::new_file()?);
+    let file = format!("# created: {}\n{}", format_time(SystemClock.now()), Keys::new_file());
     terminal::print_secret(file.trim_end())
         .context("cannot write the key to standard output, for its owner only")
 }

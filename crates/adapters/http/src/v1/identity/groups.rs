@@ -1,7 +1,6 @@
 //! Groups of users.
 
 use crate::convert::group::{group_body, put_group_request};
-use crate::deprecated::{GROUP_PEOPLE, GROUP_PERSON};
 use crate::extract::{Caller, CreateOnly, GroupPath, GroupUserPath, JsonBody, KeepHeader, PageQuery, Query};
 use crate::openapi::{BODY, COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
@@ -11,7 +10,6 @@ use crate::state::Api;
 use axum::extract::OriginalUri;
 use axum::extract::State;
 use axum::response::Response;
-use axum::routing::{get, put};
 use domain::{GroupName, UserId};
 use guardian_api::{GroupBody, GroupMemberBody, GroupPut, List};
 use http::StatusCode;
@@ -24,8 +22,6 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(put_group, delete_group))
         .routes(routes!(list_group_members))
         .routes(routes!(add_group_member, remove_group_member))
-        .route(GROUP_PEOPLE, get(list_group_members))
-        .route(GROUP_PERSON, put(add_group_member).delete(remove_group_member))
 }
 
 refusals! {

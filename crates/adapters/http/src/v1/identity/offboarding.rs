@@ -17,8 +17,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new().routes(routes!(preview_offboarding)).routes(routes!(offboard_user))
 }
 
-const PLANNED: &[Code] =
-    &[Code::InvalidName, Code::UserNotFound, Code::BeyondOwnRights, Code::UpgradeIncomplete];
+const PLANNED: &[Code] = &[Code::InvalidName, Code::UserNotFound, Code::BeyondOwnRights];
 
 refusals! {
     PreviewRefusals: COMMON, IDENTITY, BODY, PLANNED;

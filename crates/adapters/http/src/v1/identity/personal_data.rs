@@ -26,7 +26,7 @@ refusals! {
     OwnRefusals: COMMON, IDENTITY, LIST, &[Code::SecondFactorRequired];
     ExportRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::UserNotFound];
     EraseRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound, Code::Taken,
-        Code::LastAdministrator, Code::BeyondOwnRights, Code::UpgradeIncomplete];
+        Code::LastAdministrator, Code::BeyondOwnRights];
 }
 
 /// Export the caller's personal data

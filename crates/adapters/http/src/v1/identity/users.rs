@@ -45,7 +45,7 @@ refusals! {
     ChangeRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::UserNotFound, Code::Taken,
         Code::LastAdministrator, Code::BeyondOwnRights];
     LockRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound,
-        Code::BeyondOwnRights, Code::UpgradeIncomplete];
+        Code::BeyondOwnRights];
     ConfirmRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound, Code::BeyondOwnRights];
     DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound,
         Code::SessionNotFound, Code::SecondFactorNotFound, Code::LastAdministrator, Code::BeyondOwnRights];

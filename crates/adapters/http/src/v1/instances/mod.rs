@@ -37,13 +37,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 /// Refusals of reports and goodbyes.
-const REPORT: &[Code] = &[
-    Code::InvalidParameter,
-    Code::InvalidBody,
-    Code::UpgradeIncomplete,
-    Code::Unavailable,
-    Code::OutcomeUnknown,
-];
+const REPORT: &[Code] = &[Code::InvalidParameter, Code::InvalidBody, Code::Unavailable, Code::OutcomeUnknown];
 
 refusals! {
     ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
@@ -141,7 +135,7 @@ async fn get_instance(
 /// Report the state of an instance
 ///
 /// Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
-/// memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
+/// memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
     tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
     responses((status = 204, description = "Stored", headers(

@@ -36,7 +36,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .merge(admission::routes())
 }
 
-const ENROLMENT: &[Code] = &[Code::EnrolmentUnavailable, Code::UpgradeIncomplete];
+const ENROLMENT: &[Code] = &[Code::EnrolmentUnavailable];
 const CREATION: &[Code] =
     &[Code::GrantExceedsOwn, Code::QuotaExceeded, Code::ApiKeyExists, Code::EnvironmentNotFound];
 

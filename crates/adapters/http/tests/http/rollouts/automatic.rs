@@ -54,17 +54,6 @@ async fn switching_it_on_loosens_a_policy_and_a_write_without_it_keeps_it() {
 }
 
 #[tokio::test]
-async fn format_5_stores_no_automatic_policy() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 5 });
-
-    site.policy(automatic()).await.is_problem(409, "upgrade_incomplete");
-    site.policy(with(automatic(), "automatic", json!(false))).await.is(200);
-    site.submit(&[put("prod/own", 2)], Value::Null).await.is(201);
-}
-
-#[tokio::test]
 async fn a_request_may_ignore_a_measure_only_if_it_needs_no_approval() {
     let change = [put("prod/own", 2)];
     for (member, value, status) in

@@ -164,14 +164,3 @@ async fn an_undo_aborts_only_the_later_rollout_that_locks_its_key() {
     assert_eq!(site.open_alerts().await, json!(["change_undone", "rollout_aborted"]));
     assert!(!site.write(&[put("prod/own", 3)]).await.is(200).headers.contains_key("guardian-warning"));
 }
-
-#[tokio::test]
-async fn a_guard_of_format_4_ends_when_a_later_rollout_begins() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 4 });
-    site.guard(&[put("prod/own", 2)]).await;
-    site.roll(&[put("prod/own", 3)], quick()).await;
-
-    assert_says(&site.fail().await["reason"], "request 2 began");
-}

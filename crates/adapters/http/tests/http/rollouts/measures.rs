@@ -90,26 +90,6 @@ async fn a_policy_keeps_its_ignored_measures_until_an_empty_list_clears_them() {
 }
 
 #[tokio::test]
-async fn format_4_refuses_ignore_and_its_requests_keep_their_rules() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 4 });
-    let change = [put("prod/own", 2)];
-    site.submit(&change, ignoring(&["cpu"])).await.is_problem(409, "upgrade_incomplete");
-    let rules = json!({ "approvals": 0, "min_plan": ignoring(&["cpu"]) });
-    site.policy(rules).await.is_problem(409, "upgrade_incomplete");
-
-    site.submit(&change, ignoring(&[])).await.is(201);
-    site.commit(Command::ActivateVersion { version: 5 });
-    site.submit(&change, quick()).await.is(201);
-    let state = site.server.test.node.state();
-    assert_eq!(
-        [1, 2].map(|number| state.change(&id(number)).expect("a request").has_measure_rules()),
-        [false, true]
-    );
-}
-
-#[tokio::test]
 async fn every_way_back_is_judged_only_on_errors_and_hangs() {
     let site = RolloutSite::new().await;
     let before = site.server.test.node.state().revision().0;

@@ -1,4 +1,4 @@
-//! The limits of plans, minimum plans, and older clients and clusters.
+//! The limits of plans, and minimum plans.
 
 use super::*;
 
@@ -67,62 +67,15 @@ async fn a_new_base_needs_an_approval_in_place_of_the_plan() {
 }
 
 #[tokio::test]
-async fn a_client_of_release_0_2_neither_sees_nor_drops_the_new_members() {
+async fn a_policy_keeps_its_exceptions_unless_the_request_has_the_member() {
     let site = RolloutSite::new().await;
     let rules = json!({ "approvals": 0, "min_plan": careful(), "exceptions": [{ "keys": ["shared"] }] });
-    let before = site.policy(rules).await.is(200).json();
-    site.submit(&[put("prod/own", 2)], Value::Null).await.is(201);
-    let known =
-        json!({ "stages": stages(&[100, 5, 100]), "abort_after_failures": 1, "timeout_seconds": 600 });
-    for (path, pointer) in
-        [(POLICY, "/min_plan"), ("/changes", "/items/0/plan"), ("/changes/1", "/impact/policies/0/min_plan")]
-    {
-        let own = ("user-agent", "shop/1");
-        let id = ("x-request-id", "0198c0de-1234-7abc-8def-0123456789ab");
-        for (headers, plan) in [
-            (&[("user-agent", "guardian-cli/0.2.0")][..], &known),
-            (&[("user-agent", "guardian-client/0.2.0")], &known),
-            (&[own, id], &known),
-            (&[own, id, ("guardian-client", "0.3.0")], &before["min_plan"]),
-            (&[own, ("x-request-id", "0198c0de-1234-4abc-8def-0123456789ab")], &before["min_plan"]),
-            (&[("user-agent", "curl/8.5.0"), id], &before["min_plan"]),
-            (&[("user-agent", "guardian-cli/0.20.0")], &before["min_plan"]),
-        ] {
-            let found = site.server.send("GET", &format!("{PROJECT}{path}"), headers, "").await;
-            assert_eq!(found.json().pointer(pointer), Some(plan), "{headers:?} {path}");
-        }
-    }
-    let after = site.policy(json!({ "approvals": 1, "min_plan": known })).await.is(200).json();
-    assert_eq!(after["min_plan"], before["min_plan"]);
+    site.policy(rules).await.is(200);
+    let after = site.policy(json!({ "approvals": 1, "min_plan": careful() })).await.is(200).json();
     assert_eq!(after["exceptions"], json!([{ "keys": ["shared"] }]));
     let whole = json!({ "approvals": 1, "min_plan": quick(), "exceptions": [] });
     let replaced = site.send("PUT", &format!("{POLICY}?emergency=outage"), whole).await.is(200).json();
     assert_eq!(json!([replaced["min_plan"]["guard_seconds"], replaced["exceptions"]]), json!([null, null]));
-}
-
-#[tokio::test]
-async fn format_3_refuses_the_new_members_and_its_requests_keep_their_rules() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 3 });
-    let change = [put("prod/own", 2)];
-    for refused in [
-        site.submit(&change, guarded()).await,
-        site.policy(json!({ "approvals": 0, "min_plan": guarded() })).await,
-        site.policy(json!({ "approvals": 0, "exceptions": [{ "keys": ["own"] }] })).await,
-    ] {
-        assert_eq!(refused.json()["code"], "upgrade_incomplete");
-    }
-    site.policy(json!({ "approvals": 0, "min_plan": { "stages": stages(&[5, 50]) }, "exceptions": [] }))
-        .await
-        .is(200);
-    let flat = json!({ "stages": stages(&[1, 1]) });
-    site.roll(&change, flat.clone()).await;
-    site.post("/changes/1/abort?now=true").await.is(200);
-    site.submit(&change, flat.clone()).await.is(201);
-    site.commit(Command::ActivateVersion { version: 4 });
-    site.submit(&change, flat).await.is_problem(422, "plan_too_loose");
-    site.start(2).await;
 }
 
 #[tokio::test]

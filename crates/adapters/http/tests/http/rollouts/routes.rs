@@ -79,12 +79,3 @@ async fn a_policy_keeps_its_ignored_routes_until_an_empty_list_clears_them() {
         "ignore_routes must not include GET /old",
     );
 }
-
-#[tokio::test]
-async fn format_5_refuses_ignored_routes() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 5 });
-    site.submit(&[put("prod/own", 2)], ignoring(&["GET /old"])).await.is_problem(409, "upgrade_incomplete");
-    site.submit(&[put("prod/own", 2)], ignoring(&[])).await.is(201);
-}

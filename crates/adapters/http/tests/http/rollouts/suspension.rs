@@ -59,14 +59,3 @@ async fn schedules_and_purges_wait() {
     assert_eq!(site.get("/changes/1").await["state"], "applied");
     assert_eq!(app.purges.expire().await.expect("the job succeeds"), 1);
 }
-
-#[tokio::test]
-async fn suspensions_and_weekly_freezes_need_format_4() {
-    let site = RolloutSite::new().await;
-    site.server.test.node.lower_version();
-    site.commit(Command::ActivateVersion { version: 3 });
-    assert_eq!(site.suspend().await.json()["code"], "upgrade_incomplete");
-    let rules = weekly_freezes::rules("fri 16:00", "mon 08:00", "UTC");
-    assert_eq!(site.policy(rules).await.json()["code"], "upgrade_incomplete");
-    site.policy(json!({ "approvals": 0, "weekly_freezes": [] })).await.is(200);
-}

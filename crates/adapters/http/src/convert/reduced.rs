@@ -8,12 +8,6 @@ use domain::Timestamp;
 use guardian_api::{ApiKeyBody, CreatedApiKeyBody, ProjectBody, ProjectChange, QuotasBody, RetentionBody};
 use serde::Serialize;
 
-/// The schemas that have the member `withheld`.
-pub(super) const SCHEMAS: [&str; 2] = ["ApiKey", "Project"];
-/// The description of the member `withheld`.
-pub(super) const DESCRIPTION: &str = "Only after a change by a caller without the permission to read: the members \
-    that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.";
-
 /// A body with placeholders.
 #[derive(Serialize)]
 pub(crate) struct ReducedBody<T> {
