@@ -19,11 +19,11 @@ const HARMLESS: &[(&str, &str)] = &[
     ),
     (
         "they change accounts and rights, and no right lifts a policy",
-        "add_group_member add_group_person add_organisation_project confirm_user create_api_key create_user \
+        "add_group_member add_organisation_project confirm_user create_api_key create_user \
          deactivate_user delete_group delete_organisation delete_role invite put_group put_organisation \
          offboard_user preview_offboarding \
          put_organisation_member put_platform_member put_project_member put_role remove_group_member \
-         remove_group_person remove_organisation_member remove_organisation_project remove_platform_member \
+         remove_organisation_member remove_organisation_project remove_platform_member \
          remove_project_member remove_user_second_factor reset_user_password revoke_api_key revoke_invitation \
          lock_user revoke_session revoke_sessions erase_user rotate_api_key update_user add_api_key_permissions lift_sign_in_delay",
     ),

@@ -6,7 +6,7 @@ use crate::shell::Shell;
 /// Replacements for text that differs from run to run. In tables, a replacement keeps the columns aligned.
 const FILTERS: &[(&str, &str)] = &[
     (
-        r"[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}",
+        r"\b[0-9a-f]{8}-?[0-9a-f]{4}-?7[0-9a-f]{3}-?[0-9a-f]{4}-?[0-9a-f]{12}\b",
         "<--------------- id --------------->",
     ),
     // An age has one or two digits, depending on the speed of the machine. The second digit widens the column WHEN,

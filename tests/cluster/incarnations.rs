@@ -86,7 +86,7 @@ async fn a_recovered_cluster_keeps_the_backups_from_before() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_backups_from_before_an_upgrade_belong_to_the_upgraded_cluster() {
+async fn a_later_backup_without_an_incarnation_is_from_another_cluster() {
     let settings = backup_settings(&[("backup.increment_seconds", "1")]);
     // This backup has format version 2 and two configs.
     let old = workspace().join("crates/adapters/raft/fixtures/formats/backup-2.bin");
@@ -95,19 +95,8 @@ async fn the_backups_from_before_an_upgrade_belong_to_the_upgraded_cluster() {
     let cluster = TestCluster::with(options).await;
     let folder = cluster.node(0).folder().join("backups");
     let first = first_backup(&folder).await;
-    let project = Project::create(cluster.client(0)).await;
-    let before = project.create_config("before", &json!(1)).await.revision().to_string();
-    assert!(!backed_up(&folder, &[], 3).await.contains("incarnation"));
+    assert!(backed_up(&folder, &[], 2).await.contains("incarnation"));
 
-    cluster.client(0).post("/api/v1/cluster/activation").send().await.is(200);
-    cluster.kill(0);
-    cluster.restart(0).await;
-    project.create_config("after", &json!(1)).await;
-    assert!(backed_up(&folder, &[], 4).await.contains("incarnation"));
-    assert!(verify(&folder, &["--to-revision", &before]).expect("valid").contains("configs: 3\n"));
-    assert_eq!(backups(&folder), [first.as_path()], "the increments continue the backup");
-
-    // A backup without an id that is newer than the upgrade is from another cluster.
     cluster.kill(0);
     let (stem, _) = first.to_str().and_then(|path| path.rsplit_once('-')).expect("a name");
     fs::copy(old, format!("{stem}-{}.backup", u64::MAX)).expect("copied");

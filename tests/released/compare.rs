@@ -4,7 +4,7 @@
 //! `RENAMED` and `migrated.rs` say.
 
 use crate::archive::Exchange;
-use crate::migrated::{correct_watchers, migrate_projects};
+use crate::migrated::{correct_watchers, migrate_projects, restart_rollouts};
 use crate::node::UpgradedNode;
 use serde_json::{Value, json};
 
@@ -70,6 +70,9 @@ fn differences(recorded: &Exchange, format_version: u64, status: u16, text: &str
     let mut found = Vec::new();
     if format_version == 1 {
         migrate_projects(&mut expected);
+    }
+    if let (3, Some(response)) = (format_version, expected.get_mut(0)) {
+        restart_rollouts(&recorded.path, response);
     }
     correct_watchers(&mut expected);
     rename_members(&recorded.path, &mut expected);

@@ -12,8 +12,6 @@ mod keys;
 mod migrated;
 mod node;
 mod opening;
-mod protection;
 mod receiver;
-mod thresholds;
 mod users;
 mod writes;

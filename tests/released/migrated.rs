@@ -1,5 +1,5 @@
-//! The intended changes to released responses: a project of format 1 gets an explicit unlimited retention, and every
-//! project shows the default quota of watchers that applies.
+//! The intended changes to released responses: a project of format 1 gets an explicit unlimited retention, a running
+//! rollout of format 3 starts again, and every project shows the default quota of watchers that applies.
 
 use serde_json::{Value, json};
 
@@ -17,6 +17,18 @@ pub fn migrate_projects(value: &mut Value) {
         }
         Value::Object(members) => members.values_mut().for_each(migrate_projects),
         Value::Array(items) => items.iter_mut().for_each(migrate_projects),
+        _ => {}
+    }
+}
+
+/// Changes a response of format 3 to what it must be once its rollouts are back at their start, without members.
+pub fn restart_rollouts(path: &str, response: &mut Value) {
+    match path.split_once("-rollouts/").map(|(_, rest)| rest) {
+        Some("changes/2") => response["stage"] = json!(1),
+        Some("environments/default/configs/rolling" | "environments/default/configs/paused") => {
+            // These were read as a member of the cohort.
+            *response = json!({ "content": 1 });
+        }
         _ => {}
     }
 }

@@ -1,9 +1,10 @@
-//! Checks beyond the compiler: dependencies between crates, import cycles, migrations, paths in the documentation,
+//! Checks beyond the compiler: dependencies between crates, import cycles, migrations, old formats, paths in the documentation,
 //! forbidden words, type names, file layout, alert rules.
 
 mod circles;
 mod dependencies;
 mod documents;
+mod formats;
 mod imports;
 mod layers;
 mod migrations;

@@ -129,7 +129,6 @@ pub use join_token::{
     SHORT_LIVED_TOKEN_PREFIX, ShortLivedTokenBody, TokenExchangeBody, TrustRuleBody,
 };
 pub use key_overview::{KeyGroupBody, KeyNeedBody, KeyOverviewBody, KeyStandingBody, PlatformKeyAgeBody};
-pub use known_members::CLIENT_HEADER;
 pub use last_use::{EnvironmentUseBody, KeyUseItem, LastUseBody, MANAGEMENT, PURPOSE_HEADER, USED_KEYS_MAX};
 pub use limited::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 pub use list::List;

@@ -22,14 +22,10 @@ pub struct WatchMeta {
     /// The schema version that validated the document; `null` without a binding.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub schema: Option<SchemaRefBody>,
-    // Older servers omit `message` and `created_at`.
     /// The reason for the change.
-    #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(required = true))]
     pub message: String,
     /// When the config was created, or created again after a deletion.
-    #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(format = DateTime, required = true))]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
     /// When the change was made.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]

@@ -16,6 +16,7 @@ use crate::transactions::{Transact, Transactions};
 use crate::write::{PlannedState, Writer};
 use async_trait::async_trait;
 use domain::access::authorize_somewhere;
+use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     Content, Permission, ProjectName, ResourceKind, Revision, SchemaId, SchemaVersion, State, Timestamp,
 };
@@ -85,7 +86,7 @@ impl Plans {
         let view = self.admit(ctx, project, &steps).await.map_err(|error| refused(None, error))?;
         let mut checked = CheckedPlan {
             revision: view.state.revision(),
-            transaction_operations_max: view.state.header().transaction_operations_max(),
+            transaction_operations_max: TRANSACTION_OPERATIONS_MAX,
             warnings: Vec::new(),
             change_warnings: Vec::new(),
         };

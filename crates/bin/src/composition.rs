@@ -92,7 +92,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     })
     .await
     .context("cannot start the node")?;
-    node.refuse_first_release().await?;
+    node.refuse_outdated_members().await?;
     let schemas = JsonSchemaEngine::default();
     let ports = ports(&node, &schemas);
     let identity = match settings.identity {

@@ -3,9 +3,8 @@
 pub use crate::authorize::{authorize, authorize_somewhere, holds, identify, may_grant};
 
 use crate::role::{BuiltInRole, UserRights};
-use crate::{
-    ConfigId, ConfigKey, EnvironmentId, EnvironmentName, FORMAT_VERSION_MIN, KeyRef, ProjectName, UserId,
-};
+use crate::upgrade::versions::FORMAT_VERSION_FIRST;
+use crate::{ConfigId, ConfigKey, EnvironmentId, EnvironmentName, KeyRef, ProjectName, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -41,7 +40,7 @@ macro_rules! permissions {
         }
 
         impl Permission {
-            /// All permissions of this release, even if their format version is not active.
+            /// All permissions.
             pub const ALL: &'static [Self] = &[$($(#[cfg($only)])? Self::$name,)*];
 
             /// The permission in its wire form.
@@ -55,8 +54,8 @@ macro_rules! permissions {
             }
 
             /// The format version that introduced the permission. Members of older releases cannot decode it.
-            pub fn format_version(self) -> u32 {
-                match self { $($(#[cfg($only)])? Self::$name => FORMAT_VERSION_MIN $(.max($version))?,)* }
+            pub(crate) fn format_version(self) -> u32 {
+                match self { $($(#[cfg($only)])? Self::$name => FORMAT_VERSION_FIRST $(.max($version))?,)* }
             }
         }
     };

@@ -208,19 +208,19 @@ pub fn holds(
     scope: Scope<'_>,
     at: Timestamp,
 ) -> Result<bool, Denial> {
-    let active = state.header().active_version;
+    let era = state.era();
     Ok(match rights(state, who, at)? {
         EffectiveRights::All => true,
         EffectiveRights::Key(key) => {
             key.expires_at.is_none()
                 && key.networks.is_none()
-                && may_hand_on(&key.permissions, permissions, active)
+                && may_hand_on(&key.permissions, permissions, era)
                 && scope.is_within(key.scope())
         }
         EffectiveRights::Grants(grants) => {
             let covering = grants.iter().filter(|grant| scope.is_within(grant.scope()));
             let held = covering.flat_map(|grant| &grant.permissions).copied().collect();
-            may_hand_on(&held, permissions, active)
+            may_hand_on(&held, permissions, era)
         }
     })
 }

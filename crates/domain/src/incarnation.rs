@@ -7,9 +7,6 @@ use crate::{Digest, Revision};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// The format version from which the state has an incarnation.
-pub(crate) const INCARNATION_FORMAT_VERSION: u32 = 3;
-
 /// An incarnation of a cluster.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Incarnation {

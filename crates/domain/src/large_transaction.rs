@@ -1,23 +1,10 @@
-//! Large transactions: those with more operations than format version 2 allows.
+//! Large transactions: those with so many operations that the operations count as bytes.
 
-use crate::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
-use crate::{CommandProperties, Header, Receipt};
+use crate::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
+use crate::{CommandProperties, Receipt};
 
-/// The format version that allows large transactions. Older members would decode one, and then reject it.
-pub const LARGE_TRANSACTIONS_VERSION: u32 = 3;
 /// What one operation costs besides its document, in bytes: about its rows in the history and the audit.
 const OPERATION_BYTES: usize = 1024;
-
-impl Header {
-    /// The most operations that a transaction may have in the active format version.
-    pub fn transaction_operations_max(&self) -> usize {
-        if self.active_version >= LARGE_TRANSACTIONS_VERSION {
-            TRANSACTION_OPERATIONS_MAX
-        } else {
-            SMALL_TRANSACTION_OPERATIONS_MAX
-        }
-    }
-}
 
 impl CommandProperties<'_> {
     pub fn is_large_transaction(&self) -> bool {

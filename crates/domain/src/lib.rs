@@ -20,7 +20,6 @@ mod digest;
 mod document;
 mod email;
 pub mod entities;
-mod format_version;
 mod gaps;
 mod idempotency;
 mod ids;
@@ -45,6 +44,7 @@ pub mod role;
 mod secret_place;
 pub mod state;
 mod text;
+mod upgrade;
 
 pub use access::{Actor, Authority, Permission, Resource};
 pub use anchor::{AuditAnchor, AuditPosition};
@@ -100,7 +100,7 @@ pub use entities::rollout::cohort::{
     ChurnCounts, Cohort, CohortSeat, CohortTag, CohortWave, EventCounts, GroupBaseline, Sickness,
     SignalCounts,
 };
-pub use entities::rollout::commands::{CohortPlacement, RolloutAction, RolloutCommand};
+pub use entities::rollout::commands::{RolloutAction, RolloutCommand};
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
 pub use entities::rollout::findings::{
     CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict, SignalResult,
@@ -127,7 +127,6 @@ pub use entities::webhook::{
     WebhookProgress, WebhookSealing, WebhookSecret, WebhookSettings, WebhookState,
 };
 pub use entities::{ChangeAction, Command, Event, ResourceKind};
-pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
 pub use ids::{
@@ -137,7 +136,6 @@ pub use incarnation::{Incarnation, IncarnationId};
 pub use ip_range::IpRange;
 pub use kept_fields::{KeptField, KeptFields};
 pub use key_filter::{KeyFilter, KeyRange};
-pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
 pub use log_position::LogPosition;
 pub use name::{
@@ -159,3 +157,5 @@ pub use state::impact::{ContractResult, Impact, PlanDetection, PolicyDemand, Rea
 pub use state::revocations::{LostRevocations, RepeatedRevocation, Revocation};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};
+pub use upgrade::thresholds::CohortPlacement;
+pub use upgrade::versions::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};

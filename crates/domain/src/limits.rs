@@ -125,7 +125,7 @@ pub const RETIRED_MEMBERS_MAX: usize = 100_000;
 pub const PROJECTS_MAX: usize = 100_000;
 /// Maximum number of operations in one transaction.
 pub const TRANSACTION_OPERATIONS_MAX: usize = 2000;
-/// Maximum number of operations in a small transaction. A transaction with more is *large*, and needs format version 3.
+/// Maximum number of operations in a small transaction. A transaction with more is *large*.
 pub const SMALL_TRANSACTION_OPERATIONS_MAX: usize = 128;
 /// Maximum number of stored receipts of large transactions in one project. Such a receipt takes up to 32 KB.
 pub const LARGE_ANSWERS_PER_PROJECT_MAX: usize = 250;
@@ -157,36 +157,6 @@ pub const EPOCHS_MAX: usize = 1_000_000;
 pub const EPOCHS_RAISED_MAX: usize = 1000;
 /// Maximum total size of the documents in one command, in bytes. A command must fit into one message between members.
 pub const COMMAND_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// The format version of policies, change requests, alerts and webhooks.
-pub const REVIEW_FORMAT_VERSION: u32 = 3;
-/// The format version of cohorts with named members, of guards, and of exceptions in policies.
-pub const COHORT_FORMAT_VERSION: u32 = 4;
-/// The format version of changes to webhooks, projects and members that are merged when they are decided.
-pub const MERGE_FORMAT_VERSION: u32 = 4;
-/// The format version of the alerts on quotas, restarts, old secret values and expiring API keys.
-pub const WARNING_FORMAT_VERSION: u32 = 4;
-/// The format version from which the audit has digests in place of the personal values of users.
-pub const PERSONAL_FORMAT_VERSION: u32 = 4;
-/// The format version of sealed webhooks, and of skipped events.
-pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
-/// The format version from which a stopped rollout has a code for its reason.
-pub const STOP_CODE_FORMAT_VERSION: u32 = 5;
-/// The format version from which rollouts are judged by the work that instances measure.
-pub const MEASURE_FORMAT_VERSION: u32 = 5;
-/// The format version from which every credential can be replaced for good.
-pub const CREDENTIAL_FORMAT_VERSION: u32 = 5;
-/// The format version that has segments, and from which adjoining freezes count as one.
-pub const PREVIEW_FORMAT_VERSION: u32 = 5;
-/// The format version from which a copy or a move keeps the seals of pointers that have no value.
-pub const COPIED_SEALS_FORMAT_VERSION: u32 = 6;
-/// The format version that has automatic policies.
-pub const AUTOMATIC_FORMAT_VERSION: u32 = 6;
-/// The format version from which rollouts and alerts judge single routes.
-pub const ROUTE_FORMAT_VERSION: u32 = 6;
-/// The format version from which every member records the last uses of configs.
-pub const LAST_USE_FORMAT_VERSION: u32 = 6;
-/// The format version that adds the API keys of assistants.
-pub const ASSISTANT_FORMAT_VERSION: u32 = 6;
 /// Maximum length of the name of a route, in bytes.
 pub const ROUTE_NAME_BYTES_MAX: usize = 160;
 /// Maximum length of the name of a flag's variant in a report, in bytes.
@@ -261,9 +231,6 @@ pub const CONTRACTS_PER_CONFIG_MAX: usize = 50;
 pub const CONTRACTS_PER_PROJECT_MAX: usize = 1000;
 /// Maximum size of the schema of a contract, in bytes.
 pub const CONTRACT_BYTES_MAX: usize = 64 * 1024;
-
-/// The format version that has secret values.
-pub const SECRETS_FORMAT_VERSION: u32 = 3;
 
 /// Maximum number of secret values in one layer.
 pub const SECRETS_PER_CONFIG_MAX: usize = 256;

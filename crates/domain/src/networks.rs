@@ -10,8 +10,6 @@ use std::net::IpAddr;
 pub struct Networks(Box<[IpRange]>);
 
 impl Networks {
-    /// The format version from which an API key can have networks.
-    pub const FORMAT_VERSION: u32 = 4;
     /// Maximum number of ranges of an API key.
     pub const RANGES_MAX: usize = 32;
 

@@ -6,7 +6,9 @@
 //! that were resolved before that epoch.
 
 use crate::access::{Permission, Scope};
-use crate::{EnvironmentName, Epoch, FORMAT_VERSION_MAX, ProjectName, Revision, RoleName};
+use crate::upgrade::era::Era;
+use crate::upgrade::versions::FORMAT_VERSION_FIRST;
+use crate::{EnvironmentName, Epoch, ProjectName, Revision, RoleName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -42,32 +44,28 @@ impl BuiltInRole {
         Self::ALL.into_iter().find(|role| role.as_str() == text)
     }
 
-    /// The permissions of the role once the newest format version is active.
     pub fn permissions(self) -> BTreeSet<Permission> {
-        self.permissions_in(FORMAT_VERSION_MAX)
+        Permission::ALL.iter().copied().filter(|permission| permission.least_role() <= self).collect()
     }
 
-    /// The permissions of the role while the format version `version` is active.
-    pub fn permissions_in(self, version: u32) -> BTreeSet<Permission> {
-        let is_included = |permission: &Permission| {
-            permission.least_role() <= self && permission.format_version() <= version
-        };
-        Permission::ALL.iter().copied().filter(is_included).collect()
+    /// The permissions of the role that exist in an era.
+    pub(crate) fn permissions_in(self, era: Era) -> BTreeSet<Permission> {
+        self.permissions().into_iter().filter(|permission| era.has(*permission)).collect()
     }
 }
 
-/// Whether a principal with the permissions `held` may hand on the permissions `wanted` as a role, while the format
-/// version `active` is active.
+/// Whether a principal with the permissions `held` may hand on the permissions `wanted` as a role.
 ///
 /// A principal must hold what it hands on. The exception: a built-in role grows with each format version, and a
 /// principal that has no permission of the newer versions can still hand on the whole role as it could before.
-pub(crate) fn may_hand_on(held: &BTreeSet<Permission>, wanted: &BTreeSet<Permission>, active: u32) -> bool {
-    let newest_held = Permission::format_version_of(held);
+pub(crate) fn may_hand_on(held: &BTreeSet<Permission>, wanted: &BTreeSet<Permission>, era: Era) -> bool {
+    let newest_held =
+        held.iter().map(|permission| permission.format_version()).fold(FORMAT_VERSION_FIRST, u32::max);
     let comes_with_role = |permission: Permission| {
         permission.format_version() > newest_held
-            && permission.least_role().permissions_in(active).is_subset(wanted)
+            && permission.least_role().permissions_in(era).is_subset(wanted)
     };
-    wanted.difference(held).all(|&missing| missing.format_version() > active || comes_with_role(missing))
+    wanted.difference(held).all(|&missing| !era.has(missing) || comes_with_role(missing))
 }
 
 /// The permissions of one role in one scope. This type is part of stored commands, so fields may only be added.

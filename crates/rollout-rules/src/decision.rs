@@ -10,7 +10,7 @@ use crate::observations::{CheckQuery, Observations};
 use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
-use domain::{Sickness, UntestedGuard};
+use domain::UntestedGuard;
 
 #[derive(Debug)]
 pub struct RolloutDecision {
@@ -45,9 +45,6 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     memory.instances.long_lived.extend(long_lived.map(ClassifiedInstance::tag));
     let crashed = survey.instances().filter(|instance| instance.membership.has_crashed_before);
     memory.instances.crashed_before.extend(crashed.map(ClassifiedInstance::tag));
-    if !moment.rules.admits_by_name() {
-        memory.record_health_outside_cohort(&survey);
-    }
     memory.activity.observe(&survey);
     memory.forget_before_stop(&survey, moment);
 
@@ -57,7 +54,7 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     let mut stage =
         judge_stage(&evidence, memory.stage.watched_since, &memory.stage.checks, &mut memory.waits);
     for instance in stage.tolerated {
-        memory.instances.set_unhealthy(instance, Some(Sickness::Stuck));
+        memory.instances.mark_stuck(instance);
     }
     if moment.is_guard() && !moment.rules.judges_guard() {
         stage.verdict = StageVerdict::Pass;

@@ -24,7 +24,6 @@ pub(crate) fn check_step(step: &NextStep, evidence: &StageEvidence<'_>) -> Resul
 
     let ends_stage = match step {
         NextStep::Admit(wave) => wave.stage > moment.stage_index(),
-        NextStep::Place(placement) => placement.stage > moment.stage_index(),
         NextStep::Apply | NextStep::PassGuard => true,
         NextStep::SkipBakes => {
             let is_unread = moment.is_before_first_stage() && evidence.survey.read_environments.is_empty();

@@ -57,8 +57,7 @@
 //!    of `GroupMemory`, and its numbers belong in `thresholds`.
 //! 2. Give it an [`AbortReason`] and an [`Obstacle`]. A hold aborts at the plan's timeout, unless the obstacle has a limit
 //!    of its own.
-//! 3. Give it a method of [`RuleSet`], which names the format version from which it applies, and its
-//!    [planted fault](RolloutFault) for the fleet simulation.
+//! 3. Give it a method of [`RuleSet`], which asks for its [planted fault](RolloutFault) in the fleet simulation.
 //! 4. Add its name to the manual, and a table of cases.
 
 mod choosing;

@@ -77,7 +77,7 @@ impl RolloutMemory {
             self.begin_stage(moment);
         }
 
-        self.stage.steps.observe(moment, refused.filter(|_| is_same_stage));
+        self.stage.steps.observe(refused.filter(|_| is_same_stage));
         for answer in answers.into_iter().filter(|answer| answer.query.stage_number == moment.stage_number())
         {
             if let Some(check) = self.stage.checks.get_mut(answer.query.check) {
@@ -122,13 +122,6 @@ impl RolloutMemory {
     /// Whether the reports from before this leader's first decision have reached it. Until then it takes no step.
     pub(crate) fn await_reports(&mut self, leader: LeaderKnowledge, now: SteadyTime) -> bool {
         leader.has_read_peers && now.since(*self.informed_since.get_or_insert(now)) >= REPORT_TRANSIT_TIME
-    }
-
-    /// A rank threshold does not replicate who was already unhealthy, so the leader must remember it.
-    pub(crate) fn record_health_outside_cohort(&mut self, survey: &FleetSurvey) {
-        for instance in survey.instances().filter(|instance| !instance.is_in_cohort()) {
-            self.instances.set_unhealthy(instance.tag(), instance.membership.unhealthy);
-        }
     }
 
     pub(crate) fn record_wave(&mut self, wave: &CohortWave, survey: &FleetSurvey, now: SteadyTime) {

@@ -111,14 +111,14 @@ faults! {
     RouteUnnamed,
 }
 
-#[cfg(feature = "testing")]
+#[cfg(any(test, feature = "testing"))]
 thread_local! {
     static PLANTED: std::cell::Cell<Option<RolloutFault>> = const { std::cell::Cell::new(None) };
 }
 
 impl RolloutFault {
     /// Makes a fault active on this thread, or none.
-    #[cfg(feature = "testing")]
+    #[cfg(any(test, feature = "testing"))]
     pub fn plant(fault: Option<Self>) {
         PLANTED.set(fault);
     }
@@ -135,9 +135,9 @@ impl RolloutFault {
     }
 
     pub(crate) fn planted() -> Option<Self> {
-        #[cfg(feature = "testing")]
+        #[cfg(any(test, feature = "testing"))]
         return PLANTED.get();
-        #[cfg(not(feature = "testing"))]
+        #[cfg(not(any(test, feature = "testing")))]
         None
     }
 }

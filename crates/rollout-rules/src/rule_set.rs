@@ -1,18 +1,11 @@
-//! Which rules apply to a rollout. Nothing else in this crate asks for a format version or a planted fault.
+//! Which rules apply to a rollout. Nothing else in this crate asks for a planted fault.
 
 use crate::planted::RolloutFault;
-use domain::limits::{
-    AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, ROUTE_FORMAT_VERSION,
-};
-use domain::{ChangeRequest, FORMAT_VERSION_MAX, Measure, Rollout, RunKind};
+use domain::{ChangeRequest, Measure, RunKind};
 
-/// A request keeps the rules of the format version under which it was submitted, so an upgrade does not change how a
-/// running rollout is judged. Outside the simulations no fault is planted, and every `is_free_of` is true.
+/// Outside the simulations no fault is planted, and every `is_free_of` is true.
 #[derive(Clone, Copy, Debug)]
 pub struct RuleSet {
-    /// The format version under which the request was submitted, as far as the request shows it.
-    request_format: u32,
-    admits_by_name: bool,
     /// Whether the request is an undo or a rollback.
     is_way_back: bool,
     fault: Option<RolloutFault>,
@@ -22,35 +15,16 @@ pub struct RuleSet {
 
 impl RuleSet {
     /// The rules for what concerns no single request, such as a dry run or the pace of an environment.
-    pub fn newest() -> Self {
+    pub fn general() -> Self {
         Self {
-            request_format: FORMAT_VERSION_MAX,
-            admits_by_name: true,
             is_way_back: false,
             fault: RolloutFault::planted(),
             needs_proof_of_health: !domain::is_silence_success(),
         }
     }
 
-    pub(crate) fn of(request: &ChangeRequest, rollout: &Rollout, active_format: u32) -> Self {
-        // The first step decides how a rollout chooses its cohort, whenever the request was submitted.
-        let will_admit_by_name = rollout.stages.is_empty() && active_format >= COHORT_FORMAT_VERSION;
-        Self {
-            request_format: if request.has_rules_of(AUTOMATIC_FORMAT_VERSION) {
-                AUTOMATIC_FORMAT_VERSION
-            } else if request.has_measure_rules() {
-                MEASURE_FORMAT_VERSION
-            } else {
-                COHORT_FORMAT_VERSION
-            },
-            admits_by_name: rollout.cohort.is_some() || will_admit_by_name,
-            is_way_back: request.is_way_back(),
-            ..Self::newest()
-        }
-    }
-
-    fn is_since(self, format: u32) -> bool {
-        self.request_format >= format
+    pub(crate) fn of(request: &ChangeRequest) -> Self {
+        Self { is_way_back: request.may_be_way_back(), ..Self::general() }
     }
 
     fn is_free_of(self, fault: RolloutFault) -> bool {
@@ -58,94 +32,48 @@ impl RuleSet {
     }
 }
 
-/// The rules that came with a format version.
+/// The rules apply unless a fault is planted in them. [`RolloutFault`] says what happens then.
 impl RuleSet {
-    /// If not, a threshold on their rank places instances in the cohort.
-    pub(crate) fn admits_by_name(self) -> bool {
-        self.admits_by_name
-    }
-
-    pub(crate) fn compares_work(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION)
-    }
-
-    pub(crate) fn admits_busy_first(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION)
-    }
-
-    /// Whether the oldest process fills a vacant place, if none has started during the rollout.
-    pub(crate) fn replaces_with_oldest(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION)
-    }
-
-    pub(crate) fn omits_jobs(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION)
-    }
-
-    pub(crate) fn refuses_unused_keys(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION)
-    }
-
-    pub(crate) fn bounds_exits(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION) && self.is_free_of(RolloutFault::ExitsUnbounded)
-    }
-
-    pub(crate) fn aborts_on_shared_failure(self) -> bool {
-        self.is_since(MEASURE_FORMAT_VERSION) && self.is_free_of(RolloutFault::SharedFailureIgnored)
-    }
-
-    /// Whether a guard leaves instances and failures to other changes.
-    pub(crate) fn separates_changes(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION)
-    }
-
-    pub(crate) fn names_untested_guard(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION)
-    }
-
-    pub(crate) fn judges_routes(self) -> bool {
-        self.is_since(ROUTE_FORMAT_VERSION)
-    }
-
-    pub(crate) fn waits_out_simultaneous_failure(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::OutageBlamed)
-    }
-
-    pub(crate) fn excuses_own_crashes(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::OwnCrashesCounted)
-    }
-
-    pub(crate) fn shows_stage_rate(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::StageRateHidden)
-    }
-
-    pub(crate) fn lets_duration_settle(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::SlowdownForgotten)
-    }
-
-    pub(crate) fn lets_refusals_settle(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION)
-    }
-
-    pub(crate) fn keeps_pooled_past(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::PooledPastForgotten)
-    }
-
-    /// Whether every client keeps its place while it may have restarted at a node that is not heard.
-    pub(crate) fn expects_unheard_restarts(self) -> bool {
-        self.is_since(AUTOMATIC_FORMAT_VERSION) && self.is_free_of(RolloutFault::UnheardRestartReplaced)
-    }
-
     /// An undo or a rollback is judged only by errors and hangs, because the earlier configs may well be slower or
     /// stricter.
     pub(crate) fn judges(self, measure: Measure) -> bool {
         let applies = !self.is_way_back || matches!(measure, Measure::Errors | Measure::Hang);
         applies && self.is_free_of(RolloutFault::ignoring(measure))
     }
-}
 
-/// The rules that always apply, unless a fault is planted in them. [`RolloutFault`] says what happens then.
-impl RuleSet {
+    pub(crate) fn bounds_exits(self) -> bool {
+        self.is_free_of(RolloutFault::ExitsUnbounded)
+    }
+
+    pub(crate) fn aborts_on_shared_failure(self) -> bool {
+        self.is_free_of(RolloutFault::SharedFailureIgnored)
+    }
+
+    pub(crate) fn waits_out_simultaneous_failure(self) -> bool {
+        self.is_free_of(RolloutFault::OutageBlamed)
+    }
+
+    pub(crate) fn excuses_own_crashes(self) -> bool {
+        self.is_free_of(RolloutFault::OwnCrashesCounted)
+    }
+
+    pub(crate) fn shows_stage_rate(self) -> bool {
+        self.is_free_of(RolloutFault::StageRateHidden)
+    }
+
+    pub(crate) fn lets_duration_settle(self) -> bool {
+        self.is_free_of(RolloutFault::SlowdownForgotten)
+    }
+
+    pub(crate) fn keeps_pooled_past(self) -> bool {
+        self.is_free_of(RolloutFault::PooledPastForgotten)
+    }
+
+    /// Whether every client keeps its place while it may have restarted at a node that is not heard.
+    pub(crate) fn expects_unheard_restarts(self) -> bool {
+        self.is_free_of(RolloutFault::UnheardRestartReplaced)
+    }
+
     pub(crate) fn groups_by_service(self) -> bool {
         self.is_free_of(RolloutFault::OneGroup)
     }

@@ -1,7 +1,6 @@
-//! An instance of the Rust client whose node is cut off, hangs, or lacks the root key or the state stream.
+//! An instance of the Rust client whose node is cut off, hangs, or lacks the root key.
 
 use super::{MAY_REVEAL, READER, roll_out, seal, step};
-use axum::http::{StatusCode, Uri};
 use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot, Method, Selection};
 use serde_json::json;
 use std::process::Child;
@@ -186,25 +185,4 @@ async fn a_candidate_with_an_unreadable_secret_aborts_and_names_the_permission()
     };
     let request = until("it is aborted", EVENTUALLY, aborted).await;
     assert!(request.to_string().contains(MAY_REVEAL), "{request}");
-}
-
-#[tokio::test]
-async fn a_node_without_the_state_stream_is_read_with_the_watch() {
-    let node = axum::Router::new().fallback(async |uri: Uri| {
-        if uri.query().is_some_and(|query| query.contains("form=")) {
-            let problem = json!({
-                "type": "/problems/unknown_parameter", "title": "", "status": 400, "detail": "", "instance": "",
-                "code": "unknown_parameter",
-            });
-            return (StatusCode::BAD_REQUEST, [("content-type", "application/problem+json")], problem.to_string());
-        }
-        let events = "event: synced\ndata: {\"revision\":7}\nid: 7\n\n";
-        (StatusCode::OK, [("content-type", "text/event-stream")], events.to_owned())
-    });
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let url = format!("http://{}", listener.local_addr().expect("an address"));
-    tokio::spawn(axum::serve(listener, node).into_future());
-    let environment = Client::builder().endpoints([url]).build().expect("a client").environment("p", "e");
-    let started = timeout(EVENTUALLY, environment.instance(InstanceOptions::new("web-1"), Selection::all()));
-    assert_eq!(started.await.expect("in time").expect("an instance").next().await.revision(), 7);
 }

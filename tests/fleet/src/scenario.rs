@@ -48,7 +48,7 @@ pub struct Deployment {
     pub keys: &'static [&'static str],
     pub size: u32,
     pub grouping: Grouping,
-    /// Whether its client knows only the reports of format version 3.
+    /// Whether its client is minimal: its reports name no SDK.
     pub is_old: bool,
     pub restarts: bool,
     pub has_health: bool,

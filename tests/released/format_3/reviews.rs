@@ -37,6 +37,7 @@ pub async fn apply_requests(area: &ArchivedArea<'_>) {
     assert_eq!(pia.post("/alerts/2/acknowledge").await.is(200).json()["state"], "acknowledged");
 }
 
+/// The upgrade has taken both back to their start. They get a cohort of named members, and keep their plans.
 pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
     let project = &area.project;
     let keys = ["rolling", "paused"];
@@ -52,6 +53,18 @@ pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
     for key in keys {
         assert_eq!(project.read(key).await["content"], 1, "{key}");
         area.put("default", key, &json!(3)).await.refused(409, "rollout_in_progress");
+        let read_as = async |instance: &str| {
+            let call = project.client.get(&project.config(key));
+            let call = call.header("Guardian-Instance", &format!("\"{instance}\";zone=\"a\""));
+            call.send().await.is(200).json()["content"].clone()
+        };
+        until("the instance gets the candidate again", DEADLINE, async || {
+            project.client.put(&instance).json(&report).send().await.is(204);
+            (read_as("web-1").await == 2).then_some(())
+        })
+        .await;
+        // A threshold would have covered it.
+        assert_eq!(read_as("stranger").await, 1, "{key}");
         until("the manual stage is released", DEADLINE, async || {
             project.client.put(&instance).json(&report).send().await.is(204);
             (area.step(key, "advance").await.status == 200).then_some(())

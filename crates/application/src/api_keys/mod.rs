@@ -10,7 +10,7 @@ use crate::ports::{Freshness, KeyMint, View};
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, Page, PageRequest, RequestContext, check_networks};
 use domain::access::{Denial, Scope};
-use domain::limits::{API_KEY_SCOPES_MAX, CREDENTIAL_FORMAT_VERSION};
+use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyExtension, KeyLabel, KeyRef, KeyRotation,
     Networks, NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
@@ -210,10 +210,6 @@ impl Access {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             ctx.check_credential(&view, self.replica.now())?;
         }
-        // Before this version, the last administrator key is not protected, and a restore revives a replaced one.
-        if command.properties().project.is_none() {
-            self.replica.require_version(CREDENTIAL_FORMAT_VERSION).await?;
-        }
         self.committer.commit(ctx, command).await
     }
 
@@ -300,7 +296,7 @@ fn owner(project: Option<&ProjectName>) -> Resource<'_> {
 }
 
 /// Refuses a platform key with a permission that cannot apply in its scope. The key of a project only gets a warning,
-/// because released programs create such keys, and a later grant can make them useful.
+/// because a later grant can make them useful.
 fn check_permissions(
     scope: Scope<'_>,
     permissions: &BTreeSet<Permission>,

@@ -32,13 +32,8 @@ impl OwnBackups {
         candidates.retain(|name| name.ids().0 == cluster_id.as_str());
 
         let mut others = Vec::new();
-        let mut colliding = None;
         for (name, head) in files.heads(&samples(&candidates)).await? {
             if !is_own(log, &name, &head)? {
-                let is_readable = matches!(head, BackupHead::Readable { .. });
-                if is_readable && name.revision >= log.resumed_at().0 {
-                    colliding = Some(name.clone());
-                }
                 others.push(name);
             }
         }
@@ -48,17 +43,7 @@ impl OwnBackups {
         let is_taken = others.iter().any(|name| name.cluster == plain);
         let stem = match position.incarnation.map(|own| format!("{plain}.{}", own.id)) {
             Some(stem) if is_taken || candidates.iter().any(|name| name.cluster == stem) => stem,
-            Some(_) => plain,
-            None => {
-                if let Some(name) = colliding {
-                    return Err(format!(
-                        "{} is from another cluster with the same id; move its files away, set another backup.dir, or \
-                         activate format version 3",
-                        files.path(&name)
-                    ).into());
-                }
-                plain
-            }
+            _ => plain,
         };
 
         let mut names: Vec<BackupName> =

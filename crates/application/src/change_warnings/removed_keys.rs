@@ -16,7 +16,7 @@ pub(super) async fn removal_warnings(
     let by_key = |one: &&ConfigId, other: &&ConfigId| one.key.cmp(&other.key);
     let ends = removed.iter().min_by(by_key).zip(removed.iter().max_by(by_key));
     let Some((first, last)) = ends.filter(|_| uses.is_recording()) else { return Vec::new() };
-    let Some(known) = uses.known(ctx, state, &first.project, &first.key, &last.key).await else {
+    let Some(known) = uses.known(ctx, &first.project, &first.key, &last.key).await else {
         let message =
             "it is unknown whether the removed keys are in use, because the database does not answer";
         return vec![ChangeWarning::new(WarningCode::Incomplete, message)];

@@ -16,9 +16,6 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The format version in which a put can overwrite a layer that changed after its check.
-const OVERWRITES_VERSION: u32 = 3;
-
 /// A change that may be proposed.
 #[derive(Debug)]
 pub(crate) struct CheckedChange {
@@ -90,8 +87,7 @@ impl DocumentChecks {
         };
 
         let without_key = RequestContext { idempotency: None, ..ctx.clone() };
-        let active = view.state.header().active_version;
-        let proposal = Arc::new(self.replica.env.proposal_in(active, &without_key, command.clone()));
+        let proposal = Arc::new(self.replica.env.proposal(&without_key, command.clone()));
         let (state, applied) = apply_to_copy(ctx, view, &proposal, ctx.route.authority()).await?;
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.replica.refusal(ctx, rejection).await);
@@ -100,11 +96,6 @@ impl DocumentChecks {
             return Ok(CheckedChange::without_effects(command));
         };
 
-        // Before format version 3, `decide` does not apply this rule. It does refuse the command if a binding has
-        // changed since this view.
-        if ctx.route.authority() != domain::Authority::Granted {
-            view.state.may_rebind(&proposal, &committed.events).map_err(Error::Rejected)?;
-        }
         if let Some(below) = committed.events.iter().find_map(|event| hides_nothing(&state, event)) {
             return Err(Error::Rejected(Rejection::ConfigNotFound(below)));
         }
@@ -122,7 +113,6 @@ impl DocumentChecks {
         // Concurrent puts to one layer need not outdate each other, unless the check has used the old document. It has
         // if a violation was tolerated (ADR 0026).
         if let Command::Layered { command, overwrites, .. } = &mut command
-            && active >= OVERWRITES_VERSION
             && !comparison.has_violations
         {
             *overwrites = overwritten(&view.state, command);

@@ -12,7 +12,6 @@ use crate::ports::{
 };
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
-use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
     AdmissionRequest, ClusterId, Command, FORMAT_VERSION_MAX, KeptField, KeptFields, MemberAddress, MemberId,
     MemberName, NewMember, Permission, Resource, ResourceKind, Revision,
@@ -119,10 +118,8 @@ impl Cluster {
     ) -> Result<AtRevision<ClusterMember>, Error> {
         self.may_write(ctx).await?;
         let mut kept = KeptFields::NONE;
-        if self.replica.view(Freshness::STALE).await?.state.header().active_version >= MERGE_FORMAT_VERSION {
-            kept.0.extend(change.peer_addr.is_none().then_some(KeptField::PeerAddr));
-            kept.0.extend(change.api_url.is_none().then_some(KeptField::ApiUrl));
-        }
+        kept.0.extend(change.peer_addr.is_none().then_some(KeptField::PeerAddr));
+        kept.0.extend(change.api_url.is_none().then_some(KeptField::ApiUrl));
         let id = change.id;
         let missing = || Error::not_found(ResourceKind::Member, id);
         let found = |status: ClusterStatus| status.members.into_iter().find(|member| member.id == id);

@@ -3,7 +3,6 @@
 use super::sentences;
 use domain::{
     CohortCounts, CohortMember, CohortStatus, GroupFindings, MeasureVerdict, SignalVerdict, StageFindings,
-    State,
 };
 use rollout_rules::{FleetSurvey, RolloutMoment, count};
 use std::collections::BTreeMap;
@@ -51,7 +50,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
                 signals: Vec::new(),
                 measures: Vec::new(),
                 failed_route: None,
-                has_untested_routes: moment.judges_routes() && group.has_untested_routes(),
+                has_untested_routes: moment.plan.judges_signals() && group.has_untested_routes(),
             });
         }
     }
@@ -67,7 +66,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
 }
 
 /// What a request keeps of its findings at its end.
-pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindings {
+pub(crate) fn retained(mut findings: StageFindings) -> StageFindings {
     let has_failures = findings.counts.failed() > 0;
     findings.members.retain(|instance| match instance.standing {
         CohortStatus::Pending => !has_failures,
@@ -90,5 +89,5 @@ pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindi
     });
     findings.groups.truncate(RETAINED_MAX);
 
-    findings.in_format(state.header().active_version)
+    findings
 }

@@ -64,7 +64,6 @@ pub(crate) struct StageNote {
     pub(crate) stepped: Revision,
     pub(crate) phase: RolloutPhase,
     pub(crate) detail: String,
-    /// `None` from a leader of an earlier release.
     pub(crate) reason_code: Option<String>,
     pub(crate) bake_ends_at: Option<Timestamp>,
     pub(crate) deadline_at: Option<Timestamp>,

@@ -51,7 +51,7 @@ impl Cohorts {
         request: &ChangeRequest,
     ) -> Result<StageFindings, Error> {
         let progress = self.whole_progress(ctx, view, request).await?;
-        Ok(retained(progress.map(|progress| progress.findings).unwrap_or_default(), &view.state))
+        Ok(retained(progress.map(|progress| progress.findings).unwrap_or_default()))
     }
 
     /// The progress of a request in this view; `None` if it has no rollout.
@@ -93,8 +93,7 @@ impl Cohorts {
         view: &View,
         request: &ChangeRequest,
     ) -> Result<Option<RolloutProgress>, Error> {
-        let format = view.state.header().active_version;
-        let Some(moment) = RolloutMoment::new(request, format, self.fleet.now(), self.clock.now()) else {
+        let Some(moment) = RolloutMoment::new(request, self.fleet.now(), self.clock.now()) else {
             return Ok(None);
         };
         let RolloutMoment { plan, rollout, .. } = moment;
@@ -151,6 +150,9 @@ impl Cohorts {
             progress.phase = RolloutPhase::Paused;
             progress.detail = sentences::hold(&HoldReason::Paused, moment);
             progress.reason_code = Some(HoldReason::Paused.code().to_owned());
+        } else if moment.request.awaits_upgrade() {
+            progress.phase = RolloutPhase::Blocked;
+            sentences::AWAITS_UPGRADE.clone_into(&mut progress.detail);
         } else if note.is_some() || moment.now.since(moment.stage_began) < FIRST_NOTE_DELAY {
             sentences::JUST_STEPPED.clone_into(&mut progress.detail);
         } else {

@@ -123,7 +123,7 @@ impl Cohorts {
         }
 
         let mut result = Readers { instances: readers, stages: cohort_sizes, untested, ..Readers::default() };
-        if let Some(request) = request.filter(|request| request.has_measure_rules()) {
+        if let Some(request) = request {
             result.detection =
                 detection.into_iter().filter_map(|group| detection_for(request, group)).collect();
         }

@@ -37,7 +37,7 @@ impl ReturnProgress {
                 EnvironmentPace::new(
                     &instances,
                     &PacedChanges::of(state, &environment, now),
-                    RuleSet::newest(),
+                    RuleSet::general(),
                     cohorts.fleet.now(),
                     now,
                 )

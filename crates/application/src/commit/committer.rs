@@ -9,7 +9,7 @@ use crate::ports::{Consensus, Consistency, Freshness};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
 use domain::limits::COMMAND_CONTENT_BYTES_MAX;
-use domain::{Actor, Authority, Command, Proposal, Receipt, Rejection};
+use domain::{Actor, Authority, Command, FORMAT_VERSION_MIN, Proposal, Receipt, Rejection};
 use std::pin::Pin;
 use std::sync::Arc;
 
@@ -54,15 +54,13 @@ impl Committer {
         })
     }
 
-    /// The proposal of a command, in a form that every member can decode. Fails unless the format version of the
-    /// command is active.
+    /// The proposal of a command. Fails unless every member can decode it.
     pub(crate) async fn proposal(
         &self,
         ctx: &RequestContext,
         command: Command,
     ) -> Result<Proposal<Command>, Error> {
-        let needed = command.properties().format_version;
-        self.replica.require_version(needed).await?;
+        self.require_version(command.properties().format_version).await?;
 
         // Overriding a suspension is a platform operation, like resuming.
         if ctx.is_outside_admin_networks
@@ -73,12 +71,20 @@ impl Committer {
             ctx.check_network_of_override(&view.state, project, self.replica.now())?;
         }
 
-        // A stale view can only show an older format version, which every member can decode too.
-        if ctx.user_rights.is_none() {
-            return Ok(self.replica.env.proposal(ctx, command));
+        Ok(self.replica.env.proposal(ctx, command))
+    }
+
+    /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is
+    /// needed, because activation is permanent.
+    async fn require_version(&self, needed: u32) -> Result<(), Error> {
+        let mut active = FORMAT_VERSION_MIN;
+        for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
+            if needed <= active {
+                break;
+            }
+            active = self.replica.view(freshness).await?.state.header().active_version;
         }
-        let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
-        Ok(self.replica.env.proposal_in(active.max(needed), ctx, command))
+        if needed <= active { Ok(()) } else { Err(Error::VersionNotActive { needed, active }) }
     }
 
     /// Appends a proposal with `bytes` of documents to the log, and waits for its outcome.

@@ -31,13 +31,6 @@ fn counted(count: u64, one: &str, several: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { several })
 }
 
-/// A remark on the limit of a transaction, if a newer format version has a higher one.
-fn until_activation(max: usize) -> String {
-    let most = domain::limits::TRANSACTION_OPERATIONS_MAX;
-    let version = domain::LARGE_TRANSACTIONS_VERSION;
-    if max < most { format!(" ({most} once format version {version} is active)") } else { String::new() }
-}
-
 /// The reason why a use case failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -104,7 +97,9 @@ pub enum Error {
         now: Timestamp,
     },
     /// More configs differ than one change may contain.
-    #[error("at least {at_least} configs differ, at most {max} can be changed in one transaction{}; select fewer configs, or change them in batches", until_activation(*.max))]
+    #[error(
+        "at least {at_least} configs differ, at most {max} can be changed in one transaction; select fewer configs, or change them in batches"
+    )]
     TooManyChanges {
         /// The number of differing configs that were found before the search stopped.
         at_least: usize,

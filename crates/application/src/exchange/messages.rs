@@ -29,17 +29,17 @@ const WANTED_MAX: usize = 64;
 #[serde(default)]
 pub struct ExchangePull {
     pub(super) cursor: PullCursor,
-    /// The process that asks, so that it does not get its own news back; 0 if its release does not say.
+    /// The process that asks, so that it does not get its own news back.
     pub(super) origin: u64,
     pub(super) wanted: Vec<InstanceKey>,
     /// Whether the peer misses a member, and so also needs all that other nodes have told.
     pub(super) relay: bool,
-    /// Whether the peer's release reads `progress` and sends `lost`. An older one would skip differences in silence.
+    /// Always true. A member of 0.5.0 reads it, and would otherwise send whole records.
     pub(super) differences: bool,
     /// How far the peer had read the members that it has just lost.
     pub(super) lost: Vec<PullCursor>,
-    /// The edition of the refusal counts that the peer has; `None` if its release wants none.
-    pub(super) refusals: Option<u64>,
+    /// The edition of the refusal counts that the peer has.
+    pub(super) refusals: u64,
 }
 
 #[derive(Debug, Default, Deserialize, Serialize)]
@@ -112,11 +112,10 @@ impl ExchangeNews {
             complete: self.cursor.complete,
             needs_relay: pull.relay,
             has_last_report: is_of_peer,
-            takes_differences: pull.differences,
         });
 
         if need == RowNeed::Progress
-            && let Some(progress) = last.and_then(ReportDifference::of)
+            && let Some(progress) = last.map(ReportDifference::of)
         {
             self.progress.push((key.clone(), progress));
             return Some(row.bytes / 2);
@@ -146,7 +145,6 @@ impl ExchangeNews {
 
         for (key, mut record) in self.records {
             record.shift(offset);
-            record.complete();
             if record.silent(now) < FORGOTTEN_AFTER {
                 // An instance that finds no room is asked for again at its next contact.
                 _ = rows.merge(key, record, Some(self.cursor.origin), now);

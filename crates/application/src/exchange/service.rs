@@ -135,7 +135,7 @@ impl MemberExchange {
                 relay,
                 differences: true,
                 lost: own.lost.clone(),
-                refusals: Some(locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition)),
+                refusals: locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition),
             }
         });
         serde_json::to_vec(&pull)
@@ -172,7 +172,7 @@ impl MemberExchange {
 
     fn has_refusals_for(&self, pull: &ExchangePull) -> bool {
         let is_new = pull.cursor.origin != self.table.origin();
-        pull.refusals.is_some_and(|edition| is_new || edition != locked(&self.limited).own.edition)
+        is_new || pull.refusals != locked(&self.limited).own.edition
     }
 
     /// The response to a pull, encoded.

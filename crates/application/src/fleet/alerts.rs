@@ -7,7 +7,6 @@ use super::resumed_work::resumed_work;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
-use domain::limits::WARNING_FORMAT_VERSION;
 use domain::{Actor, AlertCommand, AlertKind, Command, EnvironmentId, InstanceName, Revision, State};
 use rollout_rules::{EndKind, InstanceHistory, LOST_AFTER, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
@@ -102,8 +101,7 @@ impl FleetAlertJob {
             self.memory.behind.insert(environment.clone(), behind);
         }
 
-        let may_loop = has_restarts && state.header().active_version >= WARNING_FORMAT_VERSION;
-        let restarting = if may_loop { self.restarting(state, environment) } else { Vec::new() };
+        let restarting = if has_restarts { self.restarting(state, environment) } else { Vec::new() };
         [rejecting, lost, lagging, restarting]
     }
 

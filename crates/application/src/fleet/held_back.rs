@@ -94,8 +94,8 @@ impl<'a> HeldBackSearch<'a> {
     }
 }
 
-/// Gives the report of an older SDK the last revision that its process ran without a refusal. The state cannot tell that
-/// once the refused key has changed again.
+/// Gives the report of a client without measures the last revision that its process ran without a refusal. The state
+/// cannot tell that once the refused key has changed again.
 pub(super) fn carry_running_revision(report: &mut InstanceReport, earlier: &InstanceReport) {
     if report.vitals.held_back_since.is_none() && holds_back_silently(report) {
         let was_running = earlier.rejected.is_empty() && earlier.applied > Revision::default();
@@ -104,20 +104,17 @@ pub(super) fn carry_running_revision(report: &mut InstanceReport, earlier: &Inst
     }
 }
 
-/// Whether it comes from an SDK of release 0.3 that refuses a config. Those do not say what they hold back.
-///
-/// The agent and `run` of that release list every key that they lack, but call themselves the Rust SDK. Only the SDK
-/// begins a reason with its key.
+/// Whether it comes from a client that refuses a config, and names an SDK without sending measures. It does not say
+/// what it holds back.
 fn holds_back_silently(report: &InstanceReport) -> bool {
     let vitals = &report.vitals;
-    let Some(sdk) = vitals.sdk.as_ref().filter(|_| vitals.measures.is_none()) else { return false };
-    let is_by_sdk = |(key, reason): &(ConfigKey, String)| {
-        !sdk.starts_with("rust/") || reason.starts_with(&format!("{key}: "))
-    };
-    !vitals.reloads_by_restart && report.rejected.iter().any(is_by_sdk)
+    vitals.sdk.is_some()
+        && vitals.measures.is_none()
+        && !vitals.reloads_by_restart
+        && !report.rejected.is_empty()
 }
 
-/// Lists the keys among the rejected ones, where released command lines see them. The reason names only keys that are
+/// Lists the keys among the rejected ones, where the command line sees them. The reason names only keys that are
 /// still in the report. The command line and the console recognise its first two words.
 pub(super) fn list_as_rejected(report: &mut InstanceReport) {
     let obstacle = report.rejected.first().map_or("another config", |(key, _)| key.as_str());

@@ -89,12 +89,9 @@ impl Fleet {
             if !manages {
                 ctx.require_keys(&scope_of(ctx, view), view, Permission::InstanceReport, environment, now)?;
             }
-            // Older members would not see a goodbye that names its process.
-            let boot_id = boot_id
-                .filter(|_| view.state.header().active_version >= domain::limits::COHORT_FORMAT_VERSION);
-            Ok((manages, created(view, environment)?, boot_id))
+            Ok((manages, created(view, environment)?))
         };
-        let (manages, created, boot_id) = self.checked(check).await?;
+        let (manages, created) = self.checked(check).await?;
 
         let mut credentials = self.table().credentials(environment, name);
         if !manages || credentials.is_empty() || credentials.contains(&ctx.actor) {

@@ -32,11 +32,11 @@ struct PackedWork([u64; 6], Vec<u64>);
 
 impl ReportDifference {
     /// `None` if the report has no base.
-    pub(crate) fn of(last: &LastReport) -> Option<Self> {
+    pub(crate) fn of(last: &LastReport) -> Self {
         let vitals = &last.report.vitals;
         let signals = vitals.signals.iter().map(|(name, counts)| (name.clone(), counts.total, counts.bad));
-        Some(Self {
-            base: last.base?,
+        Self {
+            base: last.base,
             edition: last.edition,
             arrival: last.arrival,
             applied: last.report.applied,
@@ -46,12 +46,12 @@ impl ReportDifference {
                 (*uptime_ms, *cpu_ms, work.as_ref().map(PackedWork::from))
             }),
             routes: vitals.routes.clone(),
-        })
+        }
     }
 
     /// Rebuilds the report from the known one, as a record to merge. `None` if their bases differ.
     pub(crate) fn restore(self, known: &InstanceRecord, offset: ClockOffset) -> Option<InstanceRecord> {
-        let earlier = known.last.as_ref().filter(|last| last.base == Some(self.base))?;
+        let earlier = known.last.as_ref().filter(|last| last.base == self.base)?;
 
         let mut report = InstanceReport::clone(&earlier.report);
         report.applied = self.applied;

@@ -48,10 +48,8 @@ pub(crate) struct LastReport {
     /// The id of the arrival that first had this content.
     pub(crate) edition: (u64, u64),
     pub(crate) arrival: Arrival,
-    /// The id of an arrival whose report differed from this one only in progress. `None` if it comes from a member of
-    /// format version 4 or older, which also drops the fields that it does not know.
-    #[serde(default)]
-    pub(super) base: Option<(u64, u64)>,
+    /// The id of an arrival whose report differed from this one only in progress.
+    pub(super) base: (u64, u64),
 }
 
 impl LastReport {
@@ -62,17 +60,11 @@ impl LastReport {
         arrival: Arrival,
         earlier: Option<&Self>,
     ) -> Self {
-        let mut new = Self { report, enrolment, edition: arrival.id(), arrival, base: None };
-        let base = earlier.filter(|earlier| new.is_progress_of(earlier)).and_then(|earlier| earlier.base);
-        new.base = Some(base.unwrap_or(new.edition));
-        new
-    }
-
-    fn is_progress_of(&self, earlier: &Self) -> bool {
-        if self.base.is_some() {
-            return self.base == earlier.base;
-        }
-        self.enrolment == earlier.enrolment && differs_only_in_progress(&earlier.report, &self.report)
+        let is_progress = |earlier: &&Self| {
+            enrolment == earlier.enrolment && differs_only_in_progress(&earlier.report, &report)
+        };
+        let base = earlier.filter(is_progress).map_or(arrival.id(), |earlier| earlier.base);
+        Self { report, enrolment, edition: arrival.id(), arrival, base }
     }
 }
 
@@ -111,15 +103,6 @@ impl InstanceRecord {
         match boot_id {
             Some(id) => Self { created, named_goodbyes: vec![(id.to_owned(), arrival)], ..Self::default() },
             None => Self { created, goodbyes: vec![arrival], ..Self::default() },
-        }
-    }
-
-    /// Adds what a member of format version 3 does not record about the last report.
-    pub(crate) fn complete(&mut self) {
-        if let Some(last) = &self.last
-            && let Some(boot) = self.boots.iter_mut().find(|boot| boot.id == last.report.boot_id)
-        {
-            boot.merge(&BootSpan::of(&last.report, last.arrival));
         }
     }
 
@@ -224,7 +207,7 @@ impl InstanceRecord {
     }
 
     /// Takes a report if it is the newer one. A process that still drains does not displace its successor.
-    fn replace_report(&mut self, mut new: LastReport) -> RecordChange {
+    fn replace_report(&mut self, new: LastReport) -> RecordChange {
         let Some(old) = &self.last else {
             self.last = Some(new);
             return RecordChange::Content;
@@ -232,18 +215,12 @@ impl InstanceRecord {
 
         let place = |last: &LastReport| self.boots.iter().position(|boot| boot.id == last.report.boot_id);
         let yields = |last: &LastReport, other| last.report.vitals.is_stopping && place(last) < place(other);
-        // The copy that an older member has passed on may lack fields.
-        let is_better_copy = new.arrival.id() == old.arrival.id() && old.base.is_none() && new.base.is_some();
-        let may_replace = new.arrival.is_after(old.arrival) || yields(old, &new) || is_better_copy;
+        let may_replace = new.arrival.is_after(old.arrival) || yields(old, &new);
         if yields(&new, old) || !may_replace {
             return RecordChange::None;
         }
 
-        let is_progress = new.is_progress_of(old);
-        if is_progress {
-            new.base = old.base;
-        }
-        let change = if !is_progress {
+        let change = if new.base != old.base {
             let is_same_process = old.report.boot_id == new.report.boot_id;
             if is_same_process && is_harmless(&new.report) {
                 RecordChange::Harmless

@@ -40,7 +40,7 @@ impl FleetTable {
     ) -> ReportReply {
         let may_restart = report.vitals.restart_for.map(|revision| {
             let tag = CohortTag::of_instance(&environment.name, credential, &report.identity.name);
-            !RuleSet::newest().paces_returns()
+            !RuleSet::general().paces_returns()
                 || self.has_turn(state, environment, tag, report, revision, time)
         });
 
@@ -87,7 +87,7 @@ impl FleetTable {
         });
         let known = turns.entry(environment.clone()).or_insert_with(|| {
             let instances = self.histories(state, environment);
-            let waiting = EnvironmentPace::new(&instances, &changes, RuleSet::newest(), now, time).waiting;
+            let waiting = EnvironmentPace::new(&instances, &changes, RuleSet::general(), now, time).waiting;
             super::table::ReturnTurns { at: now, revision: state.revision(), waiting }
         });
         !known.waiting.contains(&tag)
@@ -103,7 +103,7 @@ fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) ->
         return None;
     }
 
-    let has_measures = request.has_measure_rules() && report.vitals.measures.is_some();
+    let has_measures = report.vitals.measures.is_some();
     let is_compared = plan.judges_signals() && (has_measures || !report.vitals.signals.is_empty());
     let usual = if is_compared { JUDGED_MS } else { USUAL_MS };
     if let Some(guard) = request.guard() {

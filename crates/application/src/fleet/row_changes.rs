@@ -31,8 +31,6 @@ pub(crate) struct RowReader {
     pub(crate) needs_relay: bool,
     /// Whether the last report of the row has arrived there.
     pub(crate) has_last_report: bool,
-    /// Whether it takes progress without the record, and asks for what it has missed of a lost member.
-    pub(crate) takes_differences: bool,
 }
 
 /// What a peer needs of a row.
@@ -84,7 +82,7 @@ impl RowChanges {
         let is_new = |position: u64| position > reader.complete;
         let told = self.teller.filter(|(teller, _)| *teller == reader.origin);
         let lacks_change = is_new(told.map_or(self.changed, |(_, since)| since))
-            && (is_new(self.owed) || reader.needs_relay || !reader.takes_differences);
+            && (is_new(self.owed) || reader.needs_relay);
         let lacks_progress = is_new(self.progressed)
             || (reader.needs_relay && !reader.has_last_report && is_new(self.overheard));
 
@@ -92,7 +90,7 @@ impl RowChanges {
             RowNeed::Record
         } else if !lacks_progress {
             RowNeed::Contact
-        } else if reader.takes_differences && !is_new(self.changed) {
+        } else if !is_new(self.changed) {
             RowNeed::Progress
         } else {
             RowNeed::Record

@@ -127,7 +127,7 @@ impl FleetTable {
                 && !seen.has_left
                 && unheard.contains(&arrival.origin)
                 && arrival.at + OVERDUE > heard[&arrival.origin];
-            seen.has_left |= is_unheard && !RuleSet::newest().waits_for_unheard_nodes();
+            seen.has_left |= is_unheard && !RuleSet::general().waits_for_unheard_nodes();
             let node_heard = if seen.has_left {
                 heard.values().filter(|at| **at + PEER_SILENCE > now - seen.silent).min()
             } else {

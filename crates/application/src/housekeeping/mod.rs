@@ -54,10 +54,6 @@ impl Housekeeping {
     /// `report` is given the number of finished projects, and the number of all.
     async fn prune_reporting(&self, report: &(dyn Fn(u64, u64) + Sync)) -> Result<u64, Error> {
         let view = self.replica.view(Freshness::STALE).await?;
-        // Until the migration, a project without a retention is one that keeps all versions.
-        if view.state.needs_migration() {
-            return Ok(0);
-        }
 
         let now = self.replica.now();
         let mut plan = PrunePlan::default();

@@ -106,10 +106,7 @@ impl Purges {
         let now = self.replica.now();
         let mut purged = 0;
         for (project, after_ms) in policies {
-            let command =
-                Command::PurgeDeleted(PurgeRequest { project: project.clone(), configs: Vec::new() });
-            if state.header().read_only || state.header().active_version < command.properties().format_version
-            {
+            if state.header().read_only {
                 break;
             }
 

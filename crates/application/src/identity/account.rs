@@ -65,13 +65,10 @@ impl Account {
         let (id, caller) = self.callers.require_user(ctx).await?;
         let user = self.callers.user(&id).await?;
         let factor = self.factors.get(&id).await?.filter(|factor| factor.confirmed);
-        let active = caller.view.state.header().active_version;
         Ok(Me {
             must_enrol: factor.is_none() && self.factors.is_required(&id).await?,
             user,
-            user_rights: Arc::new(
-                UserRights::clone(&caller.ctx.user_rights.unwrap_or_default()).in_format(active),
-            ),
+            user_rights: caller.ctx.user_rights.unwrap_or_default(),
             session: ctx.session.clone(),
             second_factor: factor.is_some(),
             recovery_left: factor.map_or(0, |factor| factor.recovery_left),

@@ -45,11 +45,8 @@ impl Epochs {
     /// cluster, so that a database without it is noticed.
     pub async fn raise(&self, users: &[UserId]) -> Result<(), Error> {
         let ctx = self.replica.system_context();
-        let command = match self.rights.locks.advance().await? {
-            Some(version) => Command::RecordRightsChange { users: users.to_vec(), version },
-            None if users.is_empty() => return Ok(()),
-            None => Command::RaiseEpochs { users: users.to_vec() },
-        };
+        let version = self.rights.locks.advance().await?;
+        let command = Command::RecordRightsChange { users: users.to_vec(), version };
         self.committer.commit(&ctx, command).await.map(drop)
     }
 

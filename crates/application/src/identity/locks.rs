@@ -77,7 +77,7 @@ impl UserLocks {
         let seen = *self.seen();
         let status = self.compare(view, user).await?;
         self.remember(status.version, unconfirmed);
-        if unconfirmed && is_recorded(view) && seen.is_none_or(|seen| status.version < seen) {
+        if unconfirmed && seen.is_none_or(|seen| status.version < seen) {
             return Err(Error::NoLeader);
         }
         if status.is_locked { Err(Error::UserLocked) } else { Ok(()) }
@@ -94,17 +94,14 @@ impl UserLocks {
         Ok(view.state.has_user_lock(user) || self.compare(&view, Some(user)).await?.is_locked)
     }
 
-    /// Raises the version of the database and returns it; `None` until the cluster can record versions.
-    pub(super) async fn advance(&self) -> Result<Option<RightsVersion>, Error> {
+    /// Raises the version of the database and returns it.
+    pub(super) async fn advance(&self) -> Result<RightsVersion, Error> {
         // With a stale view, an older database could count up to the version of the state, and so pass as current.
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        if !is_recorded(&view) {
-            return Ok(None);
-        }
         for _ in 0..ATTEMPTS_MAX {
             if let Some(version) = self.store.advance(known_version(&view)).await? {
                 self.remember(version, false);
-                return Ok(Some(version));
+                return Ok(version);
             }
             self.compare(&view, None).await?;
         }
@@ -216,11 +213,6 @@ impl UserLocks {
     fn seen(&self) -> MutexGuard<'_, Option<RightsVersion>> {
         self.seen.lock()
     }
-}
-
-/// Whether the cluster records changes of rights.
-fn is_recorded(view: &View) -> bool {
-    view.state.header().active_version >= RightsVersion::FORMAT_VERSION
 }
 
 fn known_version(view: &View) -> RightsVersion {

@@ -8,7 +8,6 @@ use super::{AuditAction, ChangedUser, CreatedKeys, UnversionedPage, Users};
 use crate::error::Error;
 use crate::ports::identity::{AuditCursor, AuditQuery, AuditRecord, NewAuditRecord, PersonalFact, User};
 use crate::request::RequestContext;
-use domain::limits::{CREDENTIAL_FORMAT_VERSION, PERSONAL_FORMAT_VERSION};
 use domain::{Actor, Command, Permission, ProjectName, Resource, UserId};
 use serde_json::{Map, Value};
 use std::cmp::Reverse;
@@ -87,16 +86,13 @@ impl Users {
         user: &UserId,
         revoke_keys: bool,
     ) -> Result<ChangedUser, Error> {
-        let (caller, _) = self.other(ctx, user).await?;
+        self.other(ctx, user).await?;
         refuse_own_account(ctx, user, "another administrator must erase it")?;
-        self.callers.replica.require_version(PERSONAL_FORMAT_VERSION).await?;
         let account = erased_account(user, self.callers.now())?;
         self.changes.audit.log.erase(&account).await?;
         self.changes.record(ctx, AuditedAction::done(AuditAction::UserErase, user)).await;
-        if caller.view.state.header().active_version >= CREDENTIAL_FORMAT_VERSION {
-            let system = self.callers.replica.system_context();
-            self.callers.committer.commit(&system, Command::RecordErasure { user: user.clone() }).await?;
-        }
+        let system = self.callers.replica.system_context();
+        self.callers.committer.commit(&system, Command::RecordErasure { user: user.clone() }).await?;
         let keys = Some(self.offboard_keys(ctx, user, revoke_keys).await?);
         Ok(ChangedUser { user: self.callers.user(user).await?, keys })
     }

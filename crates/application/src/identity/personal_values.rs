@@ -2,13 +2,10 @@
 
 use super::AuditAction;
 use crate::debug::debug_by_name;
-use crate::ports::Freshness;
 use crate::ports::identity::{
     AuditLog, AuditRecord, IdentityError, NewAuditRecord, OpaqueTokens, PersonalValue,
 };
-use crate::replica::LocalReplica;
 use crate::request::AddressBook;
-use domain::limits::PERSONAL_FORMAT_VERSION;
 use domain::{Digest, Timestamp, UserId};
 use parking_lot::{Mutex, MutexGuard};
 use serde::Deserialize;
@@ -31,7 +28,6 @@ const WAITING_MAX: usize = 10_000;
 
 /// Stores personal values beside the audit.
 pub(super) struct PersonalValues {
-    replica: LocalReplica,
     log: Arc<dyn AuditLog>,
     random: Arc<dyn OpaqueTokens>,
     /// The source of salts. It is never stored.
@@ -42,8 +38,8 @@ pub(super) struct PersonalValues {
 debug_by_name!(PersonalValues);
 
 impl PersonalValues {
-    pub(super) fn new(replica: LocalReplica, log: Arc<dyn AuditLog>, random: Arc<dyn OpaqueTokens>) -> Self {
-        Self { replica, log, random, secret: OnceLock::new(), waiting: Mutex::default() }
+    pub(super) fn new(log: Arc<dyn AuditLog>, random: Arc<dyn OpaqueTokens>) -> Self {
+        Self { log, random, secret: OnceLock::new(), waiting: Mutex::default() }
     }
 
     /// Stores the personal values of records, and returns the records with digests in their place.
@@ -52,12 +48,6 @@ impl PersonalValues {
         records: &[NewAuditRecord],
     ) -> Result<Vec<NewAuditRecord>, IdentityError> {
         let mut records = records.to_vec();
-        let version =
-            self.replica.view(Freshness::STALE).await.map(|view| view.state.header().active_version);
-        if version.is_ok_and(|active| active < PERSONAL_FORMAT_VERSION) {
-            return Ok(records);
-        }
-
         let mut values = BTreeMap::new();
         for record in &mut records {
             let Ok(mut detail) = serde_json::from_str(&record.detail) else { continue };

@@ -41,9 +41,8 @@ impl Roles {
         &self,
         ctx: &RequestContext,
     ) -> Result<Vec<(BuiltInRole, BTreeSet<Permission>)>, Error> {
-        let caller = self.callers.require(ctx, Permission::RoleRead, Resource::Platform).await?;
-        let active = caller.view.state.header().active_version;
-        Ok(BuiltInRole::ALL.map(|role| (role, role.permissions_in(active))).into())
+        self.callers.require(ctx, Permission::RoleRead, Resource::Platform).await?;
+        Ok(BuiltInRole::ALL.map(|role| (role, role.permissions())).into())
     }
 
     /// The custom roles, sorted by name.
@@ -73,7 +72,6 @@ impl Roles {
             return invalid("description", message);
         }
 
-        self.callers.replica.require_version(Permission::format_version_of(&request.permissions)).await?;
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
         // The caller must also have the role's old permissions, because the change may revoke them from all holders of
         // the role.

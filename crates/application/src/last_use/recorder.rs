@@ -9,7 +9,6 @@ use crate::ports::Freshness;
 use crate::ports::identity::{ConfigUseKind, ConfigUseStore, IdentityError, UseDay};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::limits::LAST_USE_FORMAT_VERSION;
 use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, KeyFilter, ProjectName, State};
 use parking_lot::{RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::collections::BTreeSet;
@@ -52,11 +51,6 @@ debug_by_name!(ConfigUses);
 /// Whether a program reads for its own use. People, their assistants and the tools that manage configs do not.
 fn is_use(ctx: &RequestContext, state: &State) -> bool {
     matches!(ctx.actor, Actor::ApiKey(_)) && !ctx.origin.is_management && !state.is_assistant(&ctx.actor)
-}
-
-/// Members of an older release record nothing, so the record begins only when none is left.
-fn is_recorded(state: &State) -> bool {
-    state.header().active_version >= LAST_USE_FORMAT_VERSION
 }
 
 impl ConfigUses {
@@ -180,7 +174,7 @@ impl ConfigUses {
         }
 
         let today = UseDay::of(now);
-        if self.recorded_day.load(Ordering::Relaxed) != today.0 && is_recorded(&state) {
+        if self.recorded_day.load(Ordering::Relaxed) != today.0 {
             store.extend_record(today, UseDay(today.0 - RECORD_GAP_DAYS)).await?;
             self.recorded_day.store(today.0, Ordering::Relaxed);
             self.notes_mut().forget_saved();
@@ -198,7 +192,6 @@ impl ConfigUses {
     pub(crate) async fn known(
         &self,
         ctx: &RequestContext,
-        state: &State,
         project: &ProjectName,
         first: &ConfigKey,
         last: &ConfigKey,
@@ -211,7 +204,7 @@ impl ConfigUses {
             let today = UseDay::of(self.replica.now());
             let stored = store.recorded_days().await?.filter(|days| today.0 - days.last.0 <= RECORD_GAP_DAYS);
             // Otherwise the next save begins the record.
-            let began = stored.map(|days| days.first).or(is_recorded(state).then_some(today));
+            let began = stored.map_or(today, |days| days.first);
 
             let prefixes = store.prefixes(project, PREFIXES_MAX).await?;
             let mut known = KnownUses::new(today, began, prefixes);

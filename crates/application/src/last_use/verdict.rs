@@ -60,8 +60,8 @@ impl LastUse {
 #[derive(Debug)]
 pub(crate) struct KnownUses {
     pub(crate) today: UseDay,
-    /// `None` unless uses are being recorded.
-    began: Option<UseDay>,
+    /// The first day of the record.
+    began: UseDay,
     /// If the list of prefixes is cut, any key may have been read in bulk until this day.
     cut_at: Option<UseDay>,
     days: BTreeMap<EnvironmentName, BTreeMap<ConfigUseKind, BTreeMap<String, UseDay>>>,
@@ -69,7 +69,7 @@ pub(crate) struct KnownUses {
 
 impl KnownUses {
     /// `prefixes` are the newest ones, at most [`PREFIXES_MAX`].
-    pub(super) fn new(today: UseDay, began: Option<UseDay>, prefixes: Vec<ConfigUse>) -> Self {
+    pub(super) fn new(today: UseDay, began: UseDay, prefixes: Vec<ConfigUse>) -> Self {
         let cut_at = prefixes.get(PREFIXES_MAX as usize - 1).map(|oldest| oldest.day);
         let mut known = Self { today, began, cut_at, days: BTreeMap::new() };
         known.extend(prefixes);
@@ -100,16 +100,18 @@ impl KnownUses {
         let bulk = prefixes.chain(last(ConfigUseKind::Followed, key)).chain(self.cut_at).max();
 
         let is_recent = |day: UseDay| self.today.0 - day.0 <= IN_USE_DAYS;
-        let state = match self.began {
-            _ if day.is_some_and(is_recent) => UseState::Used,
-            _ if state.has_built_in(id, SEGMENT_SCHEMA) => UseState::Unknown(UnknownUse::Segment),
-            _ if bulk.is_some_and(is_recent) => UseState::Unknown(UnknownUse::Bulk),
-            Some(began) if began <= created || !is_recent(began) => {
-                let retained = UseDay(self.today.0 - RETAINED_DAYS);
-                let days = [day, bulk].into_iter().flatten().chain([created, retained]);
-                UseState::Unused { since: days.fold(began, Ord::max) }
-            }
-            _ => UseState::Unknown(UnknownUse::NewRecord),
+        let state = if day.is_some_and(is_recent) {
+            UseState::Used
+        } else if state.has_built_in(id, SEGMENT_SCHEMA) {
+            UseState::Unknown(UnknownUse::Segment)
+        } else if bulk.is_some_and(is_recent) {
+            UseState::Unknown(UnknownUse::Bulk)
+        } else if self.began <= created || !is_recent(self.began) {
+            let retained = UseDay(self.today.0 - RETAINED_DAYS);
+            let days = [day, bulk].into_iter().flatten().chain([created, retained]);
+            UseState::Unused { since: days.fold(self.began, Ord::max) }
+        } else {
+            UseState::Unknown(UnknownUse::NewRecord)
         };
         Some(LastUse { state, day })
     }

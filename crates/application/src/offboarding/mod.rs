@@ -16,7 +16,6 @@ use crate::identity::Identity;
 use crate::ports::Freshness;
 use crate::request::RequestContext;
 use crate::webhooks::Webhooks;
-use domain::limits::CREDENTIAL_FORMAT_VERSION;
 use domain::{Actor, Timestamp, UserId};
 use history::LeaverHistory;
 use search::Leaver;
@@ -70,7 +69,7 @@ impl<'a> Offboarding<'a> {
             let state = replica.view(Freshness::STALE).await?.state;
             for item in report.items.iter_mut().filter(|item| !item.is_kept) {
                 let Some(command) = steps::revocation(&item.holding) else { continue };
-                let proposal = replica.env.proposal_in(state.header().active_version, ctx, command);
+                let proposal = replica.env.proposal(ctx, command);
                 let refusal = state.would_accept(&proposal).err();
                 item.obstacle = refusal.map(|refusal| refusal.to_string());
             }
@@ -118,9 +117,6 @@ impl<'a> Offboarding<'a> {
         self.identity.leaver(ctx, &user).await?;
         if hand_over.len() > HAND_OVERS_MAX {
             return Err(invalid(format!("at most {HAND_OVERS_MAX} items are allowed")));
-        }
-        if !hand_over.is_empty() {
-            self.access.replica.require_version(CREDENTIAL_FORMAT_VERSION).await?;
         }
 
         let actors = BTreeSet::from([Actor::User(user.clone()).to_string()]);

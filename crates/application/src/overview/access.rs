@@ -218,9 +218,8 @@ impl AccessInquiry {
         let who = Principal { actor: &source.actor(), user_rights: Some(&rights) };
         let probe =
             AccessProbe { state, who, scope: source.scope(), target: &self.question.target, at: self.at };
-        let mut asked =
+        let asked =
             self.question.permission.map_or_else(|| Permission::ALL.to_vec(), |permission| vec![permission]);
-        asked.retain(|permission| permission.format_version() <= state.header().active_version);
         let permissions = probe.direct(&asked);
         let through_bases: Vec<_> =
             asked.iter().flat_map(|permission| probe.through_bases(*permission)).collect();

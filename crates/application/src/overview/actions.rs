@@ -121,8 +121,7 @@ impl Overview {
             ActionTarget::Config(id) => (Some(&id.project), Some(id.environment_id()), Some(id)),
         };
         let is_suspended = project.is_some_and(|name| view.state.is_suspended(name));
-        let may_override = view.state.header().active_version >= domain::limits::CREDENTIAL_FORMAT_VERSION
-            && ctx.require(&view, Permission::QuotaWrite, Resource::Platform, now).is_ok();
+        let may_override = ctx.require(&view, Permission::QuotaWrite, Resource::Platform, now).is_ok();
 
         let check = |&permission: &Permission| {
             let (level, is_change) = nature(permission);

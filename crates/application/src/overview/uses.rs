@@ -56,7 +56,7 @@ impl Overview {
         let has_more = keys.len() > size;
         keys.truncate(size);
         let known = match keys.first().zip(keys.last()) {
-            Some((first, last)) => self.uses.known(ctx, &view.state, &part.project, first, last).await,
+            Some((first, last)) => self.uses.known(ctx, &part.project, first, last).await,
             None => None,
         };
 

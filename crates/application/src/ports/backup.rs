@@ -63,9 +63,6 @@ pub trait BackupLog: Send + Sync {
     /// entry is pruned may be in it.
     fn contradicts(&self, position: &LogPosition) -> Result<bool, ArchiveError>;
 
-    /// The revision of the last restore or recovery; 0 without one.
-    fn resumed_at(&self) -> Revision;
-
     /// The log entries that this node has applied after a position. `None` if the log no longer has them, or if the
     /// position is not in the history of the cluster.
     async fn increment(&self, after: &LogPosition) -> Result<Option<Increment>, ArchiveError>;

@@ -39,9 +39,9 @@ pub struct ClusterMember {
     pub release: Option<String>,
     /// The newest format version that the member supports; `None` if it did not answer.
     pub format_version_max: Option<u32>,
-    /// Its background jobs; `None` if it did not answer, or its release does not report them.
+    /// Its background jobs; `None` if it did not answer.
     pub jobs: Option<Vec<JobStatus>>,
-    /// Whether it is low on disk space; `None` if it did not answer, or its release does not report that.
+    /// Whether it is low on disk space; `None` if it did not answer.
     pub disk_low: Option<bool>,
 }
 

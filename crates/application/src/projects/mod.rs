@@ -11,7 +11,6 @@ use crate::ports::Freshness;
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use crate::write::{WriteOutcome, Writer};
-use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
     Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectName, ProjectUpdate, Quotas, Receipt,
     Resource, ResourceKind, Retention, SuspensionChange, Usage,
@@ -84,13 +83,10 @@ impl Projects {
 
         let mut update = ProjectUpdate { name, display_name, quotas, retention, kept: ctx.kept.clone() };
         if !update.kept.is_empty() {
-            // A change request shows these values, and an older format version stores them.
+            // A change request shows these values.
             let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
             if let Some(stored) = state.project(&update.name) {
                 update = update.over(stored);
-            }
-            if state.header().active_version < MERGE_FORMAT_VERSION {
-                update.kept.0.clear();
             }
         }
 

@@ -7,7 +7,7 @@ use crate::error::Error;
 use crate::layers::{MergeCache, Merger};
 use crate::ports::{ConsensusError, Freshness, StateReader, View};
 use crate::request::{Env, RequestContext};
-use domain::{Actor, EnvironmentId, FORMAT_VERSION_MIN, Permission, Resource, ResourceKind, Timestamp};
+use domain::{Actor, EnvironmentId, Permission, Resource, ResourceKind, Timestamp};
 use std::sync::Arc;
 
 /// The replicated state as this node reads it, with the clock by which credentials expire. It cannot write.
@@ -66,19 +66,6 @@ impl LocalReplica {
             Err(Error::Forbidden(_)) => Ok(false),
             other => other.map(|_| true),
         }
-    }
-
-    /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is
-    /// needed, because activation is permanent.
-    pub(crate) async fn require_version(&self, needed: u32) -> Result<(), Error> {
-        let mut active = FORMAT_VERSION_MIN;
-        for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
-            if needed <= active {
-                break;
-            }
-            active = self.state.view(freshness).await?.state.header().active_version;
-        }
-        if needed <= active { Ok(()) } else { Err(Error::VersionNotActive { needed, active }) }
     }
 
     /// The merger for committed layers, which uses the cache of the node.

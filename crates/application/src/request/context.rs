@@ -206,12 +206,6 @@ impl RequestContext {
         self.check_credential(view, now)?;
 
         let permission = if self.route.is_proposal() { permission.for_proposer() } else { permission };
-        let needed = permission.format_version();
-        let active = view.state.header().active_version;
-        if needed > active {
-            return Err(Error::VersionNotActive { needed, active });
-        }
-
         authorize(&view.state, self.principal(), permission, resource, now)?;
         self.check_network_of(permission, resource)
     }

@@ -3,7 +3,6 @@
 use super::context::RequestContext;
 use crate::debug::debug_by_name;
 use crate::ports::{Clock, IdGenerator};
-use domain::limits::PERSONAL_FORMAT_VERSION;
 use domain::{Actor, Command, Proposal};
 use std::sync::Arc;
 
@@ -17,28 +16,14 @@ pub struct Env {
 debug_by_name!(Env);
 
 impl Env {
-    /// The proposal of a command, in the oldest format version that has the command.
+    /// Adds the actor, the time, and the id and origin of the request to a command.
     pub fn proposal(&self, ctx: &RequestContext, command: Command) -> Proposal<Command> {
-        self.proposal_in(command.properties().format_version, ctx, command)
-    }
-
-    /// Adds the actor, the time, and the id and origin of the request to a command. A user's rights lose the
-    /// permissions that are newer than the format version `active`, because some members could not decode them.
-    pub(crate) fn proposal_in(
-        &self,
-        active: u32,
-        ctx: &RequestContext,
-        command: Command,
-    ) -> Proposal<Command> {
-        let user_rights =
-            ctx.user_rights.as_ref().map(|rights| Arc::new(rights.about(&command).in_format(active)));
+        let user_rights = ctx.user_rights.as_ref().map(|rights| Arc::new(rights.about(&command)));
         let at = self.clock.now();
 
         // Nothing can be erased from the log, so it gets only a digest of a user's address.
         let mut provenance = ctx.origin.provenance();
-        if let (Some(book), Actor::User(user)) = (&ctx.address_book, &ctx.actor)
-            && active >= PERSONAL_FORMAT_VERSION
-        {
+        if let (Some(book), Actor::User(user)) = (&ctx.address_book, &ctx.actor) {
             provenance.address_digest =
                 provenance.address.take().map(|address| book.enter(user, address, at));
         }

@@ -14,7 +14,7 @@ pub enum ChangeRoute {
     /// The change is the command of this request.
     Apply(ChangeRequestId),
     /// As `Apply`, after the last stage of its rollout, whose last step has this revision.
-    Finish(ChangeRequestId, Revision, Option<Box<domain::StageFindings>>),
+    Finish(ChangeRequestId, Revision, Box<domain::StageFindings>),
     /// The dry run of a request's command, for its reviewers.
     Review(ChangeRequestId),
     /// The change undoes a request during its guard.

@@ -10,7 +10,6 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{AtRevision, ChangeRoute, RequestContext};
 use crate::write::ChangeSummary;
-use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, ConfigId, Content,
     EffectAction, LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State,
@@ -175,9 +174,7 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
         (ChangeOffer::Undo, may_undo && require_undoable(view, request).is_ok()),
         (
             ChangeOffer::Retry,
-            state.header().active_version >= COHORT_FORMAT_VERSION
-                && !request.needs_confirmation()
-                && require_retryable(ctx, view, request, now).is_ok(),
+            !request.needs_confirmation() && require_retryable(ctx, view, request, now).is_ok(),
         ),
         (ChangeOffer::Confirm, state.may_confirm(who, request, now).is_ok()),
     ];

@@ -7,7 +7,6 @@ use crate::ports::Freshness;
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::{AtRevision, RequestContext};
 use crate::write::{Attempts, WriteOutcome, Writer, unmatched_exceptions, unreachable_exceptions};
-use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Rejection,
     Resource, ResourceKind, ReviewRefusal, Revision,
@@ -26,7 +25,7 @@ debug_by_name!(Policies);
 
 impl Policies {
     /// Sets a policy. `expected` is the revision of the present one, or 0 for none. The identity database is needed only
-    /// to add approvers. Rules without `exceptions` keep the members of format version 4 that they lack. Rules without
+    /// to add approvers. Rules without `exceptions` keep the optional members that they lack. Rules without
     /// `weekly_freezes` or `automatic` keep those.
     pub async fn set(
         &self,
@@ -101,11 +100,9 @@ impl Policies {
             .await?;
         rules.plans().try_for_each(|plan| self.writer.check_plan(&id.project, Some(plan)))?;
 
-        // An older client omits the fields that it does not know, so they keep their stored values. The stored policy
+        // Omitted fields keep their stored values. The stored policy
         // then becomes the precondition, or the write could undo a concurrent change to those fields.
-        if view.state.header().active_version < COHORT_FORMAT_VERSION {
-            rules.exceptions.take_if(|exceptions| exceptions.is_empty());
-        } else if rules.exceptions.is_none() || rules.weekly_freezes.is_none() {
+        if rules.exceptions.is_none() || rules.weekly_freezes.is_none() {
             let old = view.state.policy(&id);
             if rules.exceptions.is_none() {
                 rules.keep_members_of(old.map_or(&PolicyRules::default(), |old| &old.rules));
@@ -121,7 +118,7 @@ impl Policies {
         rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
 
-        // And for `automatic`. `false` is not stored, so that such rules need no newer format version.
+        // And for `automatic`. `false` is not stored.
         if rules.automatic.is_none() {
             let old = view.state.policy(&id).filter(|old| old.rules.is_automatic());
             rules.automatic = old.map(|_| true);

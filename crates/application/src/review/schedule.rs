@@ -8,7 +8,6 @@ use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
-use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Message, ProjectName,
     Rejection, ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
@@ -117,7 +116,7 @@ impl ScheduleJob {
 }
 
 fn is_unreported(state: &State, request: &ChangeRequest) -> bool {
-    state.header().active_version >= COHORT_FORMAT_VERSION && state.missed_alert(&request.id).is_none()
+    state.missed_alert(&request.id).is_none()
 }
 
 /// The scheduled requests that are stale, and have no alert yet.

@@ -73,7 +73,7 @@ impl ChangeRequests {
         let mut bytes = 0;
         for target in &request.targets {
             let Some(layer) = target.layer().filter(|_| target.is_guarded) else { continue };
-            let step = earlier_step(view, layer, target, request.has_cohort_rules)?;
+            let step = earlier_step(view, layer, target, request.knows_pins())?;
             if let Step::Put { content, .. } = &step {
                 bytes += content.as_str().len();
             }

@@ -8,7 +8,7 @@ use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
 use domain::{
     AlertCommand, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction,
-    RolloutCommand, StageFindings, State, StopCode,
+    RolloutCommand, StageFindings, StopCode,
 };
 use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
 
@@ -18,12 +18,12 @@ pub(super) enum ControllerAction {
     Step(RolloutAction),
     Alert(AlertCommand),
     PassGuard(StageFindings),
-    /// With the revision of the last step, and the findings if the request keeps them.
-    Apply(Revision, Option<Box<StageFindings>>),
+    /// With the revision of the last step, and the findings.
+    Apply(Revision, Box<StageFindings>),
 }
 
 impl ControllerAction {
-    pub(super) fn of(decision: &RolloutDecision, state: &State, moment: &RolloutMoment<'_>) -> Option<Self> {
+    pub(super) fn of(decision: &RolloutDecision, moment: &RolloutMoment<'_>) -> Option<Self> {
         if let StageVerdict::Abort(reason) = &decision.verdict {
             let mut findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
             if let Some((name, failed)) = reason.route()
@@ -33,25 +33,23 @@ impl ControllerAction {
                     group.failed_route = Some(failed.route.name.clone());
                 }
             }
-            return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings, state)));
+            return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings)));
         }
 
         Some(match decision.step.clone()? {
             NextStep::Admit(wave) => Self::Step(RolloutAction::Admit(wave)),
-            NextStep::Place(placement) => Self::Step(RolloutAction::Place(placement)),
             NextStep::Apply => {
-                let findings =
-                    moment.request.has_measure_rules().then(|| retained(evidence(decision, moment), state));
-                Self::Apply(moment.rollout.stepped, findings.map(Box::new))
+                let findings = retained(evidence(decision, moment));
+                Self::Apply(moment.rollout.stepped, Box::new(findings))
             }
             NextStep::SkipBakes => {
                 let findings = StageFindings { skipped_bakes: true, ..evidence(decision, moment) };
-                Self::Apply(moment.rollout.stepped, Some(Box::new(retained(findings, state))))
+                Self::Apply(moment.rollout.stepped, Box::new(retained(findings)))
             }
             NextStep::PassGuard => {
                 let findings =
                     StageFindings { untested_guard: decision.untested_guard, ..evidence(decision, moment) };
-                Self::PassGuard(retained(findings, state))
+                Self::PassGuard(retained(findings))
             }
         })
     }
@@ -75,7 +73,6 @@ impl Rollouts {
         &self,
         action: ControllerAction,
         request: &ChangeRequest,
-        state: &State,
     ) -> Result<(), Error> {
         let id = &request.id;
         match action {
@@ -90,7 +87,7 @@ impl Rollouts {
                 self.committer.commit(&self.replica.system_context(), Command::Alert(command)).await.map(drop)
             }
             ControllerAction::PassGuard(findings) => self.pass_guard(id, findings).await,
-            ControllerAction::Apply(after, findings) => self.apply_or_abort(id, after, findings, state).await,
+            ControllerAction::Apply(after, findings) => self.apply_or_abort(id, after, findings).await,
         }
     }
 
@@ -99,8 +96,7 @@ impl Rollouts {
         &self,
         id: &ChangeRequestId,
         after: Revision,
-        findings: Option<Box<StageFindings>>,
-        state: &State,
+        findings: Box<StageFindings>,
     ) -> Result<(), Error> {
         let ctx = RequestContext {
             route: ChangeRoute::Finish(id.clone(), after, findings),
@@ -124,7 +120,7 @@ impl Rollouts {
             detail = reason.as_str(),
             "a rollout has failed"
         );
-        self.commit_step(id, RolloutAction::Abort { reason, findings: retained(findings, state) }).await
+        self.commit_step(id, RolloutAction::Abort { reason, findings: retained(findings) }).await
     }
 
     async fn commit_step(&self, id: &ChangeRequestId, action: RolloutAction) -> Result<(), Error> {

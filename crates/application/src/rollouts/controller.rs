@@ -89,7 +89,8 @@ impl Job for RolloutJob {
             // A failure of one rollout does not hold up the others.
             let mut actions = Vec::new();
             let mut failure = None;
-            let requests: Vec<_> = view.state.rollouts().chain(guards).collect();
+            let rollouts = view.state.rollouts().filter(|request| !request.awaits_upgrade());
+            let requests: Vec<_> = rollouts.chain(guards).collect();
             for request in requests {
                 match self.decide(&view, request, time).await {
                     Ok(action) => actions.extend(action.map(|action| (request, action))),
@@ -97,7 +98,7 @@ impl Job for RolloutJob {
                 }
             }
 
-            let steps = self.commit_all(actions, &view.state).await?;
+            let steps = self.commit_all(actions).await?;
             match failure {
                 Some(error) => Err(error.into()),
                 None => Ok((steps > 0).then(|| format!("steps of rollouts: {steps}"))),
@@ -139,9 +140,7 @@ impl RolloutJob {
     ) -> Result<Option<ControllerAction>, Error> {
         let cohorts = &self.rollouts.cohorts;
         let affected = cohorts.affected(&self.rollouts.replica.system_context(), view, request).await?;
-        let format = view.state.header().active_version;
-        let Some(mut moment) = RolloutMoment::new(request, format, cohorts.fleet.now(), cohorts.clock.now())
-        else {
+        let Some(mut moment) = RolloutMoment::new(request, cohorts.fleet.now(), cohorts.clock.now()) else {
             return Ok(None);
         };
         moment.is_automatic = request.is_rolling() && view.state.is_automatic(request, moment.wall_time);
@@ -178,7 +177,6 @@ impl RolloutJob {
     async fn commit_all(
         &mut self,
         mut actions: Vec<(&ChangeRequest, ControllerAction)>,
-        state: &State,
     ) -> Result<usize, Error> {
         actions.sort_by_key(|(_, action)| action.order());
 
@@ -193,7 +191,7 @@ impl RolloutJob {
                 continue;
             }
 
-            match Box::pin(self.rollouts.carry_out(action, request, state)).await {
+            match Box::pin(self.rollouts.carry_out(action, request)).await {
                 Ok(()) => committed += 1,
                 // Somebody has changed the rollout or a policy meanwhile.
                 Err(Error::Rejected(Rejection::Review(_))) => continue,

@@ -2,7 +2,7 @@
 
 use super::actions::evidence;
 use crate::cohorts::{RolloutPhase, StageNote, retained, sentences};
-use domain::{ChangeRequest, MetricValue, StageFindings, State, Timestamp};
+use domain::{ChangeRequest, MetricValue, StageFindings, Timestamp};
 use rollout_rules::{HoldReason, RolloutDecision, RolloutMoment, StageTimes, StageVerdict, SteadyTime};
 use serde_json::{Value, json};
 
@@ -19,7 +19,7 @@ pub(super) struct VerdictReporter {
 
 impl VerdictReporter {
     /// Logs the verdict if its code or its stage is new.
-    pub(super) fn log(&mut self, decision: &RolloutDecision, state: &State, moment: &RolloutMoment<'_>) {
+    pub(super) fn log(&mut self, decision: &RolloutDecision, moment: &RolloutMoment<'_>) {
         let verdict = (moment.stage_number(), decision.verdict.code());
         if self.logged.replace(verdict) == Some(verdict) {
             return;
@@ -34,7 +34,7 @@ impl VerdictReporter {
                     guard = moment.is_guard(),
                     reason_code = decision.verdict.code(),
                     detail = detail(&decision.verdict, moment),
-                    evidence = %numbers(&retained(evidence(decision, moment), state)),
+                    evidence = %numbers(&retained(evidence(decision, moment))),
                     $($rest)+
                 )
             };

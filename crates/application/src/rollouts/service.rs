@@ -70,11 +70,7 @@ impl Rollouts {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        match self.stop(ctx, id, |reason, findings| RolloutAction::AbortAtOnce { reason, findings }).await {
-            // An unfinished upgrade must not keep a bad change rolling.
-            Err(Error::VersionNotActive { .. }) => self.abort(ctx, id).await,
-            done => done,
-        }
+        self.stop(ctx, id, |reason, findings| RolloutAction::AbortAtOnce { reason, findings }).await
     }
 
     /// Ends a guard as passed. Refused before its time is over.
@@ -131,13 +127,12 @@ impl Rollouts {
         id: &ChangeRequestId,
     ) -> Result<StageFindings, Error> {
         let view = self.replica.view(Freshness::STALE).await?;
-        let found = match view.state.visible_change(ctx.principal(), id, self.replica.now()) {
+        Ok(match view.state.visible_change(ctx.principal(), id, self.replica.now()) {
             Ok(request) if request.is_rolling() => {
                 self.cohorts.findings(ctx, &view, request).await.unwrap_or_default()
             }
             _ => StageFindings::default(),
-        };
-        Ok(found.in_format(view.state.header().active_version))
+        })
     }
 
     async fn steer(

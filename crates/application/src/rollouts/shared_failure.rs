@@ -34,7 +34,7 @@ impl SharedFailureAlert {
 
         let cause = match state.shared_failure_alert(&moment.request.id) {
             None if is_simultaneous => moment.request.simultaneous_failure_cause(),
-            None if is_present && moment.request.has_measure_rules() => moment.request.shared_failure_cause(),
+            None if is_present => moment.request.shared_failure_cause(),
             Some(alert) if absent_for >= RESOLVED_AFTER => alert.cause.clone(),
             _ => return None,
         };

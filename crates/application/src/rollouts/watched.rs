@@ -70,7 +70,7 @@ impl WatchedRollout {
         let decision = decide(observations, std::mem::take(&mut self.memory));
         let moment = decision.memory.with_known_start(moment);
 
-        self.reporter.log(&decision, state, &moment);
+        self.reporter.log(&decision, &moment);
         #[cfg(feature = "testing")]
         assert_eq!(decision.verdict.broken_invariant(), None, "change request {}", moment.request.id.number);
         if let Some(note) = self.reporter.note(&decision, &moment) {
@@ -81,7 +81,7 @@ impl WatchedRollout {
             self.queries.send(*query, rollouts.metrics.as_ref(), &decision.survey, &moment);
         }
         let alert = self.shared_failure.follow(&decision.verdict, state, &moment);
-        let action = ControllerAction::of(&decision, state, &moment).or(alert.map(ControllerAction::Alert));
+        let action = ControllerAction::of(&decision, &moment).or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();
         self.suspects_failure = decision.suspects_failure();

@@ -6,7 +6,6 @@ use crate::layers::present;
 use crate::ports::{SchemaWarning, SchemaWarnings, Validator, View};
 use crate::request::RequestContext;
 use crate::secrets::first_exposed;
-use domain::limits::SECRETS_FORMAT_VERSION;
 use domain::{ConfigId, Permission, Resource, SchemaId};
 use std::sync::Arc;
 
@@ -42,13 +41,7 @@ impl Schemas {
             warnings.listed.truncate(SchemaWarnings::LISTED_MAX);
         };
 
-        if view.state.header().active_version < SECRETS_FORMAT_VERSION {
-            warn(format!(
-                "x-secret seals nothing in a version from before format version {SECRETS_FORMAT_VERSION}"
-            ));
-            return Ok(warnings);
-        }
-        if self.writer.sealer(ctx, view).needs_seed(&id.project).await? {
+        if self.writer.sealer(ctx, view).needs_seed(&id.project)? {
             self.writer.create_seed(ctx, &id.project).await?;
         }
 

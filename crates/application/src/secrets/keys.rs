@@ -12,7 +12,7 @@ use crate::ports::{
 };
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
-use domain::limits::{CREDENTIAL_FORMAT_VERSION, EARLIER_SEEDS_MAX};
+use domain::limits::EARLIER_SEEDS_MAX;
 use domain::{
     Command, Permission, ProjectName, ProjectSeed, Resource, ResourceKind, Revision, SeedChange, SeedCommand,
     State, WrappedSeed,
@@ -118,7 +118,7 @@ impl SecretKeys {
                 continue;
             }
 
-            let (seed, previous) = match self.next_seed(roots, &view.state, row, &root_key).await {
+            let (seed, previous) = match self.next_seed(roots, row, &root_key).await {
                 Err(_) if is_unavailable(&row) => continue,
                 next => next.map_err(SecretError::KeyUnavailable)?,
             };
@@ -149,11 +149,10 @@ impl SecretKeys {
     async fn next_seed(
         &self,
         roots: &dyn RootKeys,
-        state: &State,
         row: &ProjectSeed,
         root_key: &str,
     ) -> Result<(WrappedSeed, Option<String>), KeyFault> {
-        if !renews_seeds(state) || !row.is_renewable() {
+        if !row.is_renewable() {
             return Ok((roots.rewrap(row, root_key).await?, None));
         }
         let keyring = self.keyring.as_ref().ok_or(KeyFault::NotConfigured)?;
@@ -282,18 +281,8 @@ impl MemberKeys {
     }
 }
 
-fn renews_seeds(state: &State) -> bool {
-    state.header().active_version >= CREDENTIAL_FORMAT_VERSION
-}
-
 /// Why a rotation in this state gives projects no new seed.
 fn kept_seed_warnings(state: &State) -> Vec<String> {
-    if !renews_seeds(state) && state.seeds().next().is_some() {
-        return vec![format!(
-            "projects keep their seeds until format version {CREDENTIAL_FORMAT_VERSION} is active, so a stolen root key \
-             may open later values too: finish the upgrade, add another root key, and rotate again"
-        )];
-    }
     let warning = |row: &ProjectSeed| {
         format!(
             "project {} has {EARLIER_SEEDS_MAX} earlier seeds and gets no further one, so a stolen root key may open its \

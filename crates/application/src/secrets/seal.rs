@@ -9,7 +9,6 @@ use crate::layers::{present, read_error};
 use crate::ports::{SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
-use domain::limits::{COHORT_FORMAT_VERSION, SECRETS_FORMAT_VERSION};
 use domain::{
     Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, ProjectName, SecretForm, Version,
 };
@@ -45,9 +44,7 @@ impl WriteSealer<'_> {
         others: &[Binding],
     ) -> Result<SealOutcome, Error> {
         let state = &self.view.state;
-        let has_traces = write.content.has_secrets()
-            || (state.header().active_version >= SECRETS_FORMAT_VERSION
-                && write.content.as_str().contains(CIPHERTEXT_PREFIX));
+        let has_traces = write.content.has_secrets() || write.content.as_str().contains(CIPHERTEXT_PREFIX);
         if write.mode != LayerMode::Hide
             && (has_traces || state.seed(&write.id.project).is_some())
             && Box::pin(self.seal_values(write, others, has_traces)).await? == SealOutcome::NeedsSeed
@@ -62,11 +59,10 @@ impl WriteSealer<'_> {
     }
 
     /// Whether the project must get a seed before it has secrets. Fails if it cannot. A dry run needs none.
-    pub(crate) async fn needs_seed(self, project: &ProjectName) -> Result<bool, Error> {
+    pub(crate) fn needs_seed(self, project: &ProjectName) -> Result<bool, Error> {
         if self.view.state.seed(project).is_some() {
             return Ok(false);
         }
-        self.replica.require_version(SECRETS_FORMAT_VERSION).await?;
         self.secrets.usable_keyring(&self.view.state)?;
         Ok(!self.ctx.dry_run)
     }
@@ -111,12 +107,11 @@ impl WriteSealer<'_> {
             return Err(denial);
         }
 
-        if !pointers.is_empty() && self.needs_seed(&id.project).await? {
+        if !pointers.is_empty() && self.needs_seed(&id.project)? {
             return Ok(SealOutcome::NeedsSeed);
         }
         if !write.sealing.unsealed.is_empty() {
             if ctx.route.is_proposal() {
-                replica.require_version(COHORT_FORMAT_VERSION).await?;
                 let (content, deferred) = ctx.work(bytes, move || values.deferred(pointers)).await??;
                 write.content = content;
                 write.sealing.deferred = Some(Box::new(deferred));

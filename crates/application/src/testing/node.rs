@@ -74,17 +74,15 @@ impl SingleNode {
         self.apply_locked(&mut self.inner(), command)
     }
 
-    /// Makes the oldest format version active, as in a cluster whose upgrade is not complete.
+    /// Makes the format version of the previous release active, as in a cluster whose upgrade is not complete.
     pub fn lower_version(&self) {
-        let mut inner = self.inner();
-        let header = Header { active_version: FORMAT_VERSION_MIN, ..inner.state.header().clone() };
-        inner.state.insert(Row::Header(header));
+        self.set_format(FORMAT_VERSION_MIN);
     }
 
-    /// Makes the state look as if the first release had written it.
-    pub fn use_first_release_rules(&self) {
+    /// Lets the next commands store what a release with this format version would have stored.
+    pub fn set_format(&self, active_version: u32) {
         let mut inner = self.inner();
-        let header = Header { time: None, ..inner.state.header().clone() };
+        let header = Header { active_version, ..inner.state.header().clone() };
         inner.state.insert(Row::Header(header));
     }
 

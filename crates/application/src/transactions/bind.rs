@@ -67,7 +67,7 @@ impl Transactions {
         require_environment(view, environment)?;
         require_first_step(ctx, &view.state, environment, |key| filter.covers(key))?;
 
-        let max = view.state.header().transaction_operations_max();
+        let max = TRANSACTION_OPERATIONS_MAX;
         let mut steps = Vec::new();
         let mut capacity = Capacity::new("prefix", &request.portion, max);
         for config in differing(view, request) {

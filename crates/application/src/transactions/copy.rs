@@ -10,7 +10,7 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome, buckets_depend_on_key};
-use domain::limits::COPIED_SEALS_FORMAT_VERSION;
+use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigKey, Content, EnvironmentId, Message, Permission,
     Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, State, Version,
@@ -145,7 +145,7 @@ impl Transactions {
             return Err(Error::not_found(ResourceKind::Config, &request.from));
         }
 
-        let max = view.state.header().transaction_operations_max();
+        let max = TRANSACTION_OPERATIONS_MAX;
         let mut capacity = Capacity::new("copy", &Portion::Whole, max);
         let mut steps = Vec::new();
         for environment in &environments {
@@ -215,12 +215,8 @@ fn require_free(view: &View, id: &ConfigId) -> Result<(), Error> {
     }))
 }
 
-/// The seals of the old key that its document does not bring along. Members of an older release would ignore them, so
-/// until all can keep them, the copy gets a warning instead.
+/// The seals of the old key that its document does not bring along.
 pub(super) fn copied_marks(state: &State, from: &ConfigKey, to: &ConfigId, content: &Content) -> Vec<String> {
-    if state.header().active_version < COPIED_SEALS_FORMAT_VERSION {
-        return Vec::new();
-    }
     state.marks_without_value(&to.environment_id().config(from), content)
 }
 

@@ -10,6 +10,7 @@ use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
 use crate::request::{AtRevision, RequestContext, yield_now};
 use crate::transactions::{Capacity, unchanged_since};
+use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{BindingChange, Config, ConfigId, ConfigRevision, Permission, Precondition, Resource, Revision};
 
 /// A config that differs from the earlier revision.
@@ -59,7 +60,7 @@ impl Transactions {
             require_unchanged(&view, request, expected)?;
         }
 
-        let max = max.min(view.state.header().transaction_operations_max());
+        let max = max.min(TRANSACTION_OPERATIONS_MAX);
         let mut diverged = Vec::new();
         let mut capacity = Capacity::new("rollback", &request.portion, max);
         let changed: Vec<ConfigId> =

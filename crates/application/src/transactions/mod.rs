@@ -30,8 +30,8 @@ use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
     Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigRevision, ConfigWrite, Content,
-    EnvironmentId, LARGE_TRANSACTIONS_VERSION, LayerMode, Message, Operation, Permission, Precondition,
-    Receipt, Rejection, Resource, Revision, SealTerms, State, Version, WriteReceipt,
+    EnvironmentId, LayerMode, Message, Operation, Permission, Precondition, Receipt, Rejection, Resource,
+    Revision, SealTerms, State, Version, WriteReceipt,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -140,9 +140,6 @@ impl Transactions {
         source: Option<&ConfigKey>,
     ) -> Result<WriteOutcome<TransactionResult>, Error> {
         shape(&request.steps)?;
-        if request.steps.len() > SMALL_TRANSACTION_OPERATIONS_MAX {
-            self.replica.require_version(LARGE_TRANSACTIONS_VERSION).await?;
-        }
 
         let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }));
         // A transaction that has only checks changes nothing, so it is not committed.

@@ -112,8 +112,8 @@ pub(super) async fn api_keys(
 }
 
 /// A stopped audit concerns every project, because each one's changes are missing from it.
-pub(super) fn audit(state: &State, projector: Option<&Projector>) -> Option<PresentCause> {
-    projector?.stop().filter(|_| state.header().active_version >= AlertKind::AUDIT_FORMAT_VERSION)?;
+pub(super) fn audit(projector: Option<&Projector>) -> Option<PresentCause> {
+    projector?.stop()?;
     let message = "Changes do not reach the audit, because another cluster has used the identity database. An \
                    administrator of the platform can run: guardian audit resume";
     Some(PresentCause { cause: AlertCause::new(AlertKind::AuditStopped, None, message), grew_at: None })

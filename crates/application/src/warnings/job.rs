@@ -5,7 +5,6 @@ use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use crate::request::yield_now;
-use domain::limits::WARNING_FORMAT_VERSION;
 use domain::{AlertCommand, AlertState, Command, ConfigId, Project, ProjectName, Revision, State};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -69,7 +68,7 @@ impl ProjectWarnings {
         let mut present = causes::quotas(state, project);
         present.extend(causes::secrets(state, project, now).await);
         present.extend(causes::api_keys(state, project, self.key_uses.as_ref(), now).await);
-        present.extend(causes::audit(state, self.projector.as_ref()));
+        present.extend(causes::audit(self.projector.as_ref()));
 
         let warn =
             |cause, is_present| AlertCommand::Warn { project: project.name.clone(), cause, is_present };
@@ -123,7 +122,7 @@ impl Job for WarningJob {
 
             let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
             self.projects.retain(|name, _| is_same_term && state.project(name).is_some());
-            if state.header().read_only || state.header().active_version < WARNING_FORMAT_VERSION {
+            if state.header().read_only {
                 return Ok(None);
             }
 

@@ -21,7 +21,6 @@ use crate::ports::{AttemptCause, AttemptLog, DeliveryAttempt, Egress, EgressErro
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
 use crate::secrets::SecretValues;
-use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
     Command, Permission, ProjectName, Receipt, Resource, ResourceKind, Revision, Webhook, WebhookCommand,
     WebhookId, WebhookPatch, WebhookSecret, WebhookSettings,
@@ -92,19 +91,14 @@ impl Webhooks {
         id: &WebhookId,
         mut patch: WebhookPatch,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
-        let (view, old) = self.usable(ctx, id).await?;
+        let (_, old) = self.usable(ctx, id).await?;
         let wanted = patch.over(&old.settings);
         check_filters(&wanted)?;
         if let Some(url) = &mut patch.url {
             self.check_url(url).await?;
             *url = self.sealing_cipher(ctx, &id.project).await?.seal(url)?;
         }
-        let command = if view.state.header().active_version >= MERGE_FORMAT_VERSION {
-            WebhookCommand::Patch { id: id.clone(), patch }
-        } else {
-            let settings = Some(patch.over(&old.settings)).filter(|new| *new != old.settings);
-            WebhookCommand::Update { id: id.clone(), settings, enabled: patch.enabled }
-        };
+        let command = WebhookCommand::Patch { id: id.clone(), patch };
         let mut changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
         // A replayed change met an earlier state.
         if !matches!(changed.mode, CommitMode::Replayed) {

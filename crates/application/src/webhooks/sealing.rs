@@ -8,7 +8,6 @@ use crate::ports::Freshness;
 use crate::request::RequestContext;
 use crate::secrets::Opener;
 use async_trait::async_trait;
-use domain::limits::SEALED_WEBHOOK_FORMAT_VERSION;
 use domain::{
     CIPHERTEXT_PREFIX, Command, ProjectName, State, Webhook, WebhookCommand, WebhookSealing, WebhookSecret,
 };
@@ -84,8 +83,7 @@ impl Webhooks {
 
     /// A root key that is out of reach is no reason to store plaintext.
     fn seals(&self, state: &State) -> bool {
-        state.header().active_version >= SEALED_WEBHOOK_FORMAT_VERSION
-            && !matches!(self.secrets.usable_keyring(state), Err(SecretError::NotConfigured))
+        !matches!(self.secrets.usable_keyring(state), Err(SecretError::NotConfigured))
     }
 
     async fn seal_stored(&self, webhook: &Webhook) -> Result<(), Error> {

@@ -36,7 +36,7 @@ const QUEUE_WAIT_MS: i64 = 5000;
 /// The changes that a hold blocks.
 #[derive(Clone, Debug)]
 enum HoldScope {
-    /// Changes to the layers with the key of this config. Needs format version 3.
+    /// Changes to the layers with the key of this config.
     Key(ConfigId),
     /// All changes to configs in the project.
     Project(ProjectName),
@@ -285,21 +285,18 @@ impl Attempts {
 
     /// Blocks the changes that repeatedly outdate the check of this change. If they cannot be blocked, for example
     /// because the caller lacks the permission, the change is only retried.
-    async fn hold(&mut self, mut scope: HoldScope) -> Result<(), Error> {
+    async fn hold(&mut self, scope: HoldScope) -> Result<(), Error> {
         while self.waits < WAITS_MAX {
-            match (self.commit_hold(&scope, true).await, &scope) {
-                (Ok(()), _) => {
+            match self.commit_hold(&scope, true).await {
+                Ok(()) => {
                     self.held = Some(scope);
                     break;
                 }
-                (Err(Error::VersionNotActive { .. }), HoldScope::Key(id)) => {
-                    scope = HoldScope::Project(id.project.clone());
-                }
-                (Err(Error::Rejected(Rejection::KeyHeld(id))), _) => {
+                Err(Error::Rejected(Rejection::KeyHeld(id))) => {
                     self.waits += 1;
                     self.writer.wait_for_key_release(&id, &self.ctx.request_id).await?;
                 }
-                (Err(_), _) => break,
+                Err(_) => break,
             }
         }
         Ok(())

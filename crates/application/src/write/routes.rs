@@ -21,24 +21,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command, exemption: Option<S
                 _ => None,
             };
             let message = own_message.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
-
-            let RequestTerms { window, replaces, plan, waive, retries, schedule_revision: _, direction: _ } =
-                RequestTerms::clone(terms);
-            let command = Box::new(command);
-            let plan = plan.map(Box::new);
-            ChangeCommand::Submit(Submission {
-                command,
-                message,
-                window,
-                replaces,
-                plan,
-                waive,
-                has_cohort_rules: false,
-                direction: None,
-                rules_version: 0,
-                retries,
-                exemption,
-            })
+            ChangeCommand::Submit(Submission::new(command, message, RequestTerms::clone(terms), exemption))
         }
         ChangeRoute::Emergency(reason) => {
             ChangeCommand::Emergency { reason: reason.clone(), command: Box::new(command) }
@@ -49,7 +32,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command, exemption: Option<S
             id: id.clone(),
             after: *after,
             command: Box::new(command),
-            findings: findings.clone(),
+            findings: Some(findings.clone()),
         },
     })
 }

@@ -20,10 +20,9 @@ use crate::ports::{Freshness, MetricSource, SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
-use domain::limits::{AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use domain::{
-    Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
-    ProjectName, Proposal, Receipt, ResourceKind, RolloutPlan, SeedCommand, StageExemption, WrappedSeed,
+    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, MetricCheck, ProjectName, Proposal,
+    Receipt, ResourceKind, RolloutPlan, SeedCommand, StageExemption, WrappedSeed,
 };
 use std::sync::Arc;
 
@@ -261,21 +260,12 @@ impl Writer {
         if self.is_planning { exempted(command, exemption) } else { routed(ctx, command, exemption) }
     }
 
-    /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed. A new
-    /// change request gets the rules of the active format version.
+    /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed.
     pub(super) async fn proposal(
         &self,
         ctx: &RequestContext,
-        mut command: Command,
+        command: Command,
     ) -> Result<Proposal<Command>, Error> {
-        if let Command::Change(ChangeCommand::Submit(submission)) = &mut command {
-            // The checks of every proposal have made a linearizable read.
-            let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
-            submission.has_cohort_rules = active >= COHORT_FORMAT_VERSION;
-            submission.direction = (active >= MEASURE_FORMAT_VERSION).then(|| ctx.route.direction());
-            submission.rules_version = if active >= AUTOMATIC_FORMAT_VERSION { active } else { 0 };
-        }
-
         let mut proposal = self.committer.proposal(ctx, command).await?;
         // The log would otherwise have a plain digest of the secrets, against which its readers could test guesses.
         if let Some(own) = &mut proposal.idempotency

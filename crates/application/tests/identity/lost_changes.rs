@@ -308,7 +308,7 @@ async fn a_pruned_log_and_a_gap_give_warnings() {
 }
 
 #[tokio::test]
-async fn a_lasting_lock_is_repeated_or_named_if_the_format_is_too_old() {
+async fn a_lasting_lock_is_repeated_even_in_a_backup_from_before_locks() {
     let world = World::new().await;
     let ann = world.new_user("ann").await.id;
     let bob = world.new_user("bob").await.id;
@@ -319,12 +319,10 @@ async fn a_lasting_lock_is_repeated_or_named_if_the_format_is_too_old() {
 
     let mut older = backup.clone();
     older.insert(domain::Row::Header(domain::Header { active_version: 4, ..backup.header().clone() }));
-    let found = lost(&world, &older).await;
-    assert!(found.steps.is_empty());
-    assert!(matches!(found.warnings[..], [LostChangeWarning::Unsupported(_)]), "{found:?}");
-
-    let restored = restore(&world, &backup).await;
-    assert!(restored.has_user_lock(&ann) && !restored.has_user_lock(&bob));
+    for backup in [backup, older] {
+        let restored = restore(&world, &backup).await;
+        assert!(restored.has_user_lock(&ann) && !restored.has_user_lock(&bob));
+    }
 }
 
 #[tokio::test]

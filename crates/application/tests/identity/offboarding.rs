@@ -275,19 +275,14 @@ async fn a_hand_over_ends_every_old_secret_even_in_a_suspended_project() {
 #[tokio::test]
 async fn webhooks_from_before_format_5_are_found_in_the_audit() {
     let firm = Firm::new().await;
-    let system = RequestContext::new(Actor::System, request_id());
-    firm.world.test.node.lower_version();
-    for version in 2..=4 {
-        firm.apply(&system, Command::ActivateVersion { version });
-    }
+    firm.world.test.node.set_format(4);
     let key = firm.key(&firm.ed).await;
     assert_eq!(firm.webhook(&firm.using(&key.secret).await.expect("valid")).await.holders, None);
     firm.app.access.revoke(&firm.ed, project("a"), key.key.key.id).await.expect("permitted");
     firm.webhooks().rotate(&firm.ed, &firm.webhook(&firm.root).await.id, 0).await.expect("permitted");
     firm.webhook(&firm.root).await;
-    firm.offboard(&firm.root, &["a/webhooks/2"]).await.expect_err("a hand-over needs format 5");
 
-    firm.apply(&system, Command::ActivateVersion { version: 5 });
+    firm.world.test.node.set_format(domain::FORMAT_VERSION_MAX);
     assert_eq!(kinds(&firm.complete(&["a/webhooks/2"]).await), "account role session webhook webhook");
     let left: Vec<_> = firm.world.test.node.state().all_webhooks().map(|webhook| webhook.id.number).collect();
     assert_eq!(left, [2, 3]);
@@ -415,11 +410,7 @@ async fn a_key_stays_listed_while_the_user_may_have_rotated_it_or_has_left_a_req
 #[tokio::test]
 async fn an_audit_that_lacks_records_clears_nothing_that_they_could_explain() {
     let firm = Firm::new().await;
-    let system = RequestContext::new(Actor::System, request_id());
-    firm.world.test.node.lower_version();
-    for version in 2..=5 {
-        firm.apply(&system, Command::ActivateVersion { version });
-    }
+    firm.world.test.node.set_format(5);
     let shared = firm.key(&firm.root).await;
     firm.replace(&firm.ed, &shared.key.key).await;
     let after = firm.key(&firm.replace(&firm.root, &shared.key.key).await).await;

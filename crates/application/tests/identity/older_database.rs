@@ -147,30 +147,6 @@ async fn lost_audit_records_are_reported_once() {
 }
 
 #[tokio::test]
-async fn an_upgrade_locks_nobody() {
-    let world = World::empty(rules()).await;
-    let upgraded = world.test.node.state().header().active_version;
-    world.test.node.lower_version();
-    let (ann, _) = world.member("ann", "viewer", in_project("a")).await;
-    assert!(world.epoch(&ann.id) > 0);
-    assert_eq!(world.test.node.state().header().rights_version, None, "older members could not decode it");
-    let activation = domain::Proposal {
-        command: domain::Command::ActivateVersion { version: upgraded },
-        actor: world.test.admin.actor.clone(),
-        request_id: request_id(),
-        at: world.now(),
-        idempotency: None,
-        user_rights: None,
-        provenance: domain::Provenance::default(),
-    };
-    world.test.node.apply(&activation);
-    world.member("bob", "viewer", in_project("a")).await;
-    assert!(world.test.node.state().header().rights_version.is_some());
-    assert!(locked(&world).await.is_empty());
-    world.signed("ann").await;
-}
-
-#[tokio::test]
 async fn failed_proposals_and_a_restore_of_the_cluster_lock_nobody() {
     let world = World::new().await;
     let (ann, _) = world.member("ann", "viewer", in_project("a")).await;

@@ -5,33 +5,6 @@ use application::ports::identity::{RoleScope, UserChange, UserStatus};
 use domain::DisplayName;
 
 #[tokio::test]
-async fn before_format_4_records_keep_their_form_and_nobody_is_erased() {
-    let world = World::new().await;
-    world.test.node.lower_version();
-    let (ann, ctx) = world.member("ann", "platform-admin", RoleScope::Platform).await;
-    world
-        .test
-        .application
-        .projects
-        .create(&ctx, project("c"), DisplayName::default())
-        .await
-        .expect("created");
-    world.identity().projector.run().await.expect("copied");
-    let mut stored = world.id.store.audited();
-    stored.retain(|entry| entry.record.actor.user().as_ref() == Some(&ann.id));
-    assert!(stored.iter().any(|entry| entry.record.revision.is_some()));
-    assert!(
-        stored
-            .iter()
-            .all(|entry| entry.record.address == "192.0.2.7" && !entry.record.detail.contains("personal"))
-    );
-    assert_eq!(
-        refused(world.identity().users.erase(&world.test.admin, &ann.id, false).await),
-        "VersionNotActive"
-    );
-}
-
-#[tokio::test]
 async fn the_address_of_a_change_waits_for_the_database() {
     let world = World::new().await;
     let root = world.ctx("root").await;

@@ -150,8 +150,8 @@ impl World {
     }
 }
 
-async fn hot_world(version: u32) -> World {
-    let world = World::layered_in(version).await;
+async fn hot_world() -> World {
+    let world = World::layered().await;
     world.environment("plain", None, false).await.expect("created");
     for name in ["default", "plain"] {
         world.layer(name, "hot", LayerMode::Replace, "{}").await.expect("accepted");
@@ -161,7 +161,7 @@ async fn hot_world(version: u32) -> World {
 
 #[tokio::test(start_paused = true)]
 async fn unconditional_writers_of_a_base_key_are_as_fast_as_without_layers() {
-    let world = hot_world(3).await;
+    let world = hot_world().await;
     let plain = world.race(&[Writing::Put("plain")]).await;
     let base = world.race(&[Writing::Put("default")]).await;
     assert_eq!((base.time, base.other_max), (plain.time, plain.other_max));
@@ -171,29 +171,23 @@ async fn unconditional_writers_of_a_base_key_are_as_fast_as_without_layers() {
 async fn conflicting_writers_of_a_key_all_succeed_and_delay_no_other_key() {
     use Writing::{Patch, Put};
     for ways in [&[Put("default"), Put("prod")][..], &[Patch("default")], &[Patch("prod"), Put("default")]] {
-        let race = hot_world(3).await.race(ways).await;
+        let race = hot_world().await.race(ways).await;
         assert_eq!(race.other_max, Duration::from_millis(2 * DISTANCES_MS[0]), "{ways:?}");
     }
 }
 
-/// Transactions, and all changes before format version 3, block the whole project, but never until a hold expires.
+/// Transactions block the whole project, but never until a hold expires.
 #[tokio::test(start_paused = true)]
 async fn holds_on_the_project_are_short() {
     use Writing::{Put, Transaction};
-    for (version, ways) in [
-        (3, &[Transaction("default"), Put("prod")][..]),
-        (2, &[Put("default")]),
-        (2, &[Put("default"), Put("prod")]),
-    ] {
-        let race = hot_world(version).await.race(ways).await;
-        assert!(race.other_max < Duration::from_millis(500), "{ways:?}: {:?}", race.other_max);
-    }
+    let race = hot_world().await.race(&[Transaction("default"), Put("prod")]).await;
+    assert!(race.other_max < Duration::from_millis(500), "{:?}", race.other_max);
 }
 
 #[tokio::test(start_paused = true)]
 async fn no_concurrent_patch_is_lost() {
     for name in ["default", "prod"] {
-        let world = hot_world(3).await;
+        let world = hot_world().await;
         world.race(&[Writing::Patch(name)]).await;
         let document = world.show(name, "hot").await.expect("exists");
         assert_eq!(document.matches(':').count(), WRITERS * WRITES, "{name}");

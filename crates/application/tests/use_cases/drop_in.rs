@@ -99,9 +99,3 @@ async fn a_schema_of_the_project_hides_the_built_in_one() {
     let public = world.key(&[Permission::FlagEvaluate]).await;
     assert!(keys(&world.selected(&public, "default", None).await.expect("permitted")).is_empty());
 }
-
-#[tokio::test]
-async fn the_built_in_schema_needs_format_3() {
-    let refused = World::layered_in(2).await.put_flag("flag").await;
-    assert!(matches!(refused, Err(Error::Rejected(Rejection::BindingUnknown { .. }))), "{refused:?}");
-}

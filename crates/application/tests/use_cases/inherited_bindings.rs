@@ -15,8 +15,8 @@ use domain::{
 
 impl World {
     /// `default` binds the config `a`; `prod` and `eu` inherit the binding.
-    async fn bound_below(version: u32) -> Self {
-        let world = Self::layered_in(version).await;
+    async fn bound_below() -> Self {
+        let world = Self::layered().await;
         for name in ["s", "loose"] {
             world.create_schema(name, "{}").await.expect("created");
         }
@@ -57,36 +57,33 @@ fn is_denied<T: std::fmt::Debug>(result: &Result<T, Error>) {
 
 #[tokio::test]
 async fn a_writer_of_a_base_cannot_remove_or_replace_an_inherited_binding() {
-    for version in [2, 3] {
-        let world = World::bound_below(version).await;
-        let app = &world.test.application;
-        let message = Message::default;
-        // The second key lacks only `eu`.
-        for key in [world.writer_of(&["default"]).await, world.writer_of(&["default", "prod"]).await] {
-            for binding in [BindingChange::Set(None), BindingChange::Inherit, follow("loose"), pin("s", 1)] {
-                is_denied(&world.rebind(&key, "default", binding).await);
-            }
-            let deletion =
-                DeleteConfig { id: config("a"), expected: Precondition::Present, message: message() };
-            is_denied(&app.configs.delete(&key, deletion).await);
-            let environment = environment("default");
-            let filter = KeyFilter::prefix("");
-            let unbind = BindConfigs {
-                environment,
-                filter,
-                binding: None,
-                message: message(),
-                portion: application::Portion::Whole,
-            };
-            is_denied(&app.transactions.bind(&key, unbind).await);
-            world.rebind(&key, "default", follow("s")).await.expect("the binding stays");
+    let world = World::bound_below().await;
+    let app = &world.test.application;
+    let message = Message::default;
+    // The second key lacks only `eu`.
+    for key in [world.writer_of(&["default"]).await, world.writer_of(&["default", "prod"]).await] {
+        for binding in [BindingChange::Set(None), BindingChange::Inherit, follow("loose"), pin("s", 1)] {
+            is_denied(&world.rebind(&key, "default", binding).await);
         }
+        let deletion = DeleteConfig { id: config("a"), expected: Precondition::Present, message: message() };
+        is_denied(&app.configs.delete(&key, deletion).await);
+        let environment = environment("default");
+        let filter = KeyFilter::prefix("");
+        let unbind = BindConfigs {
+            environment,
+            filter,
+            binding: None,
+            message: message(),
+            portion: application::Portion::Whole,
+        };
+        is_denied(&app.transactions.bind(&key, unbind).await);
+        world.rebind(&key, "default", follow("s")).await.expect("the binding stays");
     }
 }
 
 #[tokio::test]
 async fn a_writer_in_the_middle_cannot_cut_off_a_binding() {
-    let world = World::bound_below(3).await;
+    let world = World::bound_below().await;
     let key = world.writer_of(&["prod"]).await;
     let app = &world.test.application;
     is_denied(&world.rebind(&key, "prod", BindingChange::Set(None)).await);
@@ -113,7 +110,7 @@ async fn a_writer_in_the_middle_cannot_cut_off_a_binding() {
 
 #[tokio::test]
 async fn rights_to_schemas_or_to_all_who_inherit_are_enough() {
-    let world = World::bound_below(3).await;
+    let world = World::bound_below().await;
     let base = world.writer_of(&["default"]).await;
     let key = world.key(&[DocumentDelete, Permission::SchemaWrite]).await;
     let deletion =
@@ -129,11 +126,12 @@ async fn rights_to_schemas_or_to_all_who_inherit_are_enough() {
     world.rebind(&base, "default", BindingChange::Set(None)).await.expect("permitted");
 }
 
-/// Members of the previous release accept the command, so the others must too until format version 3 is active.
+/// Format 2 accepted the command, so a replay of its log must too.
 #[tokio::test]
 async fn the_replicated_state_enforces_the_rule_from_format_version_3() {
     for (version, is_accepted) in [(2, true), (3, false)] {
-        let world = World::bound_below(version).await;
+        let world = World::bound_below().await;
+        world.test.node.set_format(version);
         let actor = world.writer_of(&["default"]).await.actor;
         let mut unbinding = Proposal { actor, ..world.rival_write(config("a"), "{}") };
         unbinding.command.writes_mut()[0].binding = BindingChange::Set(None);
@@ -143,7 +141,7 @@ async fn the_replicated_state_enforces_the_rule_from_format_version_3() {
 
 #[tokio::test]
 async fn a_dry_run_counts_the_inherited_documents_that_the_caller_may_not_read() {
-    let world = World::bound_below(3).await;
+    let world = World::bound_below().await;
     let dry_run = RequestContext { dry_run: true, ..world.writer_of(&["default"]).await };
     let put = put_request("a", r#"{"n":1}"#, BindingChange::Keep, Precondition::Any);
     let planned = world

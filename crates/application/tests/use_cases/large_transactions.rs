@@ -5,9 +5,7 @@ use application::{
     BindConfigs, CommitMode, Error, KeyFilter, Portion, Promote, RequestContext, RestoreEnvironment, Step,
     Transact, TransactionResult, WriteOutcome,
 };
-use domain::{
-    Actor, Binding, BindingChange, ChangeKind, Command, DeletionRequest, Message, Precondition, Revision,
-};
+use domain::{Binding, BindingChange, ChangeKind, Command, DeletionRequest, Message, Precondition, Revision};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -25,15 +23,6 @@ fn puts(numbers: Range<usize>, text: &str) -> Transact {
 }
 
 impl World {
-    /// A cluster with format version 2.
-    async fn before_activation() -> Self {
-        let world = Self::new().await;
-        world.test.node.lower_version();
-        let activation = Command::ActivateVersion { version: 2 };
-        world.test.node.apply(&world.test.ports.env.proposal(&context(Actor::System), activation));
-        world
-    }
-
     async fn fill(&self, numbers: Range<usize>, text: &str) -> Result<Revision, Error> {
         Ok(self
             .test
@@ -101,7 +90,6 @@ impl World {
                 matches!(refused, Error::TooManyChanges { max: limit, .. } if limit == max),
                 "{refused:?}"
             );
-            assert_eq!(refused.to_string().contains("format version 3"), max == 128, "{refused}");
             let mut after = None;
             let before = self.test.node.state().revision();
             for size in [max, 1, 0] {
@@ -120,16 +108,6 @@ async fn a_transaction_has_2000_configs_and_more_take_batches() {
     let world = World::new().await;
     world.check_limit(2000).await;
     assert!(matches!(world.fill(0..2001, "1").await, Err(Error::Invalid { field: "operations", .. })));
-}
-
-#[tokio::test]
-async fn no_large_transaction_is_proposed_before_the_activation() {
-    let world = World::before_activation().await;
-    world.check_limit(128).await;
-    let proposals = world.test.node.proposals();
-    let refused = world.fill(0..129, "1").await;
-    assert!(matches!(refused, Err(Error::VersionNotActive { needed: 3, active: 2 })), "{refused:?}");
-    assert_eq!(world.test.node.proposals(), proposals);
 }
 
 #[tokio::test]

@@ -192,14 +192,6 @@ async fn an_older_key_is_unknown_until_the_record_has_a_week() {
 }
 
 #[tokio::test]
-async fn nothing_is_unused_while_a_member_may_be_of_an_older_release() {
-    let uses = UseWorld::new(&["a"]).await;
-    uses.world.test.node.lower_version();
-    uses.pass_days(10).await;
-    assert_eq!(uses.states().await, [Unknown(NewRecord)]);
-}
-
-#[tokio::test]
 async fn without_the_database_nothing_is_unused_and_no_use_is_lost() {
     let uses = UseWorld::new(&["a", "b"]).await;
     uses.id.store.set_unavailable(true);

@@ -8,7 +8,7 @@ use application::{
     RequestContext, ResourceKind, UpdateEnvironment, WriteOutcome, WrittenConfig,
 };
 use domain::{
-    Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Description, EnvironmentName,
+    BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Description, EnvironmentName,
     LayerMode, Message, Precondition, Proposal, RequestId, Revision,
 };
 
@@ -24,16 +24,6 @@ impl World {
         let world = Self::new().await;
         world.environment("prod", Some("default"), false).await.expect("created");
         world.environment("eu", Some("prod"), false).await.expect("created");
-        world
-    }
-
-    /// As [`Self::layered`], in a cluster whose active format version is `version`.
-    pub async fn layered_in(version: u32) -> Self {
-        let world = Self::layered().await;
-        world.test.node.lower_version();
-        let system = context(Actor::System);
-        world.test.node.apply(&world.test.ports.env.proposal(&system, Command::ActivateVersion { version }));
-        assert_eq!(world.test.node.state().header().active_version, version);
         world
     }
 

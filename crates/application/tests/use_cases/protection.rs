@@ -174,11 +174,6 @@ async fn a_seal_that_cannot_follow_is_named() {
         format!("in {name}, new does not get the seal of /dsn from old: write such a value as a secret")
     };
 
-    let older = World::layered_in(5).await;
-    older.seal_and_empty("default", "old", LayerMode::Replace).await;
-    let warnings = older.copy_warnings(&older.test.admin, moving("old", "new")).await;
-    assert_eq!(messages(&warnings, WarningCode::SealLost), [lost("default")]);
-
     let world = World::layered().await;
     world.put("old", "{}").await;
     world.seal_and_empty("prod", "old", LayerMode::Merge).await;

@@ -175,7 +175,7 @@ async fn deleted_configs_expire_only_by_a_policy_or_with_their_project() {
 }
 
 #[tokio::test]
-async fn a_purge_needs_its_permission_and_format_and_names_only_readable_configs() {
+async fn a_purge_needs_its_permission_and_names_only_readable_configs() {
     let world = World::new().await;
     world.put_and_delete("a").await;
     let purges = &world.test.application.purges;
@@ -192,8 +192,5 @@ async fn a_purge_needs_its_permission_and_format_and_names_only_readable_configs
     };
     assert_eq!(effects(world.test.admin.clone()).await, (1, 1));
     assert_eq!(effects(world.key(&[Permission::ProjectWrite]).await).await, (1, 0));
-    world.test.node.lower_version();
-    let refused = purges.purge(&world.test.admin, &everything()).await;
-    assert!(matches!(refused, Err(Error::VersionNotActive { needed: 3, .. })), "{refused:?}");
     assert_eq!(world.tombstones(), ["a"]);
 }

@@ -3,7 +3,7 @@
 use crate::world::*;
 use application::ChangeProject;
 use domain::limits::{HISTORY_ROW_BYTES, RETENTION_VERSIONS_DEFAULT};
-use domain::{Actor, Command, HistorySize, Quotas, Retention, Version};
+use domain::{HistorySize, Quotas, Retention, Version};
 
 impl World {
     pub async fn set_bounds(&self, quotas: Quotas, retention: Option<Retention>) {
@@ -74,20 +74,4 @@ async fn a_nearly_full_history_is_pruned_unless_the_project_set_a_retention() {
         world.put("a", &n.to_string()).await;
         world.prune_now().await;
     }
-}
-
-#[tokio::test]
-async fn a_project_of_the_first_release_is_not_pruned_before_or_after_the_migration() {
-    let world = World::new().await;
-    for n in 0..RETENTION_VERSIONS_DEFAULT + 5 {
-        world.put("a", &n.to_string()).await;
-    }
-    world.test.node.use_first_release_rules();
-    assert_eq!(world.prune_now().await, 0);
-    let system = context(Actor::System);
-    world.test.node.apply(&world.test.ports.env.proposal(&system, Command::Migrate));
-    assert!(!world.test.node.state().needs_migration());
-    assert_eq!(world.prune_now().await, 0);
-    world.set_bounds(Quotas::default(), Some(Retention::default())).await;
-    assert_eq!(world.prune_now().await, 5, "an unset retention means the default");
 }

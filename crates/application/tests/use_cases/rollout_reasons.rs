@@ -5,21 +5,15 @@ use crate::world::{World, environment};
 use application::RolloutProgress;
 use application::fleet::{CandidateVerdict, InstanceHealth};
 use application::ports::{Clock as _, Freshness};
-use domain::limits::{COHORT_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION};
-use domain::{Command, Ending, RolloutPlan, Timestamp};
+use domain::{RolloutPlan, Timestamp};
 
 const INSTANCES: &[&str] = &["a1", "a2", "b1", "b2"];
 const COHORT: &[&str] = &["a1", "a2"];
 const RETRY: &str = "Correct the change, or try it again with `guardian change retry 1`.";
 
 /// The first cohort runs the change, in a cluster with this format version.
-async fn rolling(plan: RolloutPlan, version: u32) -> Campus {
+async fn rolling(plan: RolloutPlan) -> Campus {
     let world = Box::new(Box::pin(World::new()).await);
-    let test = &world.test;
-    test.node.lower_version();
-    test.node.apply(&test.ports.env.proposal(&test.admin, Command::ActivateVersion { version }));
-    assert_eq!(test.node.state().header().active_version, version);
-
     let mut campus = Campus::in_world(world, INSTANCES).await;
     campus.submit(Some(plan)).await.expect("submitted");
     campus.start().await;
@@ -28,8 +22,8 @@ async fn rolling(plan: RolloutPlan, version: u32) -> Campus {
     campus
 }
 
-pub async fn guarded(version: u32) -> Campus {
-    let mut campus = rolling(RolloutPlan { guard_seconds: Some(600), ..plan(1) }, version).await;
+pub async fn guarded() -> Campus {
+    let mut campus = rolling(RolloutPlan { guard_seconds: Some(600), ..plan(1) }).await;
     campus.answer(INSTANCES, &CandidateVerdict::Applied);
     campus.pass(10, 1).await;
     assert!(campus.request().is_guarded());
@@ -41,7 +35,7 @@ pub async fn guarded(version: u32) -> Campus {
 /// A person has aborted the rollout, and the cohort still runs the change. The pace is one instance at a time.
 async fn aborted() -> Campus {
     let paced = RolloutPlan { max_unavailable_percent: Some(25), ..plan(300) };
-    let campus = rolling(paced, STOP_CODE_FORMAT_VERSION).await;
+    let campus = rolling(paced).await;
 
     let test = &campus.world.test;
     Box::pin(test.application.rollouts.abort(&test.admin, &first())).await.expect("aborted");
@@ -147,7 +141,7 @@ async fn an_unhealthy_instance_is_mentioned_only_if_it_had_the_change() {
 
 #[tokio::test]
 async fn the_code_and_the_earliest_abort_follow_a_loss() {
-    let mut campus = rolling(plan(300), STOP_CODE_FORMAT_VERSION).await;
+    let mut campus = rolling(plan(300)).await;
     let baking = shown(&campus).await;
     assert_eq!(baking.reason_code.as_deref(), Some("baking"));
     assert_eq!(baking.earliest_abort_at, None);
@@ -168,7 +162,7 @@ async fn the_code_and_the_earliest_abort_follow_a_loss() {
 
 #[tokio::test]
 async fn an_undo_by_the_guard_has_a_code_and_confirms_the_return() {
-    let mut campus = guarded(STOP_CODE_FORMAT_VERSION).await;
+    let mut campus = guarded().await;
     assert_eq!(shown(&campus).await.reason_code.as_deref(), Some("guarding"));
 
     reject(&mut campus).await;
@@ -190,26 +184,8 @@ async fn an_abort_by_a_person_has_no_code() {
 }
 
 #[tokio::test]
-async fn format_4_aborts_without_a_code() {
-    let mut campus = rolling(plan(300), COHORT_FORMAT_VERSION).await;
-    reject(&mut campus).await;
-
-    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
-    assert_eq!(shown(&campus).await.reason_code, None);
-}
-
-#[tokio::test]
-async fn format_4_undoes_without_a_code() {
-    let mut campus = guarded(COHORT_FORMAT_VERSION).await;
-    reject(&mut campus).await;
-
-    assert!(campus.request().is_undone());
-    assert_eq!(shown(&campus).await.reason_code, None);
-}
-
-#[tokio::test]
 async fn a_rejection_shows_before_the_leader_has_judged_it() {
-    let mut campus = rolling(plan(300), STOP_CODE_FORMAT_VERSION).await;
+    let mut campus = rolling(plan(300)).await;
     campus.answer(&["a1"], &CandidateVerdict::Rejected("no".to_owned()));
 
     let test = &campus.world.test;

@@ -8,7 +8,7 @@ use application::{
 };
 use domain::{
     BindingChange, ChangeKind, ChangeRequestId, FLAG_SCHEMA, LayerMode, Message, Permission, Precondition,
-    Rejection, SEGMENT_SCHEMA, Version,
+    SEGMENT_SCHEMA, Version,
 };
 
 const FLAG: &str = r#"{"targeting":{"if":[{"if":["segment:beta",false,false]},"on",null]}}"#;
@@ -176,10 +176,4 @@ async fn a_promoted_flag_uses_the_segment_of_its_target() {
 
     segment(&world, "staging", "cy").await.expect("accepted");
     assert!(world.promoted(promote(&["cart"])).await.expect("no conflict").item.results.is_empty());
-}
-
-#[tokio::test]
-async fn segments_need_format_version_5() {
-    let refused = segment(&World::layered_in(4).await, "default", "ann").await;
-    assert!(matches!(refused, Err(Error::Rejected(Rejection::BindingUnknown { .. }))), "{refused:?}");
 }

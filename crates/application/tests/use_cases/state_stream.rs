@@ -9,7 +9,6 @@ use application::ports::Consistency;
 use application::{
     BaseChange, KeyFilter, OpenWatch, RequestContext, StateEntry, StatePart, StateWatch, Step, Transact,
 };
-use domain::limits::STOP_CODE_FORMAT_VERSION;
 use domain::{BindingChange, ChangeKind, ConfigRevision, LayerMode, Message, Precondition};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -153,7 +152,7 @@ async fn no_report_waits_with_a_candidate_or_at_its_end() {
 
 #[tokio::test]
 async fn no_report_waits_under_a_guard_or_after_its_undo() {
-    let mut campus = guarded(STOP_CODE_FORMAT_VERSION).await;
+    let mut campus = guarded().await;
     service(&campus.world, "default", "x", 300).await;
     let mut watch = follow(&campus.world, "default", "").await;
     campus.world.put("x", "1").await;

@@ -1,20 +1,15 @@
-//! A cluster whose upgrade is not complete refuses changes that members with an older release could not read.
+//! A cluster whose upgrade is not complete activates the newest format version only when all members support it.
 
+use application::Error;
 use application::ports::{MemberFault, MemberRefusal};
 use application::testing::application;
-use application::{Error, RequestContext};
 use domain::FORMAT_VERSION_MAX;
 
 #[tokio::test]
-async fn newer_formats_are_refused_until_they_are_active() {
+async fn the_activation_waits_for_every_member() {
     let test = application();
     test.node.lower_version();
     let cluster = &test.application.cluster;
-    let dry_run = RequestContext { dry_run: true, ..test.admin.clone() };
-    for ctx in [&test.admin, &dry_run] {
-        let refused = cluster.set_read_only(ctx, true).await;
-        assert!(matches!(refused, Err(Error::VersionNotActive { needed: 2, active: 1 })), "{refused:?}");
-    }
     test.node.refuse_members(Some(MemberFault::Outdated));
     assert_eq!(cluster.is_upgraded().await, Some(false));
     let refused = cluster.activate_version(&test.admin).await;
@@ -28,5 +23,4 @@ async fn newer_formats_are_refused_until_they_are_active() {
         assert_eq!(active.item, FORMAT_VERSION_MAX);
     }
     assert_eq!(test.node.proposals(), proposals + 1, "the second activation changes nothing");
-    cluster.set_read_only(&test.admin, true).await.expect("the format is active");
 }

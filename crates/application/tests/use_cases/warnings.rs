@@ -170,13 +170,3 @@ async fn an_api_key_in_use_has_an_alert_until_it_expires() {
     assert_eq!(leader.after(1).await, [Resolved, Open], "the acknowledgement does not cover the next key");
     assert_eq!(leader.after(14).await, [Resolved, Resolved], "the last key is no longer in use");
 }
-
-#[tokio::test]
-async fn nothing_is_stored_before_the_format_is_active() {
-    let world = World::new().await;
-    world.set_bounds(Quotas { documents: Some(1), ..Quotas::default() }, None).await;
-    world.put("k", "1").await;
-    world.test.node.lower_version();
-    assert_eq!(WarningLeader::new(&world).after(0).await, []);
-    assert!(matches!(set_max_age(&world, None).await, Err(Error::VersionNotActive { needed: 4, .. })));
-}

@@ -129,7 +129,7 @@ mod tests {
     fn put(key: &str, revision: u64) -> WatchPut {
         let text = format!(
             r#"{{"project":"p","environment":"e","key":"{key}","version":1,"revision":{revision},"schema":null,
-            "updated_at":"","updated_by":"","content":{revision}}}"#
+            "message":"","created_at":"","updated_at":"","updated_by":"","content":{revision}}}"#
         );
         serde_json::from_str(&text).expect("a config")
     }

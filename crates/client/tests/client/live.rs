@@ -70,7 +70,7 @@ impl Drop for Followed {
 fn state(revision: u64) -> String {
     let config = json!({
         "project": "p", "environment": "default", "key": "a", "version": revision, "revision": revision,
-        "schema": null, "updated_at": "", "updated_by": "", "content": revision,
+        "schema": null, "message": "", "created_at": "", "updated_at": "", "updated_by": "", "content": revision,
     });
     let state = json!({
         "revision": revision, "full": true, "more": false, "heartbeat_ms": 600_000,

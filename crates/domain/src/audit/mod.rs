@@ -8,6 +8,7 @@
 pub(crate) mod change;
 pub(crate) mod reader;
 
+use crate::upgrade::era::Era;
 use crate::{ChainAnchor, ChangeAction, Commit, Digest, Event, Revision, Timestamp, TraceId};
 use change::AuditChange;
 use serde::{Deserialize, Serialize};
@@ -18,9 +19,6 @@ const CHAIN_DOMAIN: &[u8] = &[0x01];
 
 /// The size of the record of one write.
 const RECORD_BYTES_EXPECTED: usize = 640;
-
-/// The format version from which the record of a rotated API key has the overlap.
-const OVERLAP_FORMAT_VERSION: u32 = 6;
 
 /// One entry of the chain.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -72,7 +70,7 @@ fn change(event: &Event) -> Option<AuditChange<'_>> {
 fn recorded_change<'a>(event: &'a Event, committed: &Commit, format_version: u32) -> Option<AuditChange<'a>> {
     let mut change = change(event)?.under(committed.rules);
     if let Event::ApiKeyRotated(secret) = event
-        && format_version >= OVERLAP_FORMAT_VERSION
+        && Era::of_version(format_version).records_overlaps()
     {
         change.overlap_ms = Some(secret.previous_until.map_or(0, |end| end.0.saturating_sub(committed.at.0)));
     }

@@ -12,11 +12,7 @@ use crate::{
 
 impl<'a> EntityCommand<'a> for AuditCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let version = match self {
-            Self::AnchorAudit { .. } => 1,
-            Self::SetAuditRetention { .. } | Self::PruneAudit { .. } => 3,
-        };
-        CommandProperties::new(None, CommandWeight::Upkeep, version)
+        CommandProperties::new(None, CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

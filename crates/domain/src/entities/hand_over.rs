@@ -4,7 +4,6 @@
 use crate::access::Denial;
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::CREDENTIAL_FORMAT_VERSION;
 use crate::{
     Actor, ApiKey, ChangeAction, Command, CommandProperties, CommandWeight, Commit, Digest, EffectAction,
     EnrolmentCommand, Event, EventEffect, KeyRef, KeyRotation, Permission, Receipt, Rejection, Resource,
@@ -50,7 +49,7 @@ impl<'a> EntityCommand<'a> for &'a HandOver {
             HandOverItem::ApiKey { key, .. } | HandOverItem::Rule(key) => key.project.as_ref(),
             HandOverItem::Webhook { id, .. } => Some(&id.project),
         };
-        CommandProperties::new(project, CommandWeight::Upkeep, CREDENTIAL_FORMAT_VERSION)
+        CommandProperties::new(project, CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

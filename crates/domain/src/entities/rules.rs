@@ -4,9 +4,9 @@
 use super::{Command, Event, ResourceKind};
 use crate::audit::change::AuditChange;
 use crate::{
-    Actor, ApplyRules, ConfigId, Content, LayerForm, Limit, Operation, Permission, ProjectName, Proposal,
-    Provenance, Receipt, Rejection, RequestId, Resource, Revision, RowKey, SchemaId, SchemaVersion, State,
-    Timestamp, Version,
+    Actor, ApplyRules, ConfigId, Content, FORMAT_VERSION_MIN, LayerForm, Limit, Operation, Permission,
+    ProjectName, Proposal, Provenance, Receipt, Rejection, RequestId, Resource, Revision, RowKey, SchemaId,
+    SchemaVersion, State, Timestamp, Version,
 };
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,8 @@ pub struct CommandProperties<'a> {
     /// The project that the command changes; for a transaction, the project of its first operation.
     pub project: Option<&'a ProjectName>,
     pub weight: CommandWeight,
-    /// The oldest format version that supports the command with all the features that it uses.
+    /// The oldest served format version that supports the command with all the features that it uses. A wrapper must pass
+    /// on that of its command.
     pub format_version: u32,
     /// The operations of a transaction; empty for other commands.
     pub operations: &'a [Operation],
@@ -71,8 +72,14 @@ pub enum NamedEffects {
 }
 
 impl<'a> CommandProperties<'a> {
-    pub(crate) fn new(project: Option<&'a ProjectName>, weight: CommandWeight, format_version: u32) -> Self {
-        Self { project, weight, format_version, operations: &[], named: NamedEffects::All }
+    pub(crate) fn new(project: Option<&'a ProjectName>, weight: CommandWeight) -> Self {
+        Self {
+            project,
+            weight,
+            format_version: FORMAT_VERSION_MIN,
+            operations: &[],
+            named: NamedEffects::All,
+        }
     }
 
     /// The total size of the documents and schemas in the command, in bytes.

@@ -4,7 +4,7 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::entities::{UserCommands, UserEvents};
-use crate::limits::{CREDENTIAL_FORMAT_VERSION, EPOCHS_MAX, EPOCHS_RAISED_MAX};
+use crate::limits::{EPOCHS_MAX, EPOCHS_RAISED_MAX};
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, Epoch, Event, EventEffect, Limit,
     Permission, Receipt, Rejection, Resource, ResourceKind, RightsVersion, State, UserId,
@@ -13,12 +13,7 @@ use std::collections::BTreeSet;
 
 impl<'a> EntityCommand<'a> for UserCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let version = match self {
-            Self::RaiseEpochs { .. } => 1,
-            Self::RecordRightsChange { .. } => RightsVersion::FORMAT_VERSION,
-            Self::RecordErasure { .. } | Self::SetUserLock { .. } => CREDENTIAL_FORMAT_VERSION,
-        };
-        CommandProperties::new(None, CommandWeight::Upkeep, version)
+        CommandProperties::new(None, CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

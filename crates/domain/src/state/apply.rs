@@ -92,8 +92,8 @@ impl State {
         // with the same key must be removed before it is stored.
         events.extend(self.expired_answers(proposal));
         if let Some(idempotency) = proposal.idempotency {
-            // Under the rules of the first release, a receipt names no project.
-            let project = proposal.command.properties().project.filter(|_| !self.needs_migration());
+            let project =
+                proposal.command.properties().project.filter(|_| self.era().limits_receipts_by_project());
             events.push(Event::ReceiptStored(NewReceipt {
                 key: idempotency.key,
                 request: idempotency.request,

@@ -6,7 +6,6 @@
 
 use crate::access::authorize;
 use crate::entities::change::review_outcome;
-use crate::entities::config::inherited_bindings::REBIND_RULE_VERSION;
 use crate::entities::rollout::guard::undone;
 use crate::entities::rules::Decision;
 use crate::{Actor, Command, CommandWeight, Event, Permission, Proposal, Rejection, Resource, State};
@@ -42,7 +41,7 @@ pub(super) fn decide_as(
     // not be its author.
     let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })))
         || undone(&events).is_some();
-    if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {
+    if state.era().checks_inherited_bindings() && !is_request && authority != Authority::Granted {
         state.may_rebind(proposal, &events)?;
     }
 

@@ -1,7 +1,7 @@
 //! What each policy, with its exceptions, demands of one change.
 
 use crate::entities::rollout::minimum::PlanPlace;
-use crate::limits::{COHORT_FORMAT_VERSION, PREVIEW_FORMAT_VERSION};
+use crate::upgrade::era::RequestEra;
 use crate::{
     Approval, ChangeRequest, ChangeSubject, ChangeTarget, ConfigId, EnvironmentId, Event, Impact, Policy,
     PolicyDemand, PolicyException, RolloutPlan, State, Timestamp,
@@ -9,7 +9,6 @@ use crate::{
 use std::collections::BTreeSet;
 
 /// A change as the policies see it.
-#[derive(Default)]
 pub(crate) struct ChangeCase<'a> {
     /// The things that are changed. They are all of one kind, such as configs.
     pub(crate) subjects: Vec<&'a ChangeSubject>,
@@ -17,10 +16,11 @@ pub(crate) struct ChangeCase<'a> {
     pub(crate) plain: BTreeSet<&'a ConfigId>,
     pub(crate) plan: Option<&'a RolloutPlan>,
     pub(crate) request: Option<&'a ChangeRequest>,
-    /// See [`Submission::has_cohort_rules`](crate::Submission::has_cohort_rules).
-    pub(crate) has_cohort_rules: bool,
+    pub(crate) era: RequestEra,
     /// Whether it is a kill or a rollback that needs no stages under automatic policies.
     pub(crate) is_exempt: bool,
+    /// Whether an environment among the subjects stands for its configs, and not for its base.
+    pub(crate) is_outline: bool,
 }
 
 impl<'a> ChangeCase<'a> {
@@ -32,21 +32,34 @@ impl<'a> ChangeCase<'a> {
             plain,
             plan: request.plan.as_deref(),
             request: Some(request),
-            has_cohort_rules: request.has_cohort_rules,
+            era: request.era(),
             is_exempt: request.exemption.is_some(),
+            is_outline: false,
         }
     }
 
-    /// A change without a request. The format version affects only the wording of a refusal.
+    /// A change without a request.
     pub(super) fn of_events(state: &State, events: &'a [Event], subjects: &'a [ChangeSubject]) -> Self {
         let mut policies = subjects.first().into_iter().flat_map(|first| state.policies(first.project()));
         let has_exceptions = policies.any(|policy| !policy.rules.exceptions().is_empty());
         Self {
-            subjects: subjects.iter().collect(),
             plain: if has_exceptions { state.plain_layers(events) } else { BTreeSet::new() },
-            has_cohort_rules: state.header.active_version >= COHORT_FORMAT_VERSION,
             is_exempt: state.is_exempt(events),
-            ..Self::default()
+            ..Self::of_subjects(state, subjects.iter().collect())
+        }
+    }
+
+    /// A change of which only the subjects are known.
+    pub(crate) fn of_subjects(state: &State, subjects: Vec<&'a ChangeSubject>) -> Self {
+        let era = state.era().for_plain_changes();
+        Self {
+            subjects,
+            plain: BTreeSet::new(),
+            plan: None,
+            request: None,
+            era,
+            is_exempt: false,
+            is_outline: false,
         }
     }
 
@@ -111,11 +124,11 @@ impl State {
         }
         // A new base changes documents, and cannot be staged. An approval stands in for the plan.
         let is_of_base = case.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Environment(_)));
-        if is_of_base && case.has_cohort_rules && !minima.is_empty() {
+        if is_of_base && !case.is_outline && case.era.needs_approval_for_base() && !minima.is_empty() {
             required = required.max(1);
         }
 
-        let place = PlanPlace { environment: &id.name, is_alone, has_cohort_rules: case.has_cohort_rules };
+        let place = PlanPlace { environment: &id.name, is_alone, era: case.era };
         let shortfall_of = |plan: &RolloutPlan| minima.iter().find_map(|min| plan.shortfall(min, place));
         let shortfall = match case.plan {
             // Without approvals, the author alone says which effects are intended.
@@ -134,7 +147,7 @@ impl State {
             required,
             given: u32::try_from(given).unwrap_or(u32::MAX),
             approvers: rules.approvers.clone(),
-            freeze: if self.header.active_version >= PREVIEW_FORMAT_VERSION {
+            freeze: if self.era().joins_freezes() {
                 rules.unbroken_freeze_at(at)
             } else {
                 rules.freeze_at(at)
@@ -143,7 +156,7 @@ impl State {
                 && !minima.is_empty()
                 && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
-            has_cohort_rules: case.has_cohort_rules,
+            explains_shortfall: case.era.explains_shortfall(),
             // Prefers a minimum plan that also satisfies the others, because a request without a plan gets it.
             min_plan: minima.iter().copied().min_by_key(|min| shortfall_of(min).is_some()).cloned(),
         }

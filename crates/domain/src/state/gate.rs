@@ -67,9 +67,12 @@ impl State {
         self.impact_on(&ChangeCase::of_events(self, events, &guarded), proposal.at)
     }
 
-    /// The impact of a plain change to these subjects at the time `at`.
+    /// The impact of a plain change to these subjects at the time `at`. An environment stands for its configs.
     pub fn impact_of(&self, subjects: &BTreeSet<ChangeSubject>, at: Timestamp) -> Impact {
-        self.impact_on(&ChangeCase { subjects: subjects.iter().collect(), ..ChangeCase::default() }, at)
+        self.impact_on(
+            &ChangeCase { is_outline: true, ..ChangeCase::of_subjects(self, subjects.iter().collect()) },
+            at,
+        )
     }
 
     /// The impact of an open request at the time `at`.

@@ -1,8 +1,8 @@
 //! The part of the state that is not a table.
 
+use crate::upgrade::versions::FORMAT_VERSION_FIRST;
 use crate::{
-    AuditAnchor, ChainAnchor, ClusterId, Digest, FORMAT_VERSION_MIN, Incarnation, MemberChanges, NumberGaps,
-    Revision, Timestamp,
+    AuditAnchor, ChainAnchor, ClusterId, Digest, Incarnation, MemberChanges, NumberGaps, Revision, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 pub struct Header {
     /// The cluster id; `None` before bootstrap.
     pub cluster_id: Option<ClusterId>,
-    /// `None` before format version 3: the previous release does not record it.
+    /// `None` in an era without incarnations.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub incarnation: Option<Incarnation>,
     /// The revision of the last accepted command.
@@ -54,7 +54,7 @@ impl Default for Header {
             revision: Revision(0),
             audit_head: Digest::default(),
             // This value must be the same in all releases, because every replica starts from it.
-            active_version: FORMAT_VERSION_MIN,
+            active_version: FORMAT_VERSION_FIRST,
             time: Some(Timestamp::default()),
             audit_anchor: None,
             audit_retention_ms: None,

@@ -30,8 +30,8 @@ pub struct PolicyDemand {
     pub lacks_plan: bool,
     /// The first respect in which the plan of the change is less careful, in words.
     pub shortfall: Option<String>,
-    /// Whether the rules of format version 4 apply. If not, only the refusals of format version 3 may be used.
-    pub has_cohort_rules: bool,
+    /// Whether a refusal may name the shortfall.
+    pub(crate) explains_shortfall: bool,
 }
 
 impl PolicyDemand {
@@ -63,7 +63,7 @@ impl Impact {
             };
             let demand = self.demands.iter().find(lacks)?;
             let environment = demand.environment.clone();
-            Some(match demand.shortfall.clone().filter(|_| demand.has_cohort_rules) {
+            Some(match demand.shortfall.clone().filter(|_| demand.explains_shortfall) {
                 _ if !has_request && self.is_automatic => {
                     ReviewRefusal::AutomaticRolloutRequired(environment)
                 }

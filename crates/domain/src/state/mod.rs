@@ -8,7 +8,6 @@ mod apply;
 mod decide;
 pub(crate) mod demands;
 mod evolve;
-mod first_release;
 pub(crate) mod gate;
 mod header;
 pub(crate) mod impact;

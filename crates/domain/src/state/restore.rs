@@ -69,7 +69,9 @@ impl State {
         let mut events = vec![Event::ClusterRestored { cluster_id: restore.cluster_id.clone(), from }];
         // The backup may have a key with this secret already, and a secret must identify only one key.
         if self.api_key_by_hash(&restore.admin_key.hash).is_none() {
-            let new = restore.admin_key.clone().in_format(self.header.active_version);
+            // The key gains the newer permissions with the upgrade, like every administrator key.
+            let mut new = restore.admin_key.clone();
+            new.permissions.retain(|permission| self.era().has(*permission));
             events.push(Event::ApiKeyCreated { key: admin_key(&new, revision, at) });
         }
 

@@ -57,13 +57,12 @@ impl<'a> GroupWave<'a> {
                 !places.freed.is_empty() || judgement.bake_end.is_some() || judgement.has_unusual_ends;
             let is_replacing = was_complete && !begins_stage;
             if places.vacant > 0 {
-                let workloads = moment.rules.admits_busy_first().then(|| Workloads::of(group));
+                let workloads = Workloads::of(group);
                 places.eligible.sort_by_cached_key(|instance| {
                     let is_successor = is_replacing
                         && judgement.has_unusual_ends
                         && instance.process().began > moment.stage_began;
-                    let workload =
-                        workloads.as_ref().filter(|_| !is_successor).map(|all| all.of_instance(instance));
+                    let workload = (!is_successor).then(|| workloads.of_instance(instance));
                     admission_order(instance, workload, is_replacing, moment)
                 });
             }
@@ -143,7 +142,7 @@ fn admission_order(
 ) -> impl Ord + use<> {
     let has_other_candidate = !instance.report().changes.is_empty();
     let began = instance.process().began;
-    let is_new = began > moment.rollout_began() || !moment.rules.replaces_with_oldest();
+    let is_new = began > moment.rollout_began();
     let recency = if instance.is_healthy_by_itself() {
         (is_replacing && is_new).then_some(began)
     } else {

@@ -2,7 +2,6 @@
 //! The replicated state checks the order of the steps and the minimum bake again, so it refuses a deposed leader's step.
 
 mod group_wave;
-mod placement;
 mod step;
 mod wave;
 

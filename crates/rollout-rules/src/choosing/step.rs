@@ -1,20 +1,17 @@
 //! Which kind of step comes next.
 
-use super::placement::{PlacementMemory, placement};
 use super::wave::next_wave;
 use crate::judging::StageEvidence;
 use crate::observations::{RefusedStep, RolloutMoment};
 use crate::thresholds::stages::RETRY_PAUSE;
 use crate::time::SteadyTime;
 use crate::verdict::Blocker;
-use domain::{CohortPlacement, CohortWave};
+use domain::CohortWave;
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum NextStep {
     /// Changes the cohort, begins the next stage, or both.
     Admit(Box<CohortWave>),
-    /// The same for a cohort that a rank threshold defines.
-    Place(CohortPlacement),
     /// Makes the change the stable config, after the last stage.
     Apply,
     /// The same before the first stage, and without a guard.
@@ -26,7 +23,6 @@ pub enum NextStep {
 #[derive(Debug, Default)]
 pub(crate) struct StepMemory {
     last_wave: SteadyTime,
-    placements: PlacementMemory,
     refused: Option<RefusedStep>,
 }
 
@@ -35,8 +31,7 @@ impl StepMemory {
         Self { last_wave: now, ..Self::default() }
     }
 
-    pub(crate) fn observe(&mut self, moment: &RolloutMoment<'_>, refused: Option<RefusedStep>) {
-        self.placements.observe(moment);
+    pub(crate) fn observe(&mut self, refused: Option<RefusedStep>) {
         self.refused = refused.or(self.refused);
     }
 
@@ -58,12 +53,6 @@ impl StepMemory {
         let has_ended = has_passed && request.require_stage_ended(rollout.stepped, wall_time).is_ok();
         let is_last = rollout.stages.len() == plan.stages.len();
         let next_stage = (has_ended && !is_last).then_some(rollout.stages.len());
-
-        if !moment.rules.admits_by_name() {
-            let placement =
-                self.placements.correction(evidence).or_else(|| Some(placement(evidence, next_stage?)));
-            return placement.map(NextStep::Place).or(has_ended.then_some(NextStep::Apply));
-        }
 
         // Until the cohort is open, the change would reach the remaining instances all at once.
         if has_ended && is_last && (moment.is_cohort_open() || evidence.is_untested()) {

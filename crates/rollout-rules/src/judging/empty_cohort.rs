@@ -13,10 +13,9 @@ pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> 
         return None;
     }
 
-    // The replicated state never lets an empty stage with a rank threshold end.
     let stage = moment.stage();
     let changes_nothing = !survey.changed_environments.iter().any(|name| stage.reaches(name));
-    if changes_nothing && moment.cohort().is_some() {
+    if changes_nothing {
         return None;
     }
 
@@ -40,7 +39,7 @@ pub(crate) fn refused_untested_keys(evidence: &StageEvidence<'_>, has_passed: bo
     let StageEvidence { moment, survey, .. } = evidence;
     let keys = if moment.is_before_first_stage() {
         &survey.untested
-    } else if has_passed && moment.rules.refuses_unused_keys() {
+    } else if has_passed {
         &survey.unused
     } else {
         return None;

@@ -67,9 +67,9 @@ impl<'a> GroupFacts<'a> {
             return is_gone && last_reports.all(|at| moment.now.since(at) > CRASH_LOOP_PAUSE_MAX);
         }
 
-        let is_beyond_rank_threshold = moment.cohort().is_none() && self.testers.is_empty();
+        let has_no_cohort_yet = moment.is_before_first_stage() && self.testers.is_empty();
         let takes_no_change = group.is_all_unhealthy && self.places.is_complete();
-        is_gone || is_beyond_rank_threshold || takes_no_change
+        is_gone || has_no_cohort_yet || takes_no_change
     }
 }
 

@@ -20,7 +20,7 @@ impl GuardOrderMemory {
         verdict: StageVerdict,
         moment: &RolloutMoment<'_>,
     ) -> StageVerdict {
-        if !matches!(verdict, StageVerdict::Abort(_)) || !moment.rules.separates_changes() {
+        if !matches!(verdict, StageVerdict::Abort(_)) {
             return verdict;
         }
 

@@ -28,7 +28,7 @@ impl ActivityMemory {
         let was_busy = earlier_work_per_second(survey, moment) >= BUSY_EVENTS_PER_SECOND
             && !moment.plan.ignores(Measure::Traffic);
         let is_tested_by_checks = !moment.plan.checks.is_empty() && !was_busy;
-        if !moment.rules.names_untested_guard() || is_tested_by_checks {
+        if is_tested_by_checks {
             return None;
         }
 

@@ -27,19 +27,14 @@ pub struct RolloutMoment<'a> {
 }
 
 impl<'a> RolloutMoment<'a> {
-    /// `None` if the request has no rollout. `active_format` is the cluster's format version.
-    pub fn new(
-        request: &'a ChangeRequest,
-        active_format: u32,
-        now: SteadyTime,
-        wall_time: Timestamp,
-    ) -> Option<Self> {
+    /// `None` if the request has no rollout.
+    pub fn new(request: &'a ChangeRequest, now: SteadyTime, wall_time: Timestamp) -> Option<Self> {
         let plan = request.plan.as_deref()?;
         let rollout = request.rollout.as_deref()?;
 
         let guard_began = request.end.as_ref().map(|end| end.at);
         let began = guard_began.or(rollout.stages.last().map(|stage| stage.at)).unwrap_or(wall_time);
-        let rules = RuleSet::of(request, rollout, active_format);
+        let rules = RuleSet::of(request);
         Some(Self {
             request,
             plan,
@@ -72,10 +67,6 @@ impl<'a> RolloutMoment<'a> {
         self.rules.judges(measure) && !self.plan.ignores(measure)
     }
 
-    pub fn judges_routes(&self) -> bool {
-        self.rules.judges_routes() && self.plan.judges_signals()
-    }
-
     pub(crate) fn stage_index(&self) -> usize {
         self.rollout.stages.len().saturating_sub(1)
     }
@@ -106,20 +97,19 @@ impl<'a> RolloutMoment<'a> {
         self.rollout.stages.last().is_some_and(|stage| elapsed(self.wall_time, stage.at) > CLOCK_TOLERANCE)
     }
 
-    /// `None` before the first stage, and if the cohort is defined by rank thresholds.
+    /// `None` before the first stage.
     pub(crate) fn cohort(&self) -> Option<&'a Cohort> {
         self.rollout.cohort.as_deref()
     }
 
-    /// The place of an instance that was admitted by name.
+    /// The place of an instance in the cohort.
     pub(crate) fn place_of(&self, instance: CohortTag) -> Option<&'a CohortSeat> {
         self.cohort()?.members.get(&instance)
     }
 
-    /// Whether instances join the cohort without being chosen: because the last stage has admitted everyone, or by a
-    /// rank threshold.
+    /// Whether instances join the cohort without being chosen, because the last stage has admitted everyone.
     pub(crate) fn is_cohort_open(&self) -> bool {
-        self.cohort().map_or(!self.is_before_first_stage(), |cohort| cohort.opened_at.is_some())
+        self.cohort().is_some_and(|cohort| cohort.opened_at.is_some())
     }
 
     pub(crate) fn guard_end(&self) -> SteadyTime {

@@ -24,7 +24,7 @@ pub struct InstanceReport {
     pub changes: BTreeMap<u64, CandidateVerdict>,
     /// The consumers whose contracts it relies on; empty for all contracts of its keys.
     pub consumers: BTreeSet<ConsumerName>,
-    /// Nodes and clients of format version 3 do not know it.
+    /// A minimal client sends none of it.
     #[serde(default)]
     pub vitals: InstanceVitals,
 }
@@ -60,7 +60,7 @@ pub struct InstanceVitals {
     pub restart_for: Option<Revision>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub measures: Option<Box<MeasureCounters>>,
-    /// `None` from an older client, which is no evidence that its routes work.
+    /// `None` from a minimal client, which is no evidence that its routes work.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub routes: Option<Box<RouteReports>>,
     /// Why the node has dropped a measure, a signal or the routes of this report.
@@ -146,8 +146,8 @@ impl InstanceReport {
         self.changes.keys().chain(&self.vitals.pending).copied()
     }
 
-    /// Whether it comes from a client of format version 3, which does not announce the candidates that it takes.
-    pub(crate) fn is_older_client(&self) -> bool {
+    /// Whether it comes from a minimal client, which names no SDK and does not announce the candidates that it takes.
+    pub(crate) fn is_minimal_client(&self) -> bool {
         self.vitals.sdk.is_none()
     }
 

@@ -39,13 +39,13 @@ impl CandidateRun {
             return Some(Self { began, healthy_for: None, is_uncertain: false });
         }
 
-        // An older client names a candidate only after it has survived it. So its place in the cohort must do.
+        // A minimal client names a candidate only after it has survived it. So its place in the cohort must do.
         let admitted = match membership.former {
             Some(place) if process.last_report <= place.removed => place.admitted,
             _ => membership.admitted.filter(|_| membership.unhealthy.is_none())?,
         };
         let may_have_taken =
-            instance.report().is_older_client() && process.end.is_none_or(|end| end.at >= admitted);
+            instance.report().is_minimal_client() && process.end.is_none_or(|end| end.at >= admitted);
         may_have_taken.then(|| Self {
             began: admitted.max(process.began),
             healthy_for: (!moment.rules.needs_proof_of_health()).then_some(Duration::MAX),

@@ -111,7 +111,7 @@ pub(crate) fn needs_stable_instances(measure: Measure) -> bool {
     matches!(measure, Measure::Cpu | Measure::Duration | Measure::Traffic)
 }
 
-/// An older client reports only signals, and not the time in which it has counted them.
+/// A minimal client reports only signals, and not the time in which it has counted them.
 fn recent_work(instance: &InstanceHistory) -> Option<WorkSample> {
     let recent = instance.work.as_ref().and_then(|work| work.recent());
     recent.as_deref().cloned().or_else(|| WorkSample::since_start(instance.report())).or_else(|| {

@@ -10,8 +10,8 @@ pub(super) fn has_crashed_before(
     admitted: Option<SteadyTime>,
     moment: &RolloutMoment<'_>,
 ) -> bool {
-    // An older client does not name the candidate that makes it crash.
-    if instance.report().is_older_client() || !moment.rules.excuses_own_crashes() {
+    // A minimal client does not name the candidate that makes it crash.
+    if instance.report().is_minimal_client() || !moment.rules.excuses_own_crashes() {
         return false;
     }
 

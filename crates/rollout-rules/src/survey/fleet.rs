@@ -57,10 +57,9 @@ impl FleetSurvey {
             classified.push((environment, readers, jobs));
         }
         // If only jobs read the change, they must test it.
-        let omits_jobs = moment.rules.omits_jobs()
-            && classified.iter().any(|(_, readers, jobs)| {
-                readers.iter().any(|reader| !reader.is_gone && !jobs.contains(&reader.tag()))
-            });
+        let omits_jobs = classified.iter().any(|(_, readers, jobs)| {
+            readers.iter().any(|reader| !reader.is_gone && !jobs.contains(&reader.tag()))
+        });
 
         for (environment, mut readers, jobs) in classified {
             readers.retain(|reader| !(omits_jobs && jobs.contains(&reader.tag())));

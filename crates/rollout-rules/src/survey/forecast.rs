@@ -21,7 +21,7 @@ pub struct RolloutForecast {
 
 impl RolloutForecast {
     pub fn new(environments: &[EnvironmentReports<'_>], plan: Option<&RolloutPlan>) -> Self {
-        let rules = RuleSet::newest();
+        let rules = RuleSet::general();
         let changed = environments.iter().flat_map(|environment| environment.changed_keys).collect();
         let mut reader_count = 0;
         let mut cohort_sizes = vec![0; plan.map_or(0, |plan| plan.stages.len())];

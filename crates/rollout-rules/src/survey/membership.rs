@@ -34,7 +34,8 @@ pub(crate) struct FormerPlace {
 /// What the leader remembers about single instances, beyond the replicated cohort.
 #[derive(Debug, Default)]
 pub(crate) struct InstanceMemory {
-    unhealthy: BTreeMap<CohortTag, Sickness>,
+    /// Those that a stage has gone on without. See the rule `tolerated_instances`.
+    stuck: BTreeSet<CohortTag>,
     former: BTreeMap<CohortTag, FormerPlace>,
     /// Those whose service is known to be no job.
     pub(crate) long_lived: BTreeSet<CohortTag>,
@@ -59,7 +60,7 @@ impl CohortMembership {
             && instance.is_present()
             && instance.process().starting_since.is_none();
 
-        let remembered = memory.unhealthy.get(&instance.tag).copied();
+        let remembered = memory.stuck.contains(&instance.tag).then_some(Sickness::Stuck);
         let unhealthy = if let Some(admitted) = admitted {
             remembered
                 .or(moment.place_of(instance.tag).and_then(|place| place.sickness))
@@ -67,9 +68,7 @@ impl CohortMembership {
         } else {
             let is_stuck =
                 is_behind && !pace.is_returning && moment.now.since(moment.rollout_began()) >= catch_up_time;
-            // With rank thresholds, the memory follows the present health until the instance joins the cohort.
             remembered
-                .filter(|_| moment.cohort().is_some())
                 .or(symptom(instance, moment.now))
                 // Rule `victims`: an instance that an aborted change still harms would excuse the retry of that change.
                 .or(instance.is_victim.then_some(Sickness::Failing))
@@ -93,11 +92,8 @@ impl InstanceMemory {
         self.former.clear();
     }
 
-    pub(crate) fn set_unhealthy(&mut self, instance: CohortTag, cause: Option<Sickness>) {
-        match cause {
-            Some(cause) => self.unhealthy.insert(instance, cause),
-            None => self.unhealthy.remove(&instance),
-        };
+    pub(crate) fn mark_stuck(&mut self, instance: CohortTag) {
+        self.stuck.insert(instance);
     }
 
     /// Takes the instances that are removed from the cohort now, with the times of their admission.
@@ -124,14 +120,7 @@ pub(super) fn catch_up_time(instances: &[InstanceHistory], moment: &RolloutMomen
 }
 
 fn admission(instance: &InstanceHistory, moment: &RolloutMoment<'_>) -> Option<Timestamp> {
-    if let Some(cohort) = moment.cohort() {
-        return moment.place_of(instance.tag).map(|place| place.at).or(cohort.opened_at);
-    }
-
-    let identity = &instance.report().identity;
-    let stage =
-        moment.rollout.stage_of(moment.plan, &identity.name, &identity.labels, identity.is_enrolled)?;
-    Some(moment.rollout.stages[stage].at)
+    moment.place_of(instance.tag).map(|place| place.at).or(moment.cohort()?.opened_at)
 }
 
 /// A health check that fails from the start looks like a slow start, until the process is ready or fails anew.

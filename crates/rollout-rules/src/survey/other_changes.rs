@@ -30,7 +30,7 @@ impl OtherChanges {
         stopped: &[StoppedChange<'_>],
         moment: &RolloutMoment<'_>,
     ) -> Self {
-        let Some(applied) = moment.request.end.as_ref().filter(|_| moment.rules.separates_changes()) else {
+        let Some(applied) = moment.request.end.as_ref() else {
             return Self::default();
         };
 

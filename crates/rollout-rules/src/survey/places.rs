@@ -134,9 +134,9 @@ fn keeps_place(
         // A replacement would only take the failure further.
         true
     } else if instance.has_shut_down() {
-        // It may have returned to a node that is cut off now, and have the candidate there. An older client would stay at
+        // It may have returned to a node that is cut off now, and have the candidate there. A minimal client would stay at
         // that node. Any other moves on, and reports before it is overdue.
-        let unobserved = if instance.report().is_older_client() {
+        let unobserved = if instance.report().is_minimal_client() {
             moment.now.since(instance.history.known_until)
         } else if moment.rules.expects_unheard_restarts() {
             moment.now.since(instance.history.known_until).min(OVERDUE)

@@ -87,7 +87,7 @@ impl ServiceGroup {
         share_of(stage, certain.max(at_least), self.rules)
     }
 
-    /// Whether its cohort counts work, but has only older clients, which report no routes.
+    /// Whether its cohort counts work, but has only minimal clients, which report no routes.
     pub fn has_untested_routes(&self) -> bool {
         let mut vitals = self.in_cohort().map(|instance| &instance.report().vitals);
         let counts_work = vitals

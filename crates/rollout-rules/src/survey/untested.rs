@@ -59,7 +59,7 @@ pub(super) fn untested_keys(environments: &[KeyCoverage<'_>]) -> Vec<ConfigId> {
 }
 
 /// Rule `unused_keys`: a key is untested too if, in every service group that reads it, all instances with the candidate
-/// say that their application has never used it. Older clients do not say so.
+/// say that their application has never used it. Minimal clients do not say so.
 pub(super) fn unused_keys(
     groups: &[ServiceGroup],
     changed: &BTreeSet<&ConfigKey>,

@@ -4,8 +4,7 @@
 //! simulation checks. Figures of a *model* come from simplified versions of the rules, with which they were designed;
 //! `docs/testing.md` has those of the real controller.
 //!
-//! Bounds that only limit what is shown or kept stand with their code. The *rank threshold* of a cohort from before format
-//! version 4 is no constant, but a stored value: see `choosing/placement.rs`.
+//! Bounds that only limit what is shown or kept stand with their code.
 
 pub(crate) mod forecast;
 pub(crate) mod guards;

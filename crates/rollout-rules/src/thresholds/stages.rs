@@ -14,8 +14,6 @@ pub(crate) const UNHEALTHY_SWITCH_TIME: Duration = Duration::from_mins(1);
 /// For this long, the leader remembers that it has removed an instance from the cohort. Nodes forget a silent instance
 /// after the same time.
 pub(crate) const REMOVAL_MEMORY: Duration = Duration::from_hours(1);
-/// How often a stage raises its rank threshold because all its instances have left. The change may have ended them.
-pub(crate) const WIDENINGS_MAX: usize = 3;
 
 /// A small wave waits for this long after the previous one, because each wave is a command in the cluster's log.
 pub(crate) const SMALL_WAVE_PAUSE: Duration = Duration::from_secs(5);

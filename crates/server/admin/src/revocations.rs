@@ -112,7 +112,7 @@ impl RevocationFindings {
         }
         terminal::print(describe_end(changes));
         for warning in &changes.warnings {
-            terminal::print_error(format_args!("warning: {}", describe_warning(warning, state)));
+            terminal::print_error(format_args!("warning: {}", describe_warning(warning)));
         }
     }
 }
@@ -154,7 +154,7 @@ fn describe_key(key: &KeyRef, state: &State) -> String {
     }
 }
 
-fn describe_warning(warning: &LostChangeWarning, state: &State) -> String {
+fn describe_warning(warning: &LostChangeWarning) -> String {
     match warning {
         LostChangeWarning::RootKey { name } => format!(
             "the root key {name} was replaced, but this data still uses it. Give every member this key and the \
@@ -167,11 +167,6 @@ fn describe_warning(warning: &LostChangeWarning, state: &State) -> String {
             "webhook {} of project {} was changed or disabled, and gets its earlier settings back. It is disabled: \
              check its URL before you enable it",
             id.number, id.project
-        ),
-        LostChangeWarning::Unsupported(step) => format!(
-            "format version {} cannot store this step, so repeat it once the cluster runs: {}",
-            state.header().active_version,
-            describe_step(step, state)
         ),
         LostChangeWarning::Unreadable { action, resource } => {
             format!("the audit record {action:?} of {resource:?} cannot be read, and is not repeated")

@@ -53,6 +53,10 @@ fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> R
     };
     let unformed = if health.joining {
         "the node waits to be added to the cluster".to_owned()
+    } else if health.needs_upgrade {
+        format!(
+            "the data of an older release is not upgraded yet; start all members with this release{missing}"
+        )
     } else {
         format!("the cluster is not formed yet{missing}")
     };
@@ -61,7 +65,7 @@ fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> R
     let leaderless = format!("no leader is known{}", if health.bootstrapped { missing.as_str() } else { "" });
     let mut checks = vec![
         check("running", health.running, "the replicated state runs", "the replicated state has stopped"),
-        check("formed", health.bootstrapped, "the cluster is formed", &unformed),
+        check("formed", health.bootstrapped && !health.needs_upgrade, "the cluster is formed", &unformed),
         check(
             "member",
             !health.removed,
@@ -138,6 +142,7 @@ mod tests {
             disk_works: true,
             leader_known: true,
             bootstrapped: true,
+            needs_upgrade: false,
             joining: false,
             missing: Vec::new(),
             lag: READY_LAG_ENTRIES_MAX,

@@ -128,7 +128,7 @@ async fn list_activity(
     let options = query.options();
     let environments = query.environment.into_iter().collect();
     let part = ProjectPart { project: path.project, environments, prefix: query.prefix };
-    // Without a filter, page tokens stay valid on members of an earlier release.
+    // A page token is bound to the filter, if there is one.
     let filter = &options.filter;
     let rest = if *filter == ActivityFilter::default() { String::new() } else { format!("{filter:?}") };
     let list = listing(&uri, &part, &rest);

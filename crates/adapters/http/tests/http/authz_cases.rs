@@ -99,7 +99,6 @@ pub fn case(operation: &str) -> Option<Case> {
         | "list_group_members"
         | "add_group_member"
         | "remove_group_member" => PLAIN,
-        "list_group_people" | "add_group_person" | "remove_group_person" => PLAIN,
         "put_group" => body(r#"{"display_name":"G"}"#),
         "list_organisations" | "delete_organisation" | "list_organisation_projects" => PLAIN,
         "add_organisation_project" | "remove_organisation_project" => PLAIN,

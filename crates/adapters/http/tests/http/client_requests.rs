@@ -150,7 +150,7 @@ async fn the_refusal_of_a_time_names_its_own_cause() {
         ("2026-01-01T00:00:00+0100", "write a + as %2B"),
         ("2026-01-01T00:00:00.000000", "has no time zone"),
         ("2026-01-01T00:00:00%2B010", "must be an RFC 3339 time"),
-        ("2026-01-01T0000Z", "must be an RFC 3339 time"),
+        ("2026-01-01T000Z", "must be an RFC 3339 time"),
         ("%E2%82%AC", "must be an RFC 3339 time"),
     ] {
         let read = server.get(&format!("{CONFIGS}/web?at={time}")).await;

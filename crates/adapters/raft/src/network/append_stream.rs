@@ -14,8 +14,6 @@ pub(super) struct AppendStream {
     requests: mpsc::Sender<proto::AppendRequest>,
     replies: Streaming<proto::AppendReply>,
     pub(super) has_replied: bool,
-    /// Whether the member has said on this stream that it omits a reply on request.
-    can_omit_reply: bool,
 }
 
 impl AppendStream {
@@ -28,12 +26,12 @@ impl AppendStream {
         requests.try_send(first).map_err(|_| ended())?;
         let opened = connection.append(ReceiverStream::new(outgoing)).await;
         let replies = opened.map_err(|status| unreachable(&status))?.into_inner();
-        Ok(Self { requests, replies, has_replied: false, can_omit_reply: false })
+        Ok(Self { requests, replies, has_replied: false })
     }
 
     /// Whether a request with `omit_reply` may be sent now. No window counts such requests, so only one may be queued.
     pub(super) fn takes_unanswered(&self) -> bool {
-        self.can_omit_reply && self.requests.capacity() == self.requests.max_capacity()
+        self.has_replied && self.requests.capacity() == self.requests.max_capacity()
     }
 
     /// Does not wait, because the queue has room for a whole window and one request without a reply.
@@ -46,7 +44,6 @@ impl AppendStream {
         match self.replies.message().await {
             Ok(Some(reply)) => {
                 self.has_replied = true;
-                self.can_omit_reply = reply.can_omit_reply;
                 Ok(reply)
             }
             Ok(None) => Err(ended()),

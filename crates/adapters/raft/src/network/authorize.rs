@@ -8,7 +8,6 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::service::Interceptor;
 use tonic::{Request, Status};
 
-use super::first_release;
 use super::listener::PeerCertificate;
 use super::tls::{certificate_names, node_dns_name, node_label, server_name};
 use super::{ANY_NODE, PeerHandler, PeerTls, TlsError, WIRE_VERSION, peer_dns_name};
@@ -16,7 +15,7 @@ use crate::type_config::NodeId;
 
 const CLUSTER: &str = "guardian-cluster";
 const FROM: &str = "guardian-from";
-pub(super) const NAME: &str = "guardian-name";
+const NAME: &str = "guardian-name";
 const TO: &str = "guardian-to";
 const WIRE: &str = "guardian-wire";
 
@@ -113,11 +112,9 @@ impl Authorize {
             .get::<PeerCertificate>()
             .and_then(|peer| peer.0.as_ref())
             .ok_or_else(|| Status::permission_denied("the peer has no certificate"))?;
-        if !metadata.contains_key(NAME) {
-            return Err(Status::failed_precondition(first_release::refusal(from)));
-        }
+        let name = text(metadata, NAME)?;
         if !self.names_node(certificate, from)? {
-            self.check_name(certificate, from, text(metadata, NAME)?)?;
+            self.check_name(certificate, from, name)?;
         }
         Ok(Sender(from))
     }

@@ -15,7 +15,6 @@ use tonic::service::interceptor::InterceptedService;
 use tonic::transport::{Channel, Endpoint};
 
 use super::authorize::Stamp;
-use super::first_release::{self, ReleaseCheck};
 use super::tls::{node_dns_name, server_name};
 use super::{
     CONNECT_TIMEOUT, CONNECTION_WINDOW_BYTES, KEEP_ALIVE, MESSAGE_BYTES_MAX, PeerTls, STREAM_WINDOW_BYTES,
@@ -38,16 +37,11 @@ pub(super) struct Addresses {
     first: Arc<str>,
     /// The latest entry for the peer in the membership.
     last: Mutex<PeerInfo>,
-    pub(super) release: ReleaseCheck,
 }
 
 impl Addresses {
     pub(super) fn new(info: &PeerInfo) -> Self {
-        Self {
-            first: info.peer_addr.as_str().into(),
-            last: Mutex::new(info.clone()),
-            release: ReleaseCheck::default(),
-        }
+        Self { first: info.peer_addr.as_str().into(), last: Mutex::new(info.clone()) }
     }
 
     /// Sets the name and the address for new connections.
@@ -94,7 +88,7 @@ impl PeerChannels {
         node_id: NodeId,
         addresses: &Arc<Addresses>,
     ) -> Result<Self, TlsError> {
-        let client = || connect_lazily(sockets, tls, node_id, addresses, dial_checked);
+        let client = || connect_lazily(sockets, tls, node_id, addresses);
         Ok(Self {
             append: client()?,
             control: client()?,
@@ -107,12 +101,11 @@ impl PeerChannels {
 
 pub(super) type PeerStream = TlsStream<Box<dyn Socket>>;
 
-fn connect_lazily<F: Future<Output = io::Result<PeerStream>> + Send + 'static>(
+fn connect_lazily(
     sockets: &Arc<dyn Sockets>,
     tls: &PeerTls,
     node_id: NodeId,
     addresses: &Arc<Addresses>,
-    dial: fn(Arc<dyn Sockets>, PeerTls, NodeId, Arc<Addresses>) -> F,
 ) -> Result<PeerConnection, TlsError> {
     let dns_name = node_dns_name(tls.cluster_id(), node_id);
     let sockets = sockets.clone();
@@ -138,23 +131,6 @@ fn connect_lazily<F: Future<Output = io::Result<PeerStream>> + Send + 'static>(
     Ok(PeerClient::new(stamped)
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
         .max_encoding_message_size(MESSAGE_BYTES_MAX))
-}
-
-/// As [`dial`], but fails if the peer runs the first release. The check uses a second connection, after the first is
-/// open: if the peer restarts with another release in between, the first connection is broken.
-async fn dial_checked(
-    sockets: Arc<dyn Sockets>,
-    tls: PeerTls,
-    node_id: NodeId,
-    addresses: Arc<Addresses>,
-) -> io::Result<PeerStream> {
-    let stream = dial(sockets.clone(), tls.clone(), node_id, addresses.clone()).await?;
-    let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-    if certificate.is_some_and(|leaf| first_release::may_run(leaf, tls.cluster_id(), node_id)) {
-        let second = connect_lazily(&sockets, &tls, node_id, &addresses, dial).map_err(io::Error::other)?;
-        addresses.release.run(second, node_id).await?;
-    }
-    Ok(stream)
 }
 
 async fn dial(

@@ -25,8 +25,6 @@ use crate::testing::Counter;
 use crate::type_config::{LogId, NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
 
 pub(super) const CLUSTER: &str = "test-1";
-/// The node whose status is that of the first release.
-pub(super) const FIRST_RELEASE_NODE: NodeId = 27;
 /// The node that needs two heartbeat intervals for each append.
 pub(super) const DISTANT_NODE: NodeId = 28;
 
@@ -91,7 +89,7 @@ impl PeerHandler for Echo {
     }
 
     async fn status(&self, _: u64) -> NodeStatus {
-        let format_version_max = if self.0 == FIRST_RELEASE_NODE { 0 } else { domain::FORMAT_VERSION_MAX };
+        let format_version_max = domain::FORMAT_VERSION_MAX;
         NodeStatus { node_id: self.0, revision: 5, format_version_max, ..NodeStatus::default() }
     }
 

@@ -2,7 +2,6 @@
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use domain::FORMAT_VERSION_MIN;
 
 use super::{ChangeError, CompletedMembershipChange, FleetFailure, LostEntries};
 use crate::codec::proto;
@@ -53,9 +52,9 @@ pub struct NodeStatus {
     pub format_version_max: u32,
     /// The release that the node runs; empty if the node does not report it.
     pub release: String,
-    /// Its background jobs; `None` if its release does not report them.
+    /// Its background jobs; `None` if they cannot be decoded.
     pub jobs: Option<Vec<application::jobs::JobStatus>>,
-    /// Whether it is low on disk space; `None` if its release does not report that.
+    /// Whether it is low on disk space.
     pub disk_low: Option<bool>,
 }
 
@@ -158,7 +157,7 @@ impl From<proto::StatusReply> for NodeStatus {
             requester_is_member: reply.requester_is_member,
             requester_was_removed: reply.requester_was_removed,
             joining: reply.joining,
-            format_version_max: reply.format_version_max.max(FORMAT_VERSION_MIN),
+            format_version_max: reply.format_version_max,
             release: reply.release,
             disk_low: reply.disk_low,
             jobs: serde_json::from_slice(&reply.jobs).ok(),

@@ -11,7 +11,6 @@ mod barrier_serve;
 mod channel;
 mod client;
 mod error;
-mod first_release;
 #[cfg(test)]
 mod fixture;
 mod fleet_serve;

@@ -239,15 +239,6 @@ impl Peers {
         Ok(answer(node, deadline, client.fleet(proto::FleetRequest { pull })).await?.news)
     }
 
-    /// Fails if one of the known peers responds and runs the first release. The error names the step to take.
-    pub async fn refuse_first_release(&self, deadline: Instant) -> Result<(), String> {
-        let known = self.known().clone();
-        // A call makes a connection, and the connection checks the release.
-        futures::future::join_all(known.keys().map(|node| self.status(*node, deadline))).await;
-        let refused = known.iter().find(|(_, peer)| peer.addresses.release.is_refused());
-        refused.map_or(Ok(()), |(node, _)| Err(super::first_release::refusal(*node)))
-    }
-
     /// Requests the status of a node at an unconfirmed address, on a separate connection. [`super::ANY_NODE`] matches
     /// the member with this name, whatever its node id.
     pub async fn status_at(

@@ -25,8 +25,6 @@ use crate::delta_start::DeltaStart;
 use crate::disk;
 use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 
-/// The format version that introduced delta snapshots.
-const DELTAS_VERSION: u32 = 2;
 /// Chunks read in advance.
 const READ_AHEAD_CHUNKS: usize = 2;
 /// Pause after a snapshot did not fit on a disk. Without this pause, openraft would retry after 0.2 s.
@@ -108,11 +106,10 @@ pub(super) async fn send(
     Ok(Some(vote.into()))
 }
 
-/// The member's last change, after which a delta snapshot would start; `None` if the member cannot install a delta.
+/// The member's last change, after which a delta snapshot would start; `None` if the member names none.
 fn delta_start(status: &StatusReply) -> Option<DeltaStart> {
     let audit_head = Digest(status.audit_head[..].try_into().ok()?);
-    (status.format_version_max >= DELTAS_VERSION)
-        .then_some(DeltaStart { revision: Revision(status.revision), audit_head })
+    Some(DeltaStart { revision: Revision(status.revision), audit_head })
 }
 
 /// Prepares another attempt after a refusal by the receiver.

@@ -18,7 +18,7 @@ const PULL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause between two pulls, in which urgent changes collect.
 const COALESCING_PAUSE: Duration = Duration::from_millis(20);
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
-/// The pause after a refusal, such as that of a member with an older release.
+/// The pause after a refusal.
 const REFUSAL_PAUSE: Duration = Duration::from_secs(2);
 /// How often the membership is compared with the running pulls.
 const MEMBERSHIP_INTERVAL: Duration = Duration::from_millis(500);

@@ -35,7 +35,8 @@ impl BackupLog for RaftNode {
 
     fn contradicts(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         let published = self.shared.store.published();
-        if !(self.resumed_at()..=published.state.revision()).contains(&position.revision) {
+        let resumed_at = Revision(published.state.header().gaps.resumed_at());
+        if !(resumed_at..=published.state.revision()).contains(&position.revision) {
             return Ok(true);
         }
 
@@ -44,10 +45,6 @@ impl BackupLog for RaftNode {
         Ok(entries
             .iter()
             .any(|entry| entry.revision == position.revision && entry.head != position.audit_head))
-    }
-
-    fn resumed_at(&self) -> Revision {
-        Revision(self.shared.store.published().state.header().gaps.resumed_at())
     }
 
     async fn increment(&self, after: &LogPosition) -> Result<Option<Increment>, ArchiveError> {

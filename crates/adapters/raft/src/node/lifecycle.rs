@@ -9,16 +9,13 @@ use super::leadership::{successor, transfer_to};
 use super::lost_disk::LostDisk;
 use super::members::finish_interrupted_changes;
 use super::timing::HEARTBEAT_MS;
-use super::upgrade::common_version;
 use super::{NodeState, RaftNode};
-use crate::codec::command::encode_command;
 use crate::disk;
 use crate::log_store::OnFatal;
 use crate::network::NodeStatus;
 use crate::space::{IDLE_MEASURE_DELAY, MEASURE_INTERVAL};
 use crate::type_config::{NodeId, Payload};
-use bytes::Bytes;
-use domain::{Actor, ClusterBootstrap, Command, NewApiKey, Proposal};
+use domain::{ClusterBootstrap, Command, NewApiKey};
 use futures::TryFutureExt as _;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
@@ -213,36 +210,24 @@ async fn ask_members(shared: &NodeState, members: &[NodeMember]) -> Responses {
     responses
 }
 
-/// Proposes the bootstrap command while this node is the leader and the state has no cluster id. Then migrates the
-/// state if the first release wrote it.
+/// Proposes the bootstrap command while this node is the leader and the state has no cluster id. Then upgrades the
+/// state if an older release wrote it.
 async fn name_cluster(shared: &NodeState, admin_key: NewApiKey) -> io::Result<()> {
     while shared.store.published().state.header().cluster_id.is_none() {
         if shared.raft.is_leader() {
-            let payload = bootstrap(shared, admin_key.clone(), common_version(shared).await)?;
+            let bootstrap = ClusterBootstrap {
+                cluster_id: shared.cluster_id.clone(),
+                admin_key: admin_key.clone(),
+                active_version: shared.common_version().await,
+            };
+            let payload = Payload::from(shared.own_payload(Command::Bootstrap(bootstrap), "bootstrap")?);
             if let Err(error) = shared.raft.client_write(payload).await {
                 tracing::info!(%error, "bootstrap command not committed yet: retrying");
             }
         }
         tokio::time::sleep(FORMING_INTERVAL).await;
     }
-    shared.migrate().await
-}
-
-fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> io::Result<Payload> {
-    let command = Proposal {
-        command: Command::Bootstrap(ClusterBootstrap {
-            cluster_id: shared.cluster_id.clone(),
-            admin_key: admin_key.in_format(active_version),
-            active_version,
-        }),
-        actor: Actor::System,
-        request_id: crate::random_request_id("bootstrap")?,
-        at: shared.clock.now(),
-        idempotency: None,
-        user_rights: None,
-        provenance: domain::Provenance::default(),
-    };
-    Ok(Payload::from(Bytes::from(encode_command(&command)?)))
+    shared.upgrade().await
 }
 
 async fn checkpoints(shared: Arc<NodeState>, stop: CancellationToken, on_fatal: OnFatal) {

@@ -26,7 +26,6 @@ mod lost_changes;
 mod lost_disk;
 mod members;
 mod membership;
-mod migration;
 mod missing;
 mod peer;
 mod platform;

@@ -119,12 +119,10 @@ impl Consensus for RaftNode {
             return Err(ConsensusError::Failed(message.into()));
         }
 
+        shared.await_upgrade().await?;
         let began = Instant::now();
         let deadline = began + shared.election_timeout.propose_timeout();
         let elected_by = began + shared.election_timeout.leader_wait();
-        if !shared.is_migrated_by(elected_by).await {
-            return Err(ConsensusError::NoLeader);
-        }
 
         // The wait is long enough for an election. If no leader is known by then, assume that there is no majority.
         while let Some(leader) = shared.leader_by(elected_by).await {

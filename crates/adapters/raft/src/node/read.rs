@@ -37,7 +37,11 @@ impl StateReader for RaftNode {
 
         // The state must be taken after the waits. It may be newer than they demand, which is harmless: it contains
         // only committed entries.
-        let published = self.shared.store.published();
+        let mut published = self.shared.store.published();
+        if published.state.needs_upgrade() {
+            self.shared.await_upgrade().await?;
+            published = self.shared.store.published();
+        }
         let stale_for_ms = match freshness.consistency {
             _ if confirmed => None,
             Consistency::Stale => self.shared.age_of_state_ms(),

@@ -10,6 +10,8 @@ use tokio::time::{Instant, sleep};
 
 /// Returns the encoded outcome. Waits for a leader as long as a client's change does.
 pub(super) async fn to_leader(shared: &NodeState, payload: &Bytes) -> Result<Bytes, ProposeError> {
+    shared.await_upgrade().await.map_err(|error| ProposeError::NotProposed(error.to_string()))?;
+
     // The command may be of a newer release than the node, and an entry that a member cannot decode stops that member.
     let active = shared.store.published().state.header().active_version;
     if !decode_command(payload).is_ok_and(|proposal| proposal.command.properties().format_version <= active) {

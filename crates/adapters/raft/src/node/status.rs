@@ -39,6 +39,8 @@ pub struct NodeHealth {
     pub leader_known: bool,
     /// This node has applied the bootstrap of the cluster.
     pub bootstrapped: bool,
+    /// The data is of an older release, and the cluster has not upgraded it yet.
+    pub needs_upgrade: bool,
     /// This node is new and waits to be added to a cluster.
     pub joining: bool,
     /// The names of the members that do not respond. Only known while the cluster forms or has no leader.
@@ -147,6 +149,7 @@ impl RaftNode {
             disk_works: self.shared.disk_works(),
             leader_known: self.shared.knows_leader(),
             bootstrapped: self.shared.store.published().state.header().cluster_id.is_some(),
+            needs_upgrade: self.shared.needs_upgrade(),
             joining: self.shared.joining.load(Ordering::Acquire),
             missing: self.shared.missing.names(),
             lag: committed.saturating_sub(applied),

@@ -20,7 +20,7 @@ pub enum Table {
     Marker = 5,
     /// The config and version of each change, by revision and index.
     Changes = 6,
-    /// The bodies of change requests. Empty before format 3, so no older release meets its number.
+    /// The bodies of change requests.
     Requests = 7,
 }
 
@@ -81,9 +81,6 @@ pub trait Engine: Send + Sync + fmt::Debug {
         tables: &[Table],
         fill: &mut dyn FnMut() -> io::Result<Option<Batch>>,
     ) -> io::Result<()>;
-
-    /// Lets all later writes use the formats of this version. A newly opened engine uses the oldest version.
-    fn activate(&self, format_version: u32);
 
     /// Frees the disk space of some removed rows. Calls `has_room` with the size of each write before writing.
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()>;

@@ -295,7 +295,6 @@ impl Store {
         };
 
         // Entries go on being applied during the write. Readers find the sealed rows in memory until it has ended.
-        self.engine.activate(sealed.state.header().active_version);
         let written = tables::write(&sealed, dirty);
 
         let mut inner = self.inner();

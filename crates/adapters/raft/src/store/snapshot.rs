@@ -209,11 +209,9 @@ pub(super) fn load(
 
         let mut batch = Batch::default();
         for (table, key, value) in records {
-            // The header comes first in the file. It decides how the other rows are stored, and which old ones have
-            // expired.
+            // The header comes first in the file. It decides which old rows have expired.
             if table == Table::State && key == header_key {
                 let header = tables::decode_header(&value)?;
-                engine.activate(header.active_version);
                 expired = delta_to.map(|_| ExpiredRows::new(view.clone(), &header));
             }
             batch.changes.push((table, key, Some(value)));

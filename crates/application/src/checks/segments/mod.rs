@@ -15,7 +15,6 @@ use super::schema::DocumentChecks;
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext};
-use domain::limits::PREVIEW_FORMAT_VERSION;
 use domain::{
     Command, ConfigId, FLAG_SCHEMA, Operation, Permission, Resource, Revision, SEGMENT_SCHEMA, State,
 };
@@ -89,7 +88,6 @@ impl DocumentChecks {
 
         // A scheduled request is judged on a future state, and is checked again when it is applied.
         if ctx.route.schedule().is_none()
-            && view.state.header().active_version >= PREVIEW_FORMAT_VERSION
             && let Some(first) = command.layers().first()
             && let Command::Layered { segments: stamp, .. } = &mut checked.command
         {

@@ -11,10 +11,7 @@ use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMom
 pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
     match reason {
         AbortReason::FailedInstances(failed) => failed_instances(failed),
-        AbortReason::ErrorRate { group, signal }
-            if Measure::of_signal(&signal.name) == Measure::Duration
-                && moment.request.has_measure_rules() =>
-        {
+        AbortReason::ErrorRate { group, signal } if Measure::of_signal(&signal.name) == Measure::Duration => {
             format!("{}; if slower responses are intended, use --ignore duration", error_rates(group, signal))
         }
         AbortReason::ErrorRate { group, signal } => error_rates(group, signal),

@@ -49,7 +49,7 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
     }
 }
 
-/// Released command lines find the reason in this form, and leave it out where they have already printed it.
+/// The command line finds the reason in this form, and leaves it out where it has already printed it.
 fn in_brackets(reason: &Message) -> String {
     if reason.is_empty() { String::new() } else { format!(" ({})", reason.as_str()) }
 }

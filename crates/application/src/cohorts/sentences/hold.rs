@@ -7,6 +7,8 @@ use rollout_rules::{Blocker, HoldReason, RolloutMoment};
 pub(crate) const PASSED: &str = "The bake has ended well, and the next step follows.";
 pub(crate) const JUST_STEPPED: &str = "It has just taken a step, and waits for the reports of the instances.";
 pub(crate) const REJECTED: &str = "The cohort has reported a failure, and the leader judges it now.";
+pub(crate) const AWAITS_UPGRADE: &str =
+    "An older release began it, so nobody judges it now. It starts again after `guardian cluster activate`.";
 pub(crate) const NO_LEADER: &str = "It waits for a leader of the cluster; see `guardian cluster status`.";
 
 pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {

@@ -12,7 +12,7 @@ mod words;
 
 pub(crate) use abort::abort_reason;
 pub(super) use ending::ending;
-pub(crate) use hold::{JUST_STEPPED, NO_LEADER, PASSED, REJECTED, hold};
+pub(crate) use hold::{AWAITS_UPGRADE, JUST_STEPPED, NO_LEADER, PASSED, REJECTED, hold};
 pub(crate) use route::{names_route, without_route};
 pub(super) use words::status_cause;
 pub(crate) use words::{as_message, cut};

@@ -5,12 +5,12 @@ use super::changes::{changed_layers, note_ignored};
 use super::group::{HarmRound, RoundInterval, WatchedGroup};
 use super::recovery::GroupCondition;
 use super::requests::EnvironmentRequests;
-use super::suspects::{names_requests, suspects};
+use super::suspects::suspects;
 use super::timeline::{SPANS, WATCHED_FOR};
 use super::waves::RolloutWaves;
 use crate::error::Error;
 use crate::ports::View;
-use domain::limits::{CHANGES_PER_ALERT_MAX, ROUTE_FORMAT_VERSION};
+use domain::limits::CHANGES_PER_ALERT_MAX;
 use domain::{
     Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, ConfigKey, EnvironmentId, KeyFilter, State,
     Timestamp,
@@ -63,8 +63,7 @@ impl WatchedEnvironment {
         let mut changed = changed_layers(&view.state, &self.id, last.revision);
         changed.retain(|layer| self.groups.values().any(|group| group.reads.covers(&layer.id.key)));
         note_ignored(view, requests, &mut changed).await;
-        let mut waves = self.waves.follow(&instances, requests);
-        waves.retain(|_| names_requests(&view.state));
+        let waves = self.waves.follow(&instances, requests);
         for group in self.groups.values_mut() {
             group.note_ended_rollouts(requests);
             group.watch_layers(last, &changed);
@@ -102,8 +101,7 @@ impl WatchedEnvironment {
     ) -> Result<Option<AlertCause>, Error> {
         let requests = EnvironmentRequests { state: &view.state, environment: &self.id };
         let readers: Vec<_> = self.groups.values().map(|group| group.reads.clone()).collect();
-        let stores_routes = view.state.header().active_version >= ROUTE_FORMAT_VERSION;
-        let ignored_routes = stores_routes.then(|| IgnoredRoutes::of(&view.state, &self.id, now));
+        let ignored_routes = IgnoredRoutes::of(&view.state, &self.id, now);
 
         let mut text = None;
         for (tag, group) in self.groups.iter_mut().filter(|(_, group)| !group.changes.is_empty()) {
@@ -111,7 +109,7 @@ impl WatchedEnvironment {
                 continue;
             }
             let reported = requests.reported_until(&group.reads);
-            let Some(finding) = group.finding(self.round, reported, ignored_routes.as_deref()) else {
+            let Some(finding) = group.finding(self.round, reported, &ignored_routes) else {
                 continue;
             };
 

@@ -41,12 +41,11 @@ pub(super) struct SuspectSpan {
 
 impl WatchedGroup {
     /// The harm since the oldest changes before which the group was better. Only changes after `reported` count.
-    /// `ignored_routes` is `None` while the cluster cannot store an alert about a route.
     pub(super) fn finding(
         &self,
         round: HarmRound,
         reported: Revision,
-        ignored_routes: Option<&[IgnoredRoutes]>,
+        ignored_routes: &[IgnoredRoutes],
     ) -> Option<HarmFinding> {
         let oldest = self.changes.first()?.before.at;
         let spans = SPANS.into_iter().filter(|span| round.at - *span >= oldest);
@@ -60,7 +59,7 @@ impl WatchedGroup {
 
         let mut finding = None;
         for change in self.changes.iter().filter(|change| change.newest > reported) {
-            let harm = harm_to_service(change).or_else(|| self.harm_to_route(change, ignored_routes?));
+            let harm = harm_to_service(change).or_else(|| self.harm_to_route(change, ignored_routes));
             let Some((symptom, began)) = harm else { continue };
 
             let after = change.before.revision;
@@ -68,7 +67,7 @@ impl WatchedGroup {
             let unproven = rounds.find(|before| before.at > began - PROVEN_AFTER);
             let span = SuspectSpan { after, proven: unproven.unwrap_or(round).revision.max(after) };
 
-            let route = ignored_routes.and_then(|ignored| self.route_behind(&symptom, change, ignored));
+            let route = self.route_behind(&symptom, change, ignored_routes);
             let first = HarmFinding { symptom, route, read: None, nearby: None, rollouts: BTreeSet::new() };
             let found = finding.get_or_insert(first);
             match change.contact {

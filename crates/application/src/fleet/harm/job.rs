@@ -8,7 +8,6 @@ use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use crate::request::yield_now;
 use async_trait::async_trait;
-use domain::limits::MEASURE_FORMAT_VERSION;
 use domain::{Alert, AlertCause, AlertCommand, AlertKind, AlertState, Command, EnvironmentId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -73,7 +72,7 @@ impl Job for HarmJob {
         Box::pin(async move {
             let view = self.fleet.replica.view(Freshness::STALE).await?;
             let state = &view.state;
-            if view.is_cut_off() || state.header().active_version < MEASURE_FORMAT_VERSION {
+            if view.is_cut_off() {
                 self.watched.clear();
                 return Ok(None);
             }

@@ -5,15 +5,8 @@ use super::finding::SuspectSpan;
 use crate::documents::history::{Instant, as_of, layer_at};
 use crate::error::Error;
 use crate::ports::View;
-use domain::limits::{AUTOMATIC_FORMAT_VERSION, CHANGES_PER_ALERT_MAX};
-use domain::{
-    ConfigId, ConfigKey, EarlierLayer, EnvironmentId, LayerContent, Revision, State, SuspectChange,
-};
-
-/// Whether all members can store an alert that names change requests.
-pub(super) fn names_requests(state: &State) -> bool {
-    state.header().active_version >= AUTOMATIC_FORMAT_VERSION
-}
+use domain::limits::CHANGES_PER_ALERT_MAX;
+use domain::{ConfigId, ConfigKey, EarlierLayer, EnvironmentId, LayerContent, Revision, SuspectChange};
 
 /// The changes to the selected keys that came after `reported`: the newest first, and at most one more than an alert
 /// lists.
@@ -56,6 +49,6 @@ async fn suspect(view: &View, id: ConfigId, span: SuspectSpan) -> Result<Option<
         earlier = layer.map_or(EarlierLayer::Absent, |layer| EarlierLayer::Version(layer.version));
     }
 
-    let request = request_of(&last).filter(|_| names_requests(&view.state));
+    let request = request_of(&last);
     Ok(Some(SuspectChange { id, revision: last.revision, version: last.version, written, earlier, request }))
 }

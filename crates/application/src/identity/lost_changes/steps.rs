@@ -45,8 +45,6 @@ pub enum LostChangeWarning {
     NarrowedKey(KeyRef),
     /// A webhook was changed or disabled, perhaps to cut off its receiver.
     Webhook(WebhookId),
-    /// The format version of the state cannot store the step.
-    Unsupported(RevocationStep),
     /// A record has an unknown form.
     Unreadable { action: String, resource: String },
     /// Records of lost changes may be pruned. `until` is the time of the oldest remaining record.
@@ -124,18 +122,16 @@ impl<'a> StepFinder<'a> {
         let Self { state, steps, root_keys, mut narrowed_keys, mut changed_webhooks, mut warnings } = self;
         let mut needed = Vec::new();
         for step in steps.into_values() {
-            let Some(command) = step.revocation.command(state) else { continue };
+            if step.revocation.command(state).is_none() {
+                continue;
+            }
             if let Revocation::ApiKey(key) = &step.revocation {
                 narrowed_keys.remove(key);
             }
             if let Revocation::Webhook(id) = &step.revocation {
                 changed_webhooks.remove(id);
             }
-            if command.properties().format_version > state.header().active_version {
-                warnings.push(LostChangeWarning::Unsupported(step));
-            } else {
-                needed.push(step);
-            }
+            needed.push(step);
         }
 
         narrowed_keys.retain(|key| state.api_key(key).is_some());

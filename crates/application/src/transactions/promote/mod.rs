@@ -20,6 +20,7 @@ use crate::replica::require_environment;
 use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome};
 use conflicts::ConflictList;
+use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     ConfigKey, EnvironmentId, KeyFilter, Message, Permission, Precondition, Rejection, Revision, Version,
 };
@@ -145,7 +146,7 @@ async fn promoted_steps(
 
     let mut steps = Vec::new();
     let mut conflicts = ConflictList::default();
-    let max = view.state.header().transaction_operations_max();
+    let max = TRANSACTION_OPERATIONS_MAX;
     let mut capacity = Capacity::new("promotion", &request.portion, max);
     for key in changed_keys(view, request)?.into_iter().filter(|key| request.portion.covers(key)) {
         yield_now().await;

@@ -48,7 +48,7 @@ async fn members_with_instance() -> (FleetMembers, InstanceReport) {
 }
 
 #[tokio::test]
-async fn progress_travels_as_a_difference_only_to_a_member_that_asks() {
+async fn progress_travels_as_a_difference_only_to_a_member_that_has_the_record() {
     let (mut members, mut web) = members_with_instance().await;
     work(&mut web);
     web.applied = Revision(3);
@@ -101,22 +101,6 @@ async fn the_last_news_of_a_lost_member_come_through_another() {
     assert_eq!((members.readiness(C, B), offered(&members, C, B)), (PullReadiness::Now, [1, 0]));
     members.pull(C, B);
     assert_eq!((&*members.instances(C)[1].report, members.readiness(C, B)), (&web, PullReadiness::Idle));
-}
-
-#[tokio::test]
-async fn the_copy_of_an_older_member_gives_way_to_the_original() {
-    let (members, mut web) = members_with_instance().await;
-    web.vitals.health = Some(InstanceHealth::Failing(String::new()));
-    web.vitals.crash = Some("panic".to_owned());
-    members.report(A, web.clone()).await;
-    members.pull(B, A);
-
-    let copy = String::from_utf8(members.response(C, B)).expect("text");
-    let copy = copy.replace("\"base\"", "\"unknown\"").replace("\"crash\"", "\"unknown\"");
-    members.app(C).exchange.receive(B as u64, copy.as_bytes()).expect("decoded");
-    assert!(members.instance(C).report.is_failing() && members.instance(C).report.vitals.crash.is_none());
-    members.pull(C, A);
-    assert_eq!(*members.instance(C).report, web);
 }
 
 #[tokio::test]

@@ -24,7 +24,7 @@ pub const C: usize = 2;
 pub struct FleetMembers {
     pub test: TestApplication,
     nodes: Vec<(Application, Arc<FixedClock>)>,
-    /// Whether the members pull as those of release 0.3 do.
+    /// Whether the members pull from the beginning each time, and so never get a difference.
     pub wants_whole_records: bool,
     starts: u64,
 }
@@ -111,7 +111,7 @@ impl FleetMembers {
         if self.wants_whole_records {
             let mut fields: BTreeMap<String, serde_json::Value> =
                 serde_json::from_slice(&pull).expect("an object");
-            for name in ["differences", "lost"] {
+            for name in ["cursor", "lost"] {
                 fields.remove(name).expect("a field");
             }
             pull = serde_json::to_vec(&fields).expect("encoded");

@@ -178,15 +178,3 @@ async fn keys_are_shown_only_to_their_readers() {
     assert!(harm.changes.is_empty());
     assert_eq!(harm.revisions.len(), 1);
 }
-
-#[tokio::test]
-async fn format_4_opens_no_alert() {
-    let mut shop = Shop::new().await;
-    let test = &shop.world.test;
-    test.node.lower_version();
-    test.node.apply(&test.ports.env.proposal(&test.admin, domain::Command::ActivateVersion { version: 4 }));
-
-    shop.world.put("k", "2").await;
-    shop.pass(60, Conduct::FailsAFifth).await;
-    assert_eq!(shop.states().await, []);
-}

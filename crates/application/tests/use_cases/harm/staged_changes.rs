@@ -4,7 +4,7 @@ use super::shop::{Conduct, Shop, is_billing};
 use crate::world::{at, follow};
 use domain::AlertKind::{ChangeUndone, HarmAfterChange, RolloutAborted, SharedFailure};
 use domain::AlertState::{Open, Resolved};
-use domain::{Command, Ending, GuardState, Measure, Permission, PlanStage, Precondition, RolloutPlan};
+use domain::{Ending, GuardState, Measure, Permission, PlanStage, Precondition, RolloutPlan};
 
 /// One of the four instances, then all.
 fn stages(bake_seconds: u32) -> RolloutPlan {
@@ -293,20 +293,4 @@ async fn the_undo_of_a_request_is_not_offered_if_an_earlier_change_began_the_har
     assert_eq!(shop.harm().await.only_request, Some(1));
     assert!(shop.request_commands().await.is_empty());
     assert_eq!(shop.commands().await, ["guardian rollback k 1 --if-version 3 --project p --env default"]);
-}
-
-#[tokio::test]
-async fn format_5_names_the_revision_of_a_request() {
-    let mut shop = Shop::new().await;
-    let test = &shop.world.test;
-    test.node.lower_version();
-    test.node.apply(&test.ports.env.proposal(&test.admin, Command::ActivateVersion { version: 5 }));
-
-    shop.roll_out(&[("k", "2")], stages(60)).await;
-    shop.pass_in_billing(50, Conduct::FailsAFifth).await;
-    shop.finish(1, Conduct::Works).await;
-    assert_eq!(shop.states().await, []);
-
-    shop.pass(40, Conduct::FailsAFifth).await;
-    assert!(shop.message().await.contains(" after the change at revision "));
 }

@@ -27,7 +27,6 @@ const SECTIONS: &[(&str, &str)] = &[
     ("Project alerts and webhooks", "ALERTS WEBHOOKS"),
     ("Users and API keys", "API_KEY ASSISTANT KEY_LABEL EMAIL GRANTS EPOCHS"),
     ("The cluster", "MEMBER RESTORED"),
-    ("Format versions", "FORMAT_VERSION"),
 ];
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 

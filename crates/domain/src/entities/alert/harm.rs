@@ -1,7 +1,6 @@
 //! What the alert about harm after a change records: enough to take the change back, and for any leader to see the
 //! recovery. The audit and webhooks get only the alert's message, which names no key.
 
-use crate::limits::{AUTOMATIC_FORMAT_VERSION, MEASURE_FORMAT_VERSION, ROUTE_FORMAT_VERSION};
 use crate::{
     CohortTag, ConfigId, Digest, EventCounts, FailedRoute, LabelName, LayerMode, Revision, State, StopCode,
     Version,
@@ -104,16 +103,6 @@ impl ChangeHarm {
 
     pub fn has_failed_route(&self) -> bool {
         self.symptoms.values().any(|symptom| matches!(symptom, HarmSymptom::FailedRoute(_)))
-    }
-
-    pub(super) fn format_version(&self) -> u32 {
-        if self.has_failed_route() {
-            ROUTE_FORMAT_VERSION
-        } else if self.requests().is_empty() {
-            MEASURE_FORMAT_VERSION
-        } else {
-            AUTOMATIC_FORMAT_VERSION
-        }
     }
 }
 

@@ -95,9 +95,6 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    /// The format version that introduced [`Self::AuditStopped`].
-    pub const AUDIT_FORMAT_VERSION: u32 = 6;
-
     pub const ALL: [Self; 20] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,

@@ -3,9 +3,7 @@
 use super::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::{
-    ALERTS_PER_PROJECT_MAX, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, WARNING_FORMAT_VERSION,
-};
+use crate::limits::ALERTS_PER_PROJECT_MAX;
 use crate::{
     Actor, AlertId, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
     Event, EventEffect, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, ReviewRefusal,
@@ -14,33 +12,14 @@ use crate::{
 
 impl<'a> EntityCommand<'a> for &'a AlertCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        let upkeep = |project, version| CommandProperties::new(Some(project), CommandWeight::Upkeep, version);
-        match *self {
-            AlertCommand::Acknowledge { id } => upkeep(&id.project, REVIEW_FORMAT_VERSION),
-            AlertCommand::Observe { environment, kind: AlertKind::InstancesRestarting, .. } => {
-                upkeep(&environment.project, WARNING_FORMAT_VERSION)
-            }
-            AlertCommand::Observe { environment, .. } => upkeep(&environment.project, REVIEW_FORMAT_VERSION),
-            AlertCommand::Warn { project, cause, .. }
-                if matches!(cause.kind, AlertKind::HarmAfterChange | AlertKind::SharedFailure) =>
-            {
-                upkeep(
-                    project,
-                    cause.harm.as_ref().map_or(MEASURE_FORMAT_VERSION, |harm| harm.format_version()),
-                )
-            }
-            AlertCommand::Warn { project, cause, .. } if cause.kind == AlertKind::AuditStopped => {
-                upkeep(project, AlertKind::AUDIT_FORMAT_VERSION)
-            }
-            AlertCommand::Warn { project, cause, .. } if cause.kind == AlertKind::UntestedGuard => {
-                upkeep(project, crate::limits::AUTOMATIC_FORMAT_VERSION)
-            }
-            AlertCommand::Warn { project, .. } => upkeep(project, WARNING_FORMAT_VERSION),
-            AlertCommand::DateSecrets { id, .. } => upkeep(&id.project, WARNING_FORMAT_VERSION),
-            AlertCommand::SetSecretPolicy { project, .. } => {
-                CommandProperties::new(Some(project), CommandWeight::Steady, WARNING_FORMAT_VERSION)
-            }
-        }
+        let (project, weight) = match *self {
+            AlertCommand::Acknowledge { id } => (&id.project, CommandWeight::Upkeep),
+            AlertCommand::Observe { environment, .. } => (&environment.project, CommandWeight::Upkeep),
+            AlertCommand::Warn { project, .. } => (project, CommandWeight::Upkeep),
+            AlertCommand::DateSecrets { id, .. } => (&id.project, CommandWeight::Upkeep),
+            AlertCommand::SetSecretPolicy { project, .. } => (project, CommandWeight::Steady),
+        };
+        CommandProperties::new(Some(project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

@@ -1,7 +1,6 @@
 //! Administrator keys: the platform keys that have every permission and no limit. The last one cannot be revoked, and
 //! the state remembers their replaced secrets, so that a restore cannot take one from the settings again.
 
-use crate::limits::CREDENTIAL_FORMAT_VERSION;
 use crate::{ApiKey, BuiltInRole, Digest, KeyRef, Revision, State};
 
 impl State {
@@ -21,18 +20,11 @@ impl State {
             && key.key_prefixes.is_none()
             && key.expires_at.is_none()
             && key.networks.is_none()
-            && BuiltInRole::PlatformAdmin
-                .permissions_in(self.header.active_version)
-                .is_subset(&key.permissions)
-    }
-
-    /// Whether the rules of format version 5 for administrator keys and recovery keys apply.
-    pub(super) fn has_replaceable_keys(&self) -> bool {
-        self.header.active_version >= CREDENTIAL_FORMAT_VERSION
+            && BuiltInRole::PlatformAdmin.permissions_in(self.era()).is_subset(&key.permissions)
     }
 
     pub(super) fn is_last_administrator_key(&self, key: &ApiKey) -> bool {
-        self.has_replaceable_keys()
+        self.era().has_replaceable_keys()
             && self.is_administrator_key(key)
             && self.administrator_keys().all(|other| other.key == key.key)
     }
@@ -40,7 +32,7 @@ impl State {
     /// Whether the key gains the permissions of a new format version. Otherwise an activation could leave the cluster
     /// without an administrator key.
     pub(crate) fn gains_new_permissions(&self, key: &ApiKey) -> bool {
-        if self.has_replaceable_keys() {
+        if self.era().has_replaceable_keys() {
             self.is_administrator_key(key)
         } else {
             key.is_first_administrator()
@@ -49,7 +41,7 @@ impl State {
 
     /// Remembers the current secret of a key that is about to be rotated or revoked, if it is an administrator key.
     pub(super) fn retire_admin_secret(&mut self, key: &KeyRef, revision: Revision) {
-        let Some(key) = self.api_key(key).filter(|_| self.has_replaceable_keys()) else { return };
+        let Some(key) = self.api_key(key).filter(|_| self.era().has_replaceable_keys()) else { return };
         if key.is_first_administrator() || self.is_administrator_key(key) {
             let hash = key.hash;
             self.replaced_admin_keys.insert(hash, revision);

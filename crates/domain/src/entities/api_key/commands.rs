@@ -3,9 +3,7 @@
 use crate::access::{Denial, holds, identify, may_grant};
 use crate::entities::ApiKeyCommands;
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::limits::{
-    API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT, ASSISTANT_FORMAT_VERSION, COHORT_FORMAT_VERSION,
-};
+use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
 use crate::{
     Actor, ApiKey, BuiltInRole, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyExtension,
     KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, State,
@@ -18,23 +16,16 @@ const CHAIN_KEYS_MAX: usize = 100;
 
 impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let (project, weight, version) = match *self {
-            Self::CreateApiKey { project, key } => {
-                (project, CommandWeight::Grows { content_bytes: 0 }, key.format_version())
+        let grows = CommandWeight::Grows { content_bytes: 0 };
+        let (project, weight) = match *self {
+            Self::CreateApiKey { project, .. } => (project.as_ref(), grows),
+            Self::CreateAssistantKey { project, .. } => (Some(project), grows),
+            Self::RevokeApiKey { key } => (key.project.as_ref(), CommandWeight::Upkeep),
+            Self::RotateApiKey(KeyRotation { key, .. }) | Self::ExtendApiKey(KeyExtension { key, .. }) => {
+                (key.project.as_ref(), CommandWeight::Steady)
             }
-            Self::CreateAssistantKey { project, .. } => {
-                let weight = CommandWeight::Grows { content_bytes: 0 };
-                return CommandProperties::new(Some(project), weight, ASSISTANT_FORMAT_VERSION);
-            }
-            Self::RevokeApiKey { key } => (&key.project, CommandWeight::Upkeep, 1),
-            Self::RotateApiKey(rotation) => (&rotation.key.project, CommandWeight::Steady, 1),
-            Self::ExtendApiKey(KeyExtension { key, permissions }) => (
-                &key.project,
-                CommandWeight::Steady,
-                Permission::format_version_of(permissions).max(COHORT_FORMAT_VERSION),
-            ),
         };
-        CommandProperties::new(project.as_ref(), weight, version)
+        CommandProperties::new(project, weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -96,7 +87,7 @@ impl Decision<'_> {
         }
 
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
-        if !self.state.needs_migration() {
+        if self.state.era().protects_stronger_keys() {
             self.within_own_rights(present)?;
         }
         // A restore or a recovery must be able to revoke every leaked key.
@@ -157,7 +148,7 @@ impl Decision<'_> {
         let state = self.state;
         let who = self.proposal.principal();
         let at = self.proposal.at;
-        let may = if !state.has_replaceable_keys() {
+        let may = if !state.era().has_replaceable_keys() {
             // Older members let the first administrator key grow like a built-in role.
             if key.is_first_administrator() && key.expires_at.is_none() {
                 holds(state, who, &key.permissions, key.scope(), at)
@@ -168,7 +159,7 @@ impl Decision<'_> {
             identify(state, who, at).map(|()| true)
         } else if key.is_for_recovery() {
             // Its secret leads to an administrator key, so it counts as one.
-            let permissions = BuiltInRole::PlatformAdmin.permissions_in(state.header().active_version);
+            let permissions = BuiltInRole::PlatformAdmin.permissions_in(state.era());
             may_grant(state, who, &ApiKey { permissions, expires_at: None, ..key.clone() }, at)
         } else {
             may_grant(state, who, key, at)
@@ -215,8 +206,7 @@ impl Decision<'_> {
 
     /// See [`ApiKey::origin`].
     pub(crate) fn origin(&self) -> Option<UserId> {
-        // A member with the previous release would not store the field, so the states would differ.
-        if self.state.header().active_version < 2 {
+        if !self.state.era().records_key_origins() {
             return None;
         }
         let key_of = |actor: &Actor| match actor {

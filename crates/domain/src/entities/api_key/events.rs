@@ -3,7 +3,6 @@
 use crate::audit::change::{AuditChange, GrantContent};
 use crate::entities::ApiKeyEvents;
 use crate::entities::rules::EntityEvent;
-use crate::limits::REVIEW_FORMAT_VERSION;
 use crate::{
     Actor, ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef, NewKeySecret,
     Permission, PreviousSecret, Receipt, Resource, ResourceKind, State, UserId,
@@ -82,14 +81,9 @@ fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) 
 }
 
 impl State {
-    /// The users who learn a secret that this actor gets. None before format version 3: older members would not store
-    /// them.
+    /// The users who learn a secret that this actor gets.
     pub(super) fn new_holders(&self, actor: &Actor) -> BTreeSet<UserId> {
-        if self.header.active_version < REVIEW_FORMAT_VERSION {
-            BTreeSet::new()
-        } else {
-            self.users_behind(actor)
-        }
+        if self.era().records_key_holders() { self.users_behind(actor) } else { BTreeSet::new() }
     }
 
     /// Removes an environment from the scope of an API key.

@@ -139,22 +139,6 @@ pub struct NewApiKey {
     pub networks: Option<Networks>,
 }
 
-impl NewApiKey {
-    /// The oldest format version that can store the key.
-    pub(crate) fn format_version(&self) -> u32 {
-        let version = Permission::format_version_of(&self.permissions);
-        if self.networks.is_some() { version.max(Networks::FORMAT_VERSION) } else { version }
-    }
-
-    /// The key without the permissions that are newer than the format version. Only for a first administrator key,
-    /// which gains them when their version is activated.
-    #[must_use]
-    pub fn in_format(mut self, version: u32) -> Self {
-        self.permissions.retain(|permission| permission.format_version() <= version);
-        self
-    }
-}
-
 /// The new secret of an API key.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct KeyRotation {

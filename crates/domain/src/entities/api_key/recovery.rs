@@ -1,7 +1,6 @@
 //! Recovery keys, the way back after all credentials are lost. Only the system actor creates one, so no client can.
 //!
-//! The command is an ordinary creation of a key with permissions of format version 1. Members of every release apply
-//! it, so the key can finish an upgrade. From format version 5, the key may manage keys that have more rights than it.
+//! The command is an ordinary creation of a key. The key may manage keys that have more rights than it.
 
 use crate::limits::RECOVERY_API_KEY_LIFETIME_MS;
 use crate::{
@@ -52,7 +51,7 @@ impl State {
     /// because lifting either needs a credential.
     pub(crate) fn recovers_access(&self, proposal: &Proposal<Command>) -> bool {
         let Command::CreateApiKey { project: None, key } = &proposal.command else { return false };
-        self.has_replaceable_keys()
+        self.era().has_replaceable_keys()
             && proposal.actor == Actor::System
             && key.id.as_str().starts_with(ID_PREFIX)
     }

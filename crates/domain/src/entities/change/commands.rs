@@ -1,12 +1,12 @@
 //! The commands of change requests, and how a request is applied or ended.
 
-use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, ReviewOutcome, intent};
-use crate::entities::rules::{Decision, EntityCommand};
-use crate::limits::{
-    AUTOMATIC_FORMAT_VERSION, CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION,
-    REVIEW_FORMAT_VERSION,
+use super::{
+    ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, RequestTerms, ReviewOutcome, intent,
 };
+use crate::entities::rules::{Decision, EntityCommand};
+use crate::limits::CHANGE_RETENTION_MS;
 use crate::planted::planted;
+use crate::upgrade::era::RequestEra;
 use crate::{
     Actor, Alert, AlertCause, AlertKind, AlertState, Authority, ChangeRequestId, ChangeSubject, Command,
     CommandProperties, CommandWeight, CommentText, Digest, EnvironmentId, EnvironmentName, Event, Message,
@@ -98,22 +98,46 @@ pub struct Submission {
     pub plan: Option<Box<crate::RolloutPlan>>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub waive: BTreeSet<crate::ConsumerName>,
-    /// Whether the rules of format version 4 judge the request: for its plan, exceptions, locks, staleness and steering.
-    /// The proposer sets it once that version is active, so that earlier entries of the log keep their results.
+    /// With `direction` and `rules_version`, it says which rules judge the request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_cohort_rules: bool,
     /// The ended request whose content it repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retries: Option<u64>,
-    /// The proposer sets it once format version 5 is active. Only a request that has it gets the rules of that version.
+    /// `None` in a request of an older release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direction: Option<crate::ChangeDirection>,
     /// For a kill or a rollback that gets no plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exemption: Option<crate::StageExemption>,
-    /// The format version whose rules judge the request. The proposer sets it from version 6 on; earlier it is 0.
+    /// The format version whose rules judge the request; 0 in a request of an older release.
     #[serde(default, skip_serializing_if = "super::is_zero")]
     pub rules_version: u32,
+}
+
+impl Submission {
+    /// A request under the rules of this release.
+    pub fn new(
+        command: Command,
+        message: Message,
+        terms: RequestTerms,
+        exemption: Option<crate::StageExemption>,
+    ) -> Self {
+        let RequestTerms { window, replaces, plan, waive, retries, direction, schedule_revision: _ } = terms;
+        Self {
+            command: Box::new(command),
+            message,
+            window,
+            replaces,
+            plan: plan.map(Box::new),
+            waive,
+            has_cohort_rules: true,
+            retries,
+            direction: Some(direction),
+            exemption,
+            rules_version: RequestEra::CURRENT.version(),
+        }
+    }
 }
 
 /// How the leader ends a rollout.
@@ -127,68 +151,29 @@ struct RolloutFinish {
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
     fn properties(&self) -> CommandProperties<'a> {
         // A wrapper has the properties of its command, so the limits on size and disk space still apply to it.
-        let wrapped = |command: &'a Command| {
-            let inner = command.properties();
-            CommandProperties { format_version: inner.format_version.max(REVIEW_FORMAT_VERSION), ..inner }
-        };
-
         let (project, weight) = match *self {
             ChangeCommand::Submit(submission) => {
-                let inner = wrapped(&submission.command);
+                let inner = submission.command.properties();
                 // The command is stored in the archive, so even a request to delete something needs space.
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
-                let own = if submission.direction.is_some() {
-                    MEASURE_FORMAT_VERSION
-                } else if submission.has_cohort_rules || submission.retries.is_some() {
-                    COHORT_FORMAT_VERSION
-                } else {
-                    REVIEW_FORMAT_VERSION
-                };
-                let own = own.max(submission.rules_version);
-                let own = submission.exemption.map_or(own, |_| own.max(AUTOMATIC_FORMAT_VERSION));
-                let own = submission.plan.as_ref().map_or(own, |plan| plan.format_version().max(own));
-                return CommandProperties { weight, format_version: inner.format_version.max(own), ..inner };
-            }
-            ChangeCommand::Finish { command, findings: Some(findings), .. } => {
-                let inner = wrapped(command);
-                let own = findings.format_version().max(MEASURE_FORMAT_VERSION);
-                return CommandProperties { format_version: inner.format_version.max(own), ..inner };
+                let format_version = inner.format_version.max(submission.era().version());
+                return CommandProperties { weight, format_version, ..inner };
             }
             ChangeCommand::Apply { command, .. }
             | ChangeCommand::Finish { command, .. }
-            | ChangeCommand::Emergency { command, .. } => {
-                return wrapped(command);
-            }
-            ChangeCommand::Undo { undo, command } => {
-                let inner = command.properties();
-                let own = undo.findings.format_version().max(COHORT_FORMAT_VERSION);
-                return CommandProperties { format_version: inner.format_version.max(own), ..inner };
-            }
-            ChangeCommand::Exempt { command, .. } => {
-                let inner = command.properties();
-                return CommandProperties {
-                    format_version: inner.format_version.max(AUTOMATIC_FORMAT_VERSION),
-                    ..inner
-                };
-            }
-            ChangeCommand::ReportMissed { id, .. } => {
-                return CommandProperties::new(
-                    Some(&id.project),
-                    CommandWeight::Upkeep,
-                    COHORT_FORMAT_VERSION,
-                );
-            }
+            | ChangeCommand::Undo { command, .. }
+            | ChangeCommand::Emergency { command, .. }
+            | ChangeCommand::Exempt { command, .. } => return command.properties(),
             ChangeCommand::Approve { id, .. } => (&id.project, CommandWeight::Steady),
             ChangeCommand::Comment { id, .. } => (&id.project, CommandWeight::Grows { content_bytes: 0 }),
-            ChangeCommand::Reject { id, .. } | ChangeCommand::Withdraw { id, .. } => {
-                (&id.project, CommandWeight::Upkeep)
-            }
+            ChangeCommand::Reject { id, .. }
+            | ChangeCommand::Withdraw { id, .. }
+            | ChangeCommand::ReportMissed { id, .. } => (&id.project, CommandWeight::Upkeep),
             ChangeCommand::Tidy { project } | ChangeCommand::Reassess { project, .. } => {
                 (project, CommandWeight::Upkeep)
             }
         };
-
-        CommandProperties::new(Some(project), weight, REVIEW_FORMAT_VERSION)
+        CommandProperties::new(Some(project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

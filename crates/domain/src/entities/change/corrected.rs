@@ -1,14 +1,13 @@
 //! Resolves the alert about an aborted or undone request, once another request has changed all of its configs.
 
 use super::review_outcome;
-use crate::limits::PREVIEW_FORMAT_VERSION;
 use crate::{Alert, AlertEvent, AlertKind, AlertState, ChangeRequestId, Event, ReviewOutcome, State};
 use std::collections::BTreeSet;
 
 impl State {
     /// `self` is the state before the events.
     pub(crate) fn corrected_alerts(&self, events: &[Event]) -> Vec<Event> {
-        if self.header().active_version < PREVIEW_FORMAT_VERSION {
+        if !self.era().resolves_corrected_alerts() {
             return Vec::new();
         }
         let Some((id, ReviewOutcome::Request { .. })) = review_outcome(events) else { return Vec::new() };

@@ -27,9 +27,8 @@ impl State {
     pub fn grants_exemption(&self, layers: &[&ConfigId], at: Timestamp) -> bool {
         let subjects: Vec<_> = layers.iter().map(|&id| ChangeSubject::Config(id.clone())).collect();
         let case = ChangeCase {
-            subjects: subjects.iter().collect(),
             plain: layers.iter().copied().collect(),
-            ..ChangeCase::default()
+            ..ChangeCase::of_subjects(self, subjects.iter().collect())
         };
         let demands = self.impact_on(&case, at).demands;
 

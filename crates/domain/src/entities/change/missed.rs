@@ -67,7 +67,7 @@ impl State {
             };
 
             match (loss, self.missed_alert(id)) {
-                (Some(reason), None) if request.has_cohort_rules => {
+                (Some(reason), None) if request.era().reports_missed_schedule() => {
                     causes.entry(&id.project).or_default().push(cause(request, reason));
                 }
                 (None, Some(alert)) => {

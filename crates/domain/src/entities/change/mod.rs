@@ -195,19 +195,14 @@ impl Ending {
 }
 
 impl ChangeRequest {
-    /// Whether it was submitted under format version 5, whose rules judge the work of its instances.
-    pub fn has_measure_rules(&self) -> bool {
-        self.direction.is_some()
-    }
-
-    /// Whether the rules that came with this format version, 6 or later, judge it.
-    pub fn has_rules_of(&self, format_version: u32) -> bool {
-        self.rules_version >= format_version
-    }
-
     /// Whether it is an undo or a rollback. Requests from before format version 5 do not say so.
     pub fn is_way_back(&self) -> bool {
         self.direction == Some(ChangeDirection::Back)
+    }
+
+    /// Whether it is an undo or a rollback, or does not say.
+    pub fn may_be_way_back(&self) -> bool {
+        self.direction != Some(ChangeDirection::Forward)
     }
 
     /// The terms with which it was stored.
@@ -248,10 +243,11 @@ impl ChangeRequest {
         is_enrolled: bool,
     ) -> bool {
         let Some((plan, rollout)) = self.plan.as_ref().zip(self.rollout.as_ref()) else { return false };
-        match &rollout.cohort {
-            Some(cohort) => cohort.has(tag) && (is_enrolled || !plan.enrolled_only),
-            None => rollout.stage_of(plan, name, labels, is_enrolled).is_some(),
-        }
+        let is_member = match &rollout.cohort {
+            Some(cohort) => cohort.has(tag),
+            None => rollout.has_by_threshold(plan, name, labels),
+        };
+        is_member && (is_enrolled || !plan.enrolled_only)
     }
 
     pub fn guard(&self) -> Option<&crate::RolloutGuard> {

@@ -10,7 +10,7 @@ impl ChangeRequest {
         // An abort because of a restore or of lost rights has no findings.
         self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
             && self.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
-            && self.has_cohort_rules
+            && self.era().lends_approvals()
             && !self.approvals.is_empty()
             && at < self.expires_at()
     }

@@ -228,7 +228,10 @@ impl State {
         let approves = |demand: &PolicyDemand| {
             demand.lists(who.actor) && rights.approves_in(request, &demand.environment.name)
         };
-        if !request.has_cohort_rules || demanding.is_empty() || demanding.iter().any(approves) {
+        if !request.era().needs_approver_to_advance()
+            || demanding.is_empty()
+            || demanding.iter().any(approves)
+        {
             Ok(())
         } else {
             Err(ReviewRefusal::ApproverRequired.into())

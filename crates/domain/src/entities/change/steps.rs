@@ -38,7 +38,7 @@ impl Command {
 
 impl Submission {
     pub(super) fn is_step(&self) -> bool {
-        self.has_cohort_rules && self.window.not_before.is_some() && self.command.writes_documents()
+        self.era().takes_steps() && self.window.not_before.is_some() && self.command.writes_documents()
     }
 }
 
@@ -50,7 +50,7 @@ impl ChangeRequest {
 
     /// Whether it is a step with a target among these layers.
     fn is_step_on(&self, near: &BTreeSet<ConfigId>) -> bool {
-        self.has_cohort_rules
+        self.era().takes_steps()
             && self.window.not_before.is_some()
             && self.targets.iter().filter_map(ChangeTarget::layer).any(|layer| near.contains(layer))
     }

@@ -86,7 +86,7 @@ impl State {
                 ChangeSubject::Environment(id) => id == below,
                 ChangeSubject::Schema(_) | ChangeSubject::Policy(_) | ChangeSubject::Project(_) => false,
             };
-            request.has_cohort_rules
+            request.era().follows_environments()
                 && environment.revision > since
                 && self.chain(&environment.id).iter().skip(1).any(is_target)
         };

@@ -34,8 +34,7 @@ impl Decision<'_> {
         submission: &Submission,
         follows: Vec<EarlierStep>,
     ) -> Result<Vec<Event>, Rejection> {
-        let Submission { command, message, window, replaces, waive, has_cohort_rules, retries, .. } =
-            submission;
+        let Submission { command, message, window, replaces, waive, retries, .. } = submission;
         let state = self.state;
         let at = self.proposal.at;
         let (project, subjects) = reviewable(command)?;
@@ -50,7 +49,7 @@ impl Decision<'_> {
         check_window(*window, at)?;
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
 
-        let is_exemptible = *has_cohort_rules && waive.is_empty();
+        let is_exemptible = submission.era().uses_exceptions() && waive.is_empty();
         let coverable = if is_exemptible { state.plain_layers(&planned) } else { BTreeSet::new() };
         let guarded: BTreeSet<_> =
             planned.iter().filter_map(|event| state.guarded(self.proposal, event)).collect();
@@ -71,7 +70,7 @@ impl Decision<'_> {
             is_guarded: guarded.contains(&subject),
             base: base.clone(),
             is_plain: matches!(&subject, ChangeSubject::Config(id) if coverable.contains(id)),
-            was_pinned: *has_cohort_rules && self.is_pinned(&subject),
+            was_pinned: submission.era().records_pins() && self.is_pinned(&subject),
             subject,
             permission,
         };
@@ -107,7 +106,7 @@ impl Decision<'_> {
             waive: waive.clone(),
             rollout: None,
             end: None,
-            has_cohort_rules: *has_cohort_rules,
+            has_cohort_rules: submission.has_cohort_rules,
             retries: *retries,
             direction: submission.direction,
             exemption: submission.exemption.map(|exemption| exemption.kind),
@@ -173,7 +172,8 @@ impl Decision<'_> {
                 plan,
                 request: None,
                 is_exempt: submission.exemption.is_some(),
-                has_cohort_rules: submission.has_cohort_rules,
+                is_outline: false,
+                era: submission.era(),
             };
             self.state.impact_on(&case, self.proposal.at).demands
         };
@@ -190,7 +190,7 @@ impl Decision<'_> {
         let Some(plan) = asked.cloned().or_else(strictest) else { return Ok(None) };
         match unmet(&plan) {
             None => Ok(Some(plan)),
-            Some((environment, shortfall)) if submission.has_cohort_rules => {
+            Some((environment, shortfall)) if submission.era().explains_shortfall() => {
                 Err(ReviewRefusal::PlanFallsShort { environment, shortfall })
             }
             Some((environment, _)) => Err(ReviewRefusal::PlanTooLoose(environment)),

@@ -2,19 +2,12 @@
 
 use crate::entities::ClusterCommands;
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::{
-    ClusterBootstrap, Command, CommandProperties, CommandWeight, Event, Permission, Rejection, Resource,
-};
+use crate::upgrade::era::Era;
+use crate::{ClusterBootstrap, CommandProperties, CommandWeight, Event, Permission, Rejection, Resource};
 
 impl<'a> EntityCommand<'a> for ClusterCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let version = match self {
-            // An activation is proposed only after all members support its version. A migration is proposed only in
-            // clusters of the first release, whose members are all upgraded at once.
-            Self::Bootstrap(_) | Self::ActivateVersion { .. } | Self::Migrate => 1,
-            Self::SetReadOnly { .. } | Self::Recover => 2,
-        };
-        CommandProperties::new(None, CommandWeight::Upkeep, version)
+        CommandProperties::new(None, CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -48,18 +41,24 @@ impl Decision<'_> {
     /// Changes nothing unless the version is higher than the active version.
     fn activate_version(&self, version: u32) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
-        let is_new = version > self.state.header.active_version;
-        Ok(if is_new { vec![Event::VersionActivated { version }] } else { Vec::new() })
+        if version <= self.state.header.active_version {
+            return Ok(Vec::new());
+        }
+        let mut events = vec![Event::VersionActivated { version }];
+        if Era::of_version(version).names_all_cohorts() {
+            events.extend(self.state.threshold_restarts());
+        }
+        Ok(events)
     }
 
-    /// Decides [`Command::Recover`]. Also activates the format version that this command requires, because older
+    /// Decides [`Command::Recover`](crate::Command::Recover). Also activates the format version that this command requires, because older
     /// releases cannot decode a log that contains the command. This is safe: a recovered cluster has one member, which
     /// supports that version, and nodes with an older release cannot join.
     fn recover(&self) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let Some(cluster_id) = self.state.header.cluster_id.clone() else { return Ok(Vec::new()) };
         let restored = Event::ClusterRestored { cluster_id, from: self.state.revision() };
-        let activated = self.activate_version(Command::Recover.properties().format_version)?;
+        let activated = self.activate_version(Era::RECOVERY_VERSION)?;
         Ok([restored].into_iter().chain(activated).chain(self.state.after_loss()).collect())
     }
 }

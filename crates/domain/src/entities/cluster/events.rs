@@ -3,11 +3,11 @@
 use crate::audit::change::AuditChange;
 use crate::entities::ClusterEvents;
 use crate::entities::rules::EntityEvent;
-use crate::incarnation::INCARNATION_FORMAT_VERSION;
 use crate::limits::AUDIT_RETENTION_MS_DEFAULT;
+use crate::upgrade::era::Era;
 use crate::{
-    ApiKey, ChangeAction, ClusterId, Commit, Event, EventEffect, FORMAT_VERSION_MIN, Header, Incarnation,
-    IncarnationId, MemberChanges, Permission, Receipt, Revision, State,
+    ApiKey, ChangeAction, ClusterId, Commit, Event, EventEffect, Header, Incarnation, IncarnationId,
+    MemberChanges, Permission, Receipt, Revision, State,
 };
 
 impl<'a> EntityEvent<'a> for ClusterEvents<'a> {
@@ -16,9 +16,8 @@ impl<'a> EntityEvent<'a> for ClusterEvents<'a> {
             Self::ClusterNamed { cluster_id, active_version } => {
                 state.header.cluster_id = Some(cluster_id.clone());
                 state.header.active_version = *active_version;
-                // A cluster that activates version 3 later retains its whole chain until an operator sets a retention.
                 state.header.audit_retention_ms =
-                    (*active_version >= 3).then_some(AUDIT_RETENTION_MS_DEFAULT);
+                    state.era().prunes_audit_by_default().then_some(AUDIT_RETENTION_MS_DEFAULT);
             }
             Self::ReadOnlySet { on } => state.header.read_only = *on,
             Self::VersionActivated { version } => state.activate(*version),
@@ -31,7 +30,9 @@ impl<'a> EntityEvent<'a> for ClusterEvents<'a> {
     fn audit(&self) -> Option<AuditChange<'a>> {
         Some(match *self {
             Self::ClusterNamed { cluster_id, active_version } => AuditChange {
-                version: (*active_version > FORMAT_VERSION_MIN).then(|| (*active_version).into()),
+                version: Era::of_version(*active_version)
+                    .records_first_version()
+                    .then(|| (*active_version).into()),
                 ..AuditChange::new(ChangeAction::ClusterName, cluster_id)
             },
             Self::ReadOnlySet { on } => {
@@ -57,8 +58,9 @@ impl<'a> EntityEvent<'a> for ClusterEvents<'a> {
 impl State {
     /// Raises the active format version. Administrator keys gain the permissions that it adds.
     fn activate(&mut self, version: u32) {
-        let added = self.header.active_version + 1..=version;
-        let gained = Permission::ALL.iter().filter(|permission| added.contains(&permission.format_version()));
+        let (old, new) = (self.era(), Era::of_version(version));
+        let gained =
+            Permission::ALL.iter().filter(|permission| new.has(**permission) && !old.has(**permission));
         let administrators: Vec<ApiKey> =
             self.api_keys(None).filter(|key| self.gains_new_permissions(key)).cloned().collect();
         for mut key in administrators {
@@ -85,7 +87,7 @@ impl State {
 impl Header {
     /// Gives the incarnation its id, unless it has one. The audit head must include `committed`.
     pub(crate) fn name_incarnation(&mut self, committed: &Commit) {
-        if self.incarnation.is_some() || self.active_version < INCARNATION_FORMAT_VERSION {
+        if self.incarnation.is_some() || !self.era().has_incarnation() {
             return;
         }
         let begins =

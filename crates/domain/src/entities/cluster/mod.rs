@@ -3,7 +3,7 @@
 mod commands;
 mod events;
 
-use crate::format_version::supported::{format_version_min, is_format_version_min};
+use crate::upgrade::versions::{format_version_first, is_format_version_first};
 use crate::{ClusterId, NewApiKey};
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +12,6 @@ use serde::{Deserialize, Serialize};
 pub struct ClusterBootstrap {
     pub cluster_id: ClusterId,
     pub admin_key: NewApiKey,
-    #[serde(default = "format_version_min", skip_serializing_if = "is_format_version_min")]
+    #[serde(default = "format_version_first", skip_serializing_if = "is_format_version_first")]
     pub active_version: u32,
 }

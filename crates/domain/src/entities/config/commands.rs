@@ -6,8 +6,6 @@
 
 use crate::entities::ConfigCommands;
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::large_transaction::LARGE_TRANSACTIONS_VERSION;
-use crate::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
 use crate::{
     Binding, BindingChange, ChangeCommand, ChangeKind, Command, CommandProperties, CommandWeight, Config,
     ConfigId, ConfigTombstone, ConfigWrite, DeletionRequest, Environment, Event, LayerMode, Limit, Message,
@@ -18,24 +16,16 @@ use std::collections::BTreeSet;
 
 impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let steady = |project, version| CommandProperties::new(Some(project), CommandWeight::Steady, version);
+        let steady = |project| CommandProperties::new(Some(project), CommandWeight::Steady);
         match *self {
-            Self::PutConfig { write, .. } => {
-                let weight = CommandWeight::Grows { content_bytes: write.bytes() };
-                CommandProperties::new(Some(&write.id.project), weight, write_version(write))
-            }
-            Self::DeleteConfig(deletion) => {
-                steady(&deletion.id.project, precondition_version(deletion.expected))
-            }
+            Self::PutConfig { write, .. } => CommandProperties::new(
+                Some(&write.id.project),
+                CommandWeight::Grows { content_bytes: write.bytes() },
+            ),
+            Self::DeleteConfig(DeletionRequest { id, .. }) | Self::HoldKey { id, .. } => steady(&id.project),
             Self::Transact { operations, .. } => transaction_properties(operations),
-            Self::Layered { command, overwrites, segments, .. } => {
-                let inner = command.properties();
-                let own = if overwrites.is_some() { 3 } else { 2 };
-                let own = if segments.is_some() { crate::limits::PREVIEW_FORMAT_VERSION } else { own };
-                CommandProperties { format_version: inner.format_version.max(own), ..inner }
-            }
-            Self::HoldLayers { project, .. } => steady(project, 2),
-            Self::HoldKey { id, .. } => steady(&id.project, 3),
+            Self::Layered { command, .. } => command.properties(),
+            Self::HoldLayers { project, .. } => steady(project),
         }
     }
 
@@ -60,45 +50,14 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
 }
 
 fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
-    let is_large = operations.len() > SMALL_TRANSACTION_OPERATIONS_MAX;
-    let mut bytes = None;
-    let mut version = if is_large { LARGE_TRANSACTIONS_VERSION } else { 1 };
-    for operation in operations {
-        version = version.max(match operation {
-            Operation::Put(write) => {
-                *bytes.get_or_insert(0) += write.bytes();
-                write_version(write)
-            }
-            Operation::Check { expected, .. } | Operation::Delete { expected, .. } => {
-                precondition_version(*expected)
-            }
-        });
-    }
-
+    let puts = operations.iter().filter_map(|operation| match operation {
+        Operation::Put(write) => Some(write.bytes()),
+        Operation::Check { .. } | Operation::Delete { .. } => None,
+    });
+    let bytes = puts.reduce(|sum, bytes| sum + bytes);
     let weight = bytes.map_or(CommandWeight::Steady, |content_bytes| CommandWeight::Grows { content_bytes });
     let project = operations.first().map(|first| &first.id().project);
-    CommandProperties { operations, ..CommandProperties::new(project, weight, version) }
-}
-
-/// The features for environments with a base need format version 2.
-fn write_version(write: &ConfigWrite) -> u32 {
-    if !write.sealing.marked.is_empty() {
-        return crate::limits::COPIED_SEALS_FORMAT_VERSION;
-    }
-    if write.sealing.deferred.is_some() {
-        return crate::limits::COHORT_FORMAT_VERSION;
-    }
-    if write.content.has_secrets() || !write.sealing.is_empty() {
-        return crate::limits::SECRETS_FORMAT_VERSION;
-    }
-    let is_layered = write.mode != LayerMode::Replace
-        || write.binding == BindingChange::Inherit
-        || matches!(write.kind, ChangeKind::Promote { .. });
-    if is_layered { 2 } else { precondition_version(write.expected) }
-}
-
-fn precondition_version(expected: Precondition) -> u32 {
-    if matches!(expected, Precondition::Tag(_)) { 2 } else { 1 }
+    CommandProperties { operations, ..CommandProperties::new(project, weight) }
 }
 
 impl Command {
@@ -145,7 +104,7 @@ impl Decision<'_> {
         operations: &[Operation],
         message: &Message,
     ) -> Result<Vec<Event>, Rejection> {
-        let max = self.state.header.transaction_operations_max();
+        let max = self.state.era().transaction_operations_max();
         if operations.len() > max {
             return Err(Rejection::LimitReached { limit: Limit::OperationsPerTransaction, max: max as u64 });
         }
@@ -382,59 +341,5 @@ impl State {
             return Err(unknown());
         }
         Ok(Some(SchemaRef { name: binding.schema.clone(), version }))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{
-        ConfigId, ConfigKey, Content, EnvironmentName, LayerTag, Message, ProjectName, Revision, Version,
-    };
-
-    fn write() -> ConfigWrite {
-        ConfigWrite {
-            id: ConfigId {
-                project: ProjectName::parse("shop").expect("a name"),
-                environment: EnvironmentName::parse("prod").expect("a name"),
-                key: ConfigKey::parse("web").expect("a key"),
-            },
-            content: Content::from_compact("1").expect("small"),
-            binding: BindingChange::Keep,
-            checked: None,
-            expected: Precondition::Any,
-            kind: ChangeKind::Update,
-            keep_same: false,
-            mode: LayerMode::Replace,
-            digest: None,
-            sealing: crate::SealTerms::default(),
-        }
-    }
-
-    /// Checks the format version that a put requires, alone and in a transaction.
-    fn check(write: ConfigWrite, version: u32) {
-        let operations = vec![Operation::Put(write.clone())];
-        let transaction = Command::Transact { operations, message: Message::default() };
-        assert_eq!(transaction.properties().format_version, version, "{write:?} in a transaction");
-        assert_eq!(
-            Command::PutConfig { write, message: Message::default() }.properties().format_version,
-            version
-        );
-    }
-
-    #[test]
-    fn only_writes_for_layers_need_version_2() {
-        check(write(), 1);
-        check(ConfigWrite { mode: LayerMode::Merge, ..write() }, 2);
-        check(ConfigWrite { binding: BindingChange::Inherit, ..write() }, 2);
-        let environment = EnvironmentName::parse("staging").expect("a name");
-        check(ConfigWrite { kind: ChangeKind::Promote { environment, from: Version(1) }, ..write() }, 2);
-        let tag = Precondition::Tag(LayerTag { version: Version(1), revision: Revision(2) });
-        check(ConfigWrite { expected: tag, ..write() }, 2);
-        let deletion = |expected| {
-            Command::DeleteConfig(DeletionRequest { id: write().id, expected, message: Message::default() })
-        };
-        assert_eq!(deletion(Precondition::Present).properties().format_version, 1);
-        assert_eq!(deletion(tag).properties().format_version, 2);
     }
 }

@@ -9,9 +9,6 @@ use crate::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The format version from which `decide` enforces [`State::may_rebind`].
-pub(crate) const REBIND_RULE_VERSION: u32 = 3;
-
 /// The layers that events change, each with its new form; `None` for a deletion.
 type NewForms<'a> = BTreeMap<&'a ConfigId, Option<LayerForm>>;
 

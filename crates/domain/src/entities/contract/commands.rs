@@ -2,7 +2,7 @@
 
 use super::events::ContractEvent;
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::{CONTRACTS_PER_CONFIG_MAX, CONTRACTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION};
+use crate::limits::{CONTRACTS_PER_CONFIG_MAX, CONTRACTS_PER_PROJECT_MAX};
 use crate::{
     ChangeBody, Command, CommandProperties, CommandWeight, Content, Contract, ContractId, ContractVerdicts,
     Event, Limit, Permission, Rejection, Resource, ReviewRefusal, Revision,
@@ -49,15 +49,9 @@ impl<'a> EntityCommand<'a> for &'a ContractCommand {
             ContractCommand::Delete { id, .. } | ContractCommand::Resume { id, .. } => {
                 (id, CommandWeight::Steady)
             }
-            ContractCommand::Checked { command, .. } => {
-                let inner = command.properties();
-                return CommandProperties {
-                    format_version: inner.format_version.max(REVIEW_FORMAT_VERSION),
-                    ..inner
-                };
-            }
+            ContractCommand::Checked { command, .. } => return command.properties(),
         };
-        CommandProperties::new(Some(&id.config.project), weight, REVIEW_FORMAT_VERSION)
+        CommandProperties::new(Some(&id.config.project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

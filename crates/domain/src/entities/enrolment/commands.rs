@@ -3,7 +3,6 @@
 use super::{EnrolledId, EnrolledInstance, EnrolmentEvent, EnrolmentRule, EnrolmentTerms, JoinTerms};
 use crate::access::{Denial, identify};
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::REVIEW_FORMAT_VERSION;
 use crate::{
     Actor, AlertCause, AlertKind, ApiKeyId, BuiltInRole, CommandProperties, CommandWeight, EnvironmentId,
     Event, InstanceName, KeyRef, Labels, Limit, NewApiKey, Permission, ProjectName, Rejection, Resource,
@@ -91,18 +90,16 @@ impl From<EnrolmentRefusal> for Rejection {
 impl<'a> EntityCommand<'a> for &'a EnrolmentCommand {
     fn properties(&self) -> CommandProperties<'a> {
         use EnrolmentCommand as C;
-        let grows = CommandWeight::Grows { content_bytes: 0 };
-        let (project, weight, version) = match *self {
-            C::Create { project, key, .. } => (Some(project), grows, key.format_version()),
-            C::Enrol { project, .. } => (Some(project), grows, REVIEW_FORMAT_VERSION),
+        let (project, weight) = match *self {
+            C::Create { project, .. } | C::Enrol { project, .. } => {
+                (Some(project), CommandWeight::Grows { content_bytes: 0 })
+            }
             C::DeleteJoinToken { project, .. }
             | C::DeleteTrustRule { project, .. }
-            | C::Deregister { project, .. } => (Some(project), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION),
-            C::ReportReuse { key, .. } => {
-                (key.project.as_ref(), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION)
-            }
+            | C::Deregister { project, .. } => (Some(project), CommandWeight::Upkeep),
+            C::ReportReuse { key, .. } => (key.project.as_ref(), CommandWeight::Upkeep),
         };
-        CommandProperties::new(project, weight, version.max(REVIEW_FORMAT_VERSION))
+        CommandProperties::new(project, weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

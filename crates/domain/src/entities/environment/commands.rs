@@ -19,14 +19,12 @@ impl<'a> EntityCommand<'a> for EnvironmentCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         let grows = CommandWeight::Grows { content_bytes: 0 };
         match *self {
-            Self::CreateEnvironment { id } => CommandProperties::new(Some(&id.project), grows, 1),
-            Self::DefineEnvironment(new) => {
-                let version = if new.inherits_secrets { crate::limits::SECRETS_FORMAT_VERSION } else { 2 };
-                CommandProperties::new(Some(&new.id.project), grows, version)
+            Self::CreateEnvironment { id } | Self::DefineEnvironment(EnvironmentDefinition { id, .. }) => {
+                CommandProperties::new(Some(&id.project), grows)
             }
             Self::DeleteEnvironment { id } => CommandProperties {
                 named: NamedEffects::Only(ResourceKind::Environment),
-                ..CommandProperties::new(Some(&id.project), CommandWeight::Steady, 1)
+                ..CommandProperties::new(Some(&id.project), CommandWeight::Steady)
             },
         }
     }
@@ -196,7 +194,7 @@ impl Decision<'_> {
             return Err(Rejection::EnvironmentNotEmpty(id.clone()));
         }
 
-        let keys = self.state.api_keys(Some(&id.project)).filter(|_| !self.state.needs_migration());
+        let keys = self.state.api_keys(Some(&id.project)).filter(|_| self.state.era().narrows_keys());
         let named = keys.filter(|key| key.names_environment(&id.name));
         let narrowed =
             named.map(|key| Event::ApiKeyNarrowed { key: key.key.clone(), environment: id.name.clone() });

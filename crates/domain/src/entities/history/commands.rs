@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 impl<'a> EntityCommand<'a> for HistoryCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         match *self {
-            Self::PruneHistory { .. } => CommandProperties::new(None, CommandWeight::Upkeep, 1),
+            Self::PruneHistory { .. } => CommandProperties::new(None, CommandWeight::Upkeep),
             Self::PurgeDeleted(request) => CommandProperties {
                 named: NamedEffects::None,
-                ..CommandProperties::new(Some(&request.project), CommandWeight::Steady, 3)
+                ..CommandProperties::new(Some(&request.project), CommandWeight::Steady)
             },
             Self::SetPurgePolicy { project, .. } => {
-                CommandProperties::new(Some(project), CommandWeight::Steady, 3)
+                CommandProperties::new(Some(project), CommandWeight::Steady)
             }
         }
     }

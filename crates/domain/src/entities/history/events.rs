@@ -78,7 +78,7 @@ impl PrunedVersions {
 impl State {
     fn prune_history(&mut self, gone: &PrunedVersions) {
         let id = &gone.id;
-        let is_counted = !self.needs_migration();
+        let is_counted = self.era().counts_sizes();
         if let Some(config) = self.configs.get_mut(id) {
             let before = ConfigUsage::by(config, 0);
             let documents = config.past_documents();

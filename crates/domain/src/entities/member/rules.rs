@@ -3,7 +3,7 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::entities::{MemberCommands, MemberEvents};
-use crate::limits::{MERGE_FORMAT_VERSION, RETIRED_MEMBERS_MAX};
+use crate::limits::RETIRED_MEMBERS_MAX;
 use crate::{
     Admission, AdmissionRequest, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, Event,
     EventEffect, Header, MemberChanges, MemberId, NewMember, Permission, Receipt, Rejection, Resource,
@@ -12,19 +12,15 @@ use crate::{
 
 impl<'a> EntityCommand<'a> for MemberCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
-        let version = match *self {
-            Self::AdmitMember(request) if request.learner || request.replaces.is_some() => 2,
-            Self::UpdateMember { kept, .. } if !kept.is_empty() => MERGE_FORMAT_VERSION,
-            Self::AdmitMember(_) | Self::RetireMember { .. } | Self::UpdateMember { .. } => 1,
-        };
-        CommandProperties::new(None, CommandWeight::Upkeep, version)
+        CommandProperties::new(None, CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
         match *self {
             Self::AdmitMember(request) => decision.admit_member(request),
             Self::RetireMember { id } => decision.retire_member(*id),
-            Self::UpdateMember { member, .. } => decision.update_member(member),
+            // The leader has filled in the kept addresses.
+            Self::UpdateMember { member, kept: _filled } => decision.update_member(member),
         }
     }
 }
@@ -116,9 +112,8 @@ impl State {
 }
 
 impl Header {
-    /// Mutable access to the member changes. `None` in format version 1: the previous release does not record them, and
-    /// the state must be identical on both releases.
+    /// Mutable access to the member changes. `None` in an era that does not record them.
     pub(crate) fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
-        (self.active_version >= 2).then_some(&mut self.member_changes)
+        self.records_member_changes().then_some(&mut self.member_changes)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::PolicyRules;
 use crate::entities::rollout::minimum::PlanPlace;
+use crate::upgrade::era::RequestEra;
 use crate::{ConfigKey, EnvironmentName, RolloutPlan, SchemaName};
 
 /// The part of a policy that applies to a config.
@@ -16,7 +17,7 @@ pub struct PolicyClause<'a> {
 impl PolicyClause<'_> {
     /// Whether it lets a change pass that `other` refuses.
     pub fn demands_less_than(self, other: PolicyClause<'_>, environment: &EnvironmentName) -> bool {
-        let place = PlanPlace { environment, is_alone: false, has_cohort_rules: true };
+        let place = PlanPlace { environment, is_alone: false, era: RequestEra::CURRENT };
         let falls_short = |min: &RolloutPlan| {
             self.min_plan.is_none_or(|own| own != min && own.shortfall(min, place).is_some())
         };

@@ -90,7 +90,7 @@ impl PolicyRules {
             .chain(self.exceptions().iter().filter_map(|exception| exception.min_plan.as_ref()))
     }
 
-    /// Takes from `old` each member of format version 4 that these rules lack. Older clients do not send them.
+    /// Takes from `old` the exceptions, and the optional members of the minimum plan, that these rules lack.
     pub fn keep_members_of(&mut self, old: &Self) {
         self.exceptions.get_or_insert_with(|| old.exceptions().to_vec());
         if let Some((new, old)) = self.min_plan.as_mut().zip(old.min_plan.as_ref()) {
@@ -98,7 +98,7 @@ impl PolicyRules {
         }
     }
 
-    /// Gives each minimum plan without `ignore` that of its counterpart in `old`. Older clients do not send it.
+    /// Gives each minimum plan without `ignore` that of its counterpart in `old`.
     pub fn keep_ignored_of(&mut self, old: &Self) {
         if let Some(plan) = &mut self.min_plan {
             plan.keep_ignored_of(old.min_plan.as_ref());
@@ -148,7 +148,7 @@ impl PolicyRules {
 
     /// Whether these rules refuse every change that `old` would refuse from the time `at` on.
     pub(crate) fn is_as_strict_as(&self, old: &Self, environment: &EnvironmentName, at: Timestamp) -> bool {
-        let place = PlanPlace { environment, is_alone: false, has_cohort_rules: self.exceptions.is_some() };
+        let place = PlanPlace { environment, is_alone: false, era: self.era() };
         let has_no_new_approver = match (&self.approvers, &old.approvers) {
             (_, None) => true,
             (None, Some(_)) => old.most_approvals() == 0,

@@ -3,10 +3,7 @@
 use super::{Policy, PolicyCommand, PolicyEvent, PolicyRules};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
-use crate::limits::{
-    APPROVALS_MAX, APPROVERS_MAX, AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, FREEZES_MAX,
-    REVIEW_FORMAT_VERSION,
-};
+use crate::limits::{APPROVALS_MAX, APPROVERS_MAX, FREEZES_MAX};
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, EnvironmentName,
     Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
@@ -42,23 +39,11 @@ impl PolicyRules {
         };
         Ok(self.plans().filter(is_new).try_for_each(|plan| state.check_plan(&id.project, plan))?)
     }
-
-    fn format_version(&self) -> u32 {
-        let own = if self.automatic.is_some() {
-            AUTOMATIC_FORMAT_VERSION
-        } else if self.exceptions.is_some() || self.weekly_freezes.is_some() {
-            COHORT_FORMAT_VERSION
-        } else {
-            REVIEW_FORMAT_VERSION
-        };
-        self.plans().map(RolloutPlan::format_version).fold(own, u32::max)
-    }
 }
 
 impl<'a> EntityCommand<'a> for &'a PolicyCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        let version = self.rules.as_ref().map_or(REVIEW_FORMAT_VERSION, PolicyRules::format_version);
-        CommandProperties::new(Some(&self.id.project), CommandWeight::Steady, version)
+        CommandProperties::new(Some(&self.id.project), CommandWeight::Steady)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

@@ -2,9 +2,7 @@
 
 use crate::entities::ProjectCommands;
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::{
-    MERGE_FORMAT_VERSION, PROJECTS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX,
-};
+use crate::limits::{PROJECTS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
 use crate::{
     AlertEvent, CommandProperties, CommandWeight, DisplayName, EnvironmentId, EnvironmentName, Event, Limit,
     NamedEffects, Permission, ProjectBounds, ProjectName, ProjectUpdate, Quotas, Rejection, Resource,
@@ -18,19 +16,12 @@ impl<'a> EntityCommand<'a> for ProjectCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         match *self {
             Self::CreateProject { name, .. } => {
-                CommandProperties::new(Some(name), CommandWeight::Grows { content_bytes: 0 }, 1)
+                CommandProperties::new(Some(name), CommandWeight::Grows { content_bytes: 0 })
             }
-            Self::ChangeProject(ProjectUpdate { name, kept, .. }) if !kept.is_empty() => {
-                CommandProperties::new(Some(name), CommandWeight::Steady, MERGE_FORMAT_VERSION)
-            }
-            Self::ChangeProject(ProjectUpdate { name, quotas, .. }) => {
-                let version =
-                    if quotas.is_some_and(|quotas| quotas.effective_documents.is_some()) { 2 } else { 1 };
-                CommandProperties::new(Some(name), CommandWeight::Steady, version)
-            }
+            Self::ChangeProject(update) => CommandProperties::new(Some(&update.name), CommandWeight::Steady),
             Self::DeleteProject { name } => CommandProperties {
                 named: NamedEffects::Only(ResourceKind::Project),
-                ..CommandProperties::new(Some(name), CommandWeight::Steady, 1)
+                ..CommandProperties::new(Some(name), CommandWeight::Steady)
             },
         }
     }

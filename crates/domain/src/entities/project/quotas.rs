@@ -42,7 +42,7 @@ impl Decision<'_> {
             }
 
             // A deletion adds to the history too, but must stay possible in a project that is full.
-            if !growth.writes || self.state.needs_migration() {
+            if !growth.writes || !self.state.era().counts_sizes() {
                 continue;
             }
             let check_quota = |limit: Limit, max: u64, used: u64, more: i64| {
@@ -96,7 +96,7 @@ impl Decision<'_> {
 
     /// Rejects a new schema version if the project would exceed a quota.
     pub(crate) fn room_for_schema(&self, name: &ProjectName, schema: &Content) -> Result<(), Rejection> {
-        let limited = self.state.project(name).filter(|_| !self.state.needs_migration());
+        let limited = self.state.project(name).filter(|_| self.state.era().counts_sizes());
         let Some(project) = limited else { return Ok(()) };
         let used = self.state.usage(name);
         let quotas = &project.quotas;

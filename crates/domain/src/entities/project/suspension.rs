@@ -4,7 +4,6 @@ use crate::access::authorize;
 use crate::audit::change::AuditChange;
 use crate::entities::rollout::guard::undone;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::{COHORT_FORMAT_VERSION, CREDENTIAL_FORMAT_VERSION};
 use crate::{
     Actor, ChangeAction, ChangeCommand, Command, CommandProperties, CommandWeight, Commit, ContractCommand,
     EffectAction, Event, EventEffect, Permission, ProjectName, Proposal, Reason, Receipt, Rejection,
@@ -13,7 +12,7 @@ use crate::{
 
 impl<'a> EntityCommand<'a> for &'a SuspensionChange {
     fn properties(&self) -> CommandProperties<'a> {
-        CommandProperties::new(Some(&self.project), CommandWeight::Upkeep, COHORT_FORMAT_VERSION)
+        CommandProperties::new(Some(&self.project), CommandWeight::Upkeep)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -76,7 +75,7 @@ impl State {
 
     /// Whether the proposal limits the harm of an incident, and gives nothing to those whom a suspension stops.
     fn is_containment(&self, proposal: &Proposal<Command>, is_preview: bool) -> bool {
-        if self.header.active_version < CREDENTIAL_FORMAT_VERSION {
+        if !self.era().accepts_containment() {
             return false;
         }
         let command = &proposal.command;
@@ -89,10 +88,10 @@ impl State {
             || matches!(command, Command::Webhook(WebhookCommand::Rotate { .. }))
     }
 
-    /// Whether the command only disables a webhook. From format version 5, that is accepted like its deletion.
+    /// Whether the command only disables a webhook. That is accepted like its deletion.
     pub(crate) fn only_disables_webhook(&self, command: &Command) -> bool {
         let Command::Webhook(WebhookCommand::Patch { patch, .. }) = command else { return false };
-        self.header.active_version >= CREDENTIAL_FORMAT_VERSION
+        self.era().accepts_containment()
             && *patch == WebhookPatch { enabled: Some(false), ..WebhookPatch::default() }
     }
 }

@@ -58,7 +58,7 @@ impl State {
         if proposal.idempotency.is_none() {
             return Vec::new();
         }
-        if self.needs_migration() {
+        if !self.era().limits_receipts_by_project() {
             return self.first_release_evictions(proposal.at);
         }
 

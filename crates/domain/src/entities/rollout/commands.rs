@@ -6,11 +6,11 @@
 
 use super::events::{RolloutEvent, RolloutStep};
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::{COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION, ROLLOUTS_PER_ENVIRONMENT_MAX};
+use crate::limits::ROLLOUTS_PER_ENVIRONMENT_MAX;
 use crate::{
-    AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortWave, CommandProperties, CommandWeight,
-    Ending, EnvironmentId, Event, Limit, Message, PlanStage, Rejection, ReviewRefusal, Revision, Rollout,
-    RolloutPlan, StageFindings, StageStart, Timestamp,
+    AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortPlacement, CohortWave, CommandProperties,
+    CommandWeight, Ending, EnvironmentId, Event, Limit, Message, PlanStage, Rejection, ReviewRefusal,
+    Revision, Rollout, RolloutPlan, StageFindings, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -24,9 +24,9 @@ pub struct RolloutCommand {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RolloutAction {
-    /// Begins the next stage, or widens the cohort of the present one. System actor only.
+    /// Only older releases propose it. System actor only.
     Place(CohortPlacement),
-    /// As `Place`, for a cohort with named members.
+    /// Begins the next stage, or changes the members of the present one. System actor only.
     Admit(Box<CohortWave>),
     Pause,
     Resume,
@@ -54,16 +54,6 @@ pub enum RolloutAction {
     ReportPause,
 }
 
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct CohortPlacement {
-    /// The revision of the step before.
-    pub after: Revision,
-    /// The index of the stage.
-    pub stage: usize,
-    pub threshold: u64,
-    pub expected: u32,
-}
-
 impl<'a> EntityCommand<'a> for &'a RolloutCommand {
     fn properties(&self) -> CommandProperties<'a> {
         // Whatever stops a rollout is upkeep, so that it works on full disks and in a read-only cluster.
@@ -80,20 +70,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::ReportPause => CommandWeight::Upkeep,
         };
 
-        let version = match &self.action {
-            RolloutAction::Admit(_) | RolloutAction::ReportPause => COHORT_FORMAT_VERSION,
-            RolloutAction::AbortAtOnce { findings, .. }
-            | RolloutAction::PassGuard { findings }
-            | RolloutAction::FailGuard { findings, .. } => {
-                findings.format_version().max(COHORT_FORMAT_VERSION)
-            }
-            RolloutAction::Abort { findings, .. } => findings.format_version(),
-            RolloutAction::Place(_)
-            | RolloutAction::Pause
-            | RolloutAction::Resume
-            | RolloutAction::Release => REVIEW_FORMAT_VERSION,
-        };
-        CommandProperties::new(Some(&self.id.project), weight, version)
+        CommandProperties::new(Some(&self.id.project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -117,7 +94,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
 
         let is_stopped = request.ending_at(at) == Some(Ending::Aborted) || request.is_undone();
         let step = match &self.action {
-            RolloutAction::Place(placement) => placed(request, *placement, at)?,
+            RolloutAction::Place(placement) => placement.step(request, at)?,
             RolloutAction::Admit(wave) => admitted(request, wave, at)?,
             RolloutAction::Pause => request.require_rolling(at).and(Ok(RolloutStep::Paused))?,
             RolloutAction::Resume => request.require_rolling(at).and(Ok(RolloutStep::Resumed))?,
@@ -166,31 +143,6 @@ fn baked<'a>(
     if at < end { Err(ReviewRefusal::Baking(end)) } else { Ok(stage) }
 }
 
-/// The step that sets the threshold of a stage. It may begin the next stage, or widen the present one.
-fn placed(
-    request: &ChangeRequest,
-    placement: CohortPlacement,
-    at: Timestamp,
-) -> Result<RolloutStep, ReviewRefusal> {
-    let CohortPlacement { after, stage, threshold, expected } = placement;
-    let (plan, rollout) = request.require_rolling(at)?;
-    let is_wider = rollout.stages.get(stage).is_some_and(|begun| begun.threshold <= threshold);
-    let is_in_order = stage == rollout.stages.len() || (stage + 1 == rollout.stages.len() && is_wider);
-    if after != rollout.stepped || !is_in_order || stage >= plan.stages.len() || rollout.cohort.is_some() {
-        return Err(ReviewRefusal::StepOutdated);
-    }
-
-    if rollout.is_paused {
-        return Err(ReviewRefusal::StageHeld);
-    }
-    if stage > 0 && stage == rollout.stages.len() {
-        request.require_stage_ended(after, at)?;
-    }
-
-    let threshold = if plan.stages[stage].percent == 100 { u64::MAX } else { threshold };
-    Ok(RolloutStep::Placed { stage, start: StageStart { threshold, expected, at } })
-}
-
 /// The step that admits instances by name, to the present stage or to the next one.
 fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result<RolloutStep, ReviewRefusal> {
     let (plan, rollout) = request.require_rolling(at)?;
@@ -198,9 +150,7 @@ fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result
     let is_in_order = wave.stage < plan.stages.len()
         && (begins || wave.stage + 1 == rollout.stages.len())
         && (!wave.opens || wave.stage + 1 == plan.stages.len());
-    // A rollout that began with thresholds keeps them. A cohort by name would replace the instances that they select.
-    let has_thresholds = rollout.cohort.is_none() && !rollout.stages.is_empty();
-    if wave.after != rollout.stepped || !is_in_order || has_thresholds {
+    if wave.after != rollout.stepped || !is_in_order || request.awaits_upgrade() {
         return Err(ReviewRefusal::StepOutdated);
     }
 

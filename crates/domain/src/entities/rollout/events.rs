@@ -35,6 +35,8 @@ pub enum RolloutStep {
         /// By the leader's clock. The time of a commit never falls, so it can be far ahead of that clock.
         at: Timestamp,
     },
+    /// The upgrade has taken a rollout with thresholds back to its start.
+    Restarted,
     Paused,
     Resumed,
     Released,
@@ -72,6 +74,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             Some(RolloutGuard { state, reason, ends_at, revision: committed.revision })
         };
         state.edit_change(&self.label.id, |request| {
+            let records_pauses = request.era().records_pauses();
             let rollout = request.rollout.get_or_insert_with(|| {
                 Box::new(Rollout {
                     revision: committed.revision,
@@ -111,10 +114,14 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     rollout.is_released &= !begins;
                     Arc::make_mut(rollout.cohort.get_or_insert_default()).admit(wave, *now);
                 }
+                RolloutStep::Restarted => {
+                    rollout.stages.clear();
+                    rollout.is_released = false;
+                }
                 RolloutStep::Paused => {
                     rollout.is_paused = true;
                     let pause = RolloutPause::after(rollout.pause.as_ref(), &committed.actor, committed.at);
-                    rollout.pause = request.has_cohort_rules.then_some(pause);
+                    rollout.pause = records_pauses.then_some(pause);
                 }
                 RolloutStep::Resumed => {
                     rollout.is_paused = false;
@@ -138,7 +145,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
         });
 
         // The mark tells watches that an instance may now get other documents, although no config was written.
-        if self.spreads() {
+        if self.spreads() || self.step == RolloutStep::Restarted {
             state.mark_rollout(&self.label.id, committed.revision);
         }
     }
@@ -146,7 +153,9 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
     fn audit(&self) -> Option<AuditChange<'a>> {
         let event: &'a RolloutEvent = self;
         Some(match event.step {
-            RolloutStep::Started { .. } => event.label.audited(ChangeAction::RolloutStart),
+            RolloutStep::Started { .. } | RolloutStep::Restarted => {
+                event.label.audited(ChangeAction::RolloutStart)
+            }
             RolloutStep::Placed { stage, .. } => {
                 AuditChange { stage: Some(stage + 1), ..event.label.audited(ChangeAction::RolloutStage) }
             }

@@ -4,10 +4,6 @@ use super::measure::MeasureResult;
 use super::plan::MetricValue;
 use super::route::RouteName;
 use super::stop_code::StopCode;
-use crate::limits::{
-    AUTOMATIC_FORMAT_VERSION, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
-    ROUTE_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION,
-};
 use crate::{CheckName, ConfigId, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -226,48 +222,5 @@ impl StageFindings {
             .map(|measure| 128 + 64 * measure.history.len());
         members.chain(checks).chain(signals).chain(measures).sum::<usize>()
             + 512 * (self.groups.len() + self.untested.len())
-    }
-
-    /// The first format version that can store all of it.
-    pub(crate) fn format_version(&self) -> u32 {
-        let mut earlier = REVIEW_FORMAT_VERSION..AUTOMATIC_FORMAT_VERSION;
-        earlier.find(|version| self.clone().in_format(*version) == *self).unwrap_or(AUTOMATIC_FORMAT_VERSION)
-    }
-
-    /// The findings without the parts that this format version cannot store.
-    #[must_use]
-    pub fn in_format(mut self, version: u32) -> Self {
-        if version < AUTOMATIC_FORMAT_VERSION {
-            self.skipped_bakes = false;
-            self.untested_guard = None;
-        }
-        if version < ROUTE_FORMAT_VERSION {
-            self.stop_code.take_if(|code| *code == StopCode::FailedRoute);
-            for group in &mut self.groups {
-                group.failed_route = None;
-                group.has_untested_routes = false;
-            }
-        }
-        if version < STOP_CODE_FORMAT_VERSION {
-            self.stop_code = None;
-        }
-        if version < MEASURE_FORMAT_VERSION {
-            self.untested.clear();
-            for group in &mut self.groups {
-                group.measures.clear();
-            }
-        }
-        if version < COHORT_FORMAT_VERSION {
-            self.groups.clear();
-            self.counts.sick = 0;
-            self.members.retain(|member| member.standing != CohortStatus::Sick);
-            for member in &mut self.members {
-                member.group = None;
-            }
-            for check in &mut self.checks {
-                check.history.clear();
-            }
-        }
-        self
     }
 }

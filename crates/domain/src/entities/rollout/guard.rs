@@ -59,7 +59,7 @@ impl Decision<'_> {
             return Err(ReviewRefusal::Baking(ends_at).into());
         }
 
-        // Programs that predate automatic policies expect `passed`, so there only the findings say that it is untested.
+        // Under other policies the manual promises `passed`, so there only the findings say that it is untested.
         let is_untested =
             findings.untested_guard.is_some() && self.state.is_automatic(request, self.proposal.at);
         let state = if is_untested { GuardState::Untested } else { GuardState::Passed };
@@ -116,7 +116,7 @@ impl Decision<'_> {
         }
 
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
-        if request.has_measure_rules() {
+        if request.era().guards_beside_rollouts() {
             let reason = format!("it builds on change request {}, which was undone", undo.id.number);
             let reason = Message::parse(&reason).expect("the reason is plain text");
             for later in self.state.overlapped(&undo.id.project, &events) {

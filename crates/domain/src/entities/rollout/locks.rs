@@ -64,7 +64,7 @@ impl<'a> RolloutLock<'a> {
             Event::EnvironmentDefined(_) | Event::EnvironmentDeleted { .. } => {
                 Some("an environment was deleted, or its base was changed".to_owned())
             }
-            Event::Rollout(other) if !self.request.has_measure_rules() => {
+            Event::Rollout(other) if !self.request.era().guards_beside_rollouts() => {
                 Some(format!("the rollout of change request {} began", other.label.id.number))
             }
             _ => None,
@@ -79,11 +79,11 @@ impl<'a> RolloutLock<'a> {
             Event::SchemaRegistered(new) => self.has_schema(&new.id),
             Event::SchemaDeleted { id, .. } => self.has_schema(id),
             // An environment without layers is no input of the check. The end of the rollout checks a new one.
-            Event::EnvironmentDeleted { id } if self.request.has_cohort_rules => {
+            Event::EnvironmentDeleted { id } if self.request.era().follows_environments() => {
                 self.request.layers().any(|layer| layer.environment == id.name)
             }
             Event::EnvironmentDefined(new)
-                if self.request.has_cohort_rules && self.state.environment(&new.id).is_none() =>
+                if self.request.era().follows_environments() && self.state.environment(&new.id).is_none() =>
             {
                 false
             }
@@ -113,7 +113,7 @@ impl State {
         // An emergency change aborts the rollouts in its way, and so does the undo of a request of format version 5 or
         // later.
         let undone_request = super::guard::undone(events).and_then(|id| self.change(id));
-        if undone_request.is_some_and(ChangeRequest::has_measure_rules) {
+        if undone_request.is_some_and(|request| request.era().guards_beside_rollouts()) {
             return Ok(());
         }
         let own = match review_outcome(events) {

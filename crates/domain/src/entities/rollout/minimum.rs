@@ -1,6 +1,7 @@
 //! Whether a plan is as careful as the minimum plan of one protected environment.
 
 use super::plan::{MetricCheck, PlanStage, RolloutPlan, UntestedRule};
+use crate::upgrade::era::RequestEra;
 use crate::{EnvironmentName, Measure};
 
 /// Where two plans are compared.
@@ -9,8 +10,7 @@ pub(crate) struct PlanPlace<'a> {
     pub(crate) environment: &'a EnvironmentName,
     /// Whether the change reaches no instances of other environments.
     pub(crate) is_alone: bool,
-    /// See [`Submission::has_cohort_rules`](crate::Submission::has_cohort_rules).
-    pub(crate) has_cohort_rules: bool,
+    pub(crate) era: RequestEra,
 }
 
 impl RolloutPlan {
@@ -128,7 +128,10 @@ impl PlanStage {
         });
         // Further labels might select only the instances of another environment.
         let selects_there = self.selector == min.selector || place.is_alone || self.environments.len() == 1;
-        is_as_slow && is_there && self.is_within(min) && (!place.has_cohort_rules || (grows && selects_there))
+        is_as_slow
+            && is_there
+            && self.is_within(min)
+            && (!place.era.compares_plans_strictly() || (grows && selects_there))
     }
 }
 
@@ -156,7 +159,7 @@ mod tests {
 
     impl RolloutPlan {
         fn meets(&self, min: &Self) -> bool {
-            let place = PlanPlace { environment: &name("prod"), is_alone: false, has_cohort_rules: true };
+            let place = PlanPlace { environment: &name("prod"), is_alone: false, era: RequestEra::CURRENT };
             self.shortfall(min, place).is_none()
         }
     }
@@ -218,7 +221,11 @@ mod tests {
         let flat = plan(&[(1, 60), (1, 60)]);
         assert!(!flat.meets(&min));
         assert!(flat.meets(&flat));
-        let earlier = PlanPlace { environment: &name("prod"), is_alone: false, has_cohort_rules: false };
+        let earlier = PlanPlace {
+            environment: &name("prod"),
+            is_alone: false,
+            era: crate::PolicyRules::default().era(),
+        };
         assert_eq!(flat.shortfall(&min, earlier), None);
     }
 

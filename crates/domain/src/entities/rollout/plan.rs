@@ -2,8 +2,7 @@
 
 use crate::limits::{
     BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
-    COHORT_FORMAT_VERSION, ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, IGNORED_ROUTES_MAX,
-    LABELS_MAX, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, ROUTE_FORMAT_VERSION, STAGE_EVENTS_MAX,
+    ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, IGNORED_ROUTES_MAX, LABELS_MAX, STAGE_EVENTS_MAX,
     STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
 };
 use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName, RouteName, RunKind};
@@ -201,40 +200,15 @@ impl RolloutPlan {
         self.ignore.is_some() || self.ignore_routes.is_some()
     }
 
-    /// The plan without the members that later format versions have added.
-    #[must_use]
-    pub fn in_format_3(&self) -> Self {
-        let stage = |stage: &PlanStage| PlanStage { environments: BTreeSet::new(), ..stage.clone() };
-        Self {
-            abort_after_failures: self.abort_after_failures,
-            checks: self.checks.clone(),
-            enrolled_only: self.enrolled_only,
-            stages: self.stages.iter().map(stage).collect(),
-            timeout_seconds: self.timeout_seconds,
-            ..Self::new(Vec::new())
-        }
-    }
-
-    pub(crate) fn format_version(&self) -> u32 {
-        if self.ignore_routes.is_some() {
-            ROUTE_FORMAT_VERSION
-        } else if self.ignore.is_some() {
-            MEASURE_FORMAT_VERSION
-        } else if self.in_format_3() == *self {
-            REVIEW_FORMAT_VERSION
-        } else {
-            COHORT_FORMAT_VERSION
-        }
-    }
-
-    /// Takes from `old` each member of format version 4 that this plan lacks. Changed stages take no environments.
+    /// Takes from `old` each optional member that this plan lacks. Changed stages take no environments.
     pub(crate) fn keep_members_of(&mut self, old: &Self) {
         self.guard_seconds = self.guard_seconds.or(old.guard_seconds);
         self.max_unavailable_percent = self.max_unavailable_percent.or(old.max_unavailable_percent);
         self.min_events = self.min_events.or(old.min_events);
         self.signals = self.signals.or(old.signals);
         self.untested = self.untested.or(old.untested);
-        if self.stages == old.in_format_3().stages {
+        let unplaced = |stage: &PlanStage| PlanStage { environments: BTreeSet::new(), ..stage.clone() };
+        if self.stages.iter().cloned().eq(old.stages.iter().map(unplaced)) {
             self.stages.clone_from(&old.stages);
         }
     }

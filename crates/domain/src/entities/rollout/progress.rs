@@ -1,7 +1,7 @@
 //! How far a rollout has come, and who is in its cohort.
 
-use super::{cohort::Cohort, findings::StageFindings, plan::RolloutPlan};
-use crate::{Actor, ChangeRequestId, InstanceName, Labels, Message, Revision, SchemaName, Timestamp};
+use super::{cohort::Cohort, findings::StageFindings};
+use crate::{Actor, ChangeRequestId, InstanceName, Message, Revision, SchemaName, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -127,24 +127,6 @@ impl Rollout {
             (value ^ (value >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9)
         };
         mix(name.as_str().bytes().fold(mix(start.0), |hash, byte| mix(hash ^ u64::from(byte)))) >> 1
-    }
-
-    /// The index of the first stage that has the instance in its cohort; `None` if it is outside.
-    pub fn stage_of(
-        &self,
-        plan: &RolloutPlan,
-        name: &InstanceName,
-        labels: &Labels,
-        is_enrolled: bool,
-    ) -> Option<usize> {
-        if plan.enrolled_only && !is_enrolled {
-            return None;
-        }
-        let rank = Self::rank(self.revision, name);
-        self.stages
-            .iter()
-            .zip(&plan.stages)
-            .position(|(begun, stage)| rank < begun.threshold && stage.selects(labels))
     }
 }
 

@@ -59,7 +59,7 @@ impl State {
 
     /// Adds the environments that were created between the submission of a request and the start of its rollout.
     pub(super) fn update_reach(&mut self, id: &ChangeRequestId) {
-        if let Some(request) = self.change(id).filter(|request| request.has_cohort_rules) {
+        if let Some(request) = self.change(id).filter(|request| request.era().follows_environments()) {
             let reached = self.reach_of_change(request).into_iter().map(|id| id.name).collect();
             self.edit_change(id, |request| request.environments = reached);
         }
@@ -68,8 +68,9 @@ impl State {
     /// Takes a deleted environment out of rollouts and guards: a later one of the same name must not get their candidates.
     pub(crate) fn leave_rollouts(&mut self, id: &EnvironmentId) {
         let active = self.rollouts_of(&id.project).chain(self.guards_of(&id.project));
-        let reaching =
-            active.filter(|request| request.has_cohort_rules && request.environments.contains(&id.name));
+        let reaching = active.filter(|request| {
+            request.era().follows_environments() && request.environments.contains(&id.name)
+        });
         for request in reaching.map(|request| request.id.clone()).collect::<Vec<_>>() {
             self.edit_change(&request, |request| request.environments.retain(|name| *name != id.name));
         }
@@ -123,8 +124,8 @@ impl ChangeRequest {
         if let Some(code) = self.stop_code() {
             return code != StopCode::ApplyRefused;
         }
-        // Before format version 5 there were no codes. An abort because of a restore or of lost rights has no findings.
-        !self.has_measure_rules()
+        // An abort because of a restore or of lost rights has no findings.
+        !self.era().has_stop_codes()
             && self.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
             && self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
     }

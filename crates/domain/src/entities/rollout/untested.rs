@@ -1,7 +1,6 @@
 //! Rollouts and guards that have nothing to test. Only the leader can tell, so its findings say so.
 
 use super::findings::UntestedGuard;
-use crate::limits::AUTOMATIC_FORMAT_VERSION;
 use crate::{ChangeRequest, ReviewRefusal, Revision, RolloutPlan, State, Timestamp, UntestedRule};
 
 impl RolloutPlan {
@@ -28,7 +27,7 @@ impl ChangeRequest {
 impl State {
     /// Whether the request has the rules of automatic policies, and only such policies demand its stages now.
     pub fn is_automatic(&self, request: &ChangeRequest, at: Timestamp) -> bool {
-        request.has_rules_of(AUTOMATIC_FORMAT_VERSION) && self.impact_of_change(request, at).is_automatic
+        request.era().may_be_automatic() && self.impact_of_change(request, at).is_automatic
     }
 
     /// Checks what the state knows about skipping the bakes. `after` is the revision of the last step.

@@ -11,18 +11,16 @@ pub const SEGMENT_SCHEMA: &str = "guardian.segment";
 pub const FLAG_SCHEMA: &str = "guardian.flag";
 /// The only version of the built-in schema. Registered versions begin at 1.
 pub const BUILT_IN_VERSION: SchemaVersion = SchemaVersion(0);
-/// Members with an older format would refuse a binding to the built-in schema.
-const BUILT_IN_FORMAT_VERSION: u32 = 3;
 
 impl State {
     /// Whether the name means the built-in schema in its project.
     pub fn is_built_in(&self, id: &SchemaId) -> bool {
-        let since = match id.name.as_str() {
-            FLAG_SCHEMA => BUILT_IN_FORMAT_VERSION,
-            SEGMENT_SCHEMA => crate::limits::PREVIEW_FORMAT_VERSION,
-            _ => return false,
+        let exists = match id.name.as_str() {
+            FLAG_SCHEMA => self.era().has_flag_schema(),
+            SEGMENT_SCHEMA => self.era().has_segment_schema(),
+            _ => false,
         };
-        self.header().active_version >= since && self.schema(id).is_none()
+        exists && self.schema(id).is_none()
     }
 }
 

@@ -20,7 +20,7 @@ impl<'a> EntityCommand<'a> for SchemaCommands<'a> {
             }
             Self::HoldSchema { id, .. } | Self::DeleteSchema { id, .. } => (id, CommandWeight::Steady),
         };
-        CommandProperties::new(Some(&id.project), weight, 1)
+        CommandProperties::new(Some(&id.project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

@@ -3,7 +3,6 @@
 use super::{ProjectSeed, SeedChange, SeedCommand, SeedEvent};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::{CREDENTIAL_FORMAT_VERSION, SECRETS_FORMAT_VERSION};
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, Event, EventEffect, Permission, ProjectName,
     Receipt, Rejection, Resource, State,
@@ -18,13 +17,7 @@ impl<'a> EntityCommand<'a> for &'a SeedCommand {
             }
             SeedCommand::Replace(change) => (&change.project, CommandWeight::Steady),
         };
-        let version = match *self {
-            SeedCommand::Create { .. } | SeedCommand::Rewrap(_) | SeedCommand::Replace(_) => {
-                SECRETS_FORMAT_VERSION
-            }
-            SeedCommand::Renew { .. } => CREDENTIAL_FORMAT_VERSION,
-        };
-        CommandProperties::new(Some(project), weight, version)
+        CommandProperties::new(Some(project), weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

@@ -1,7 +1,6 @@
 //! The users who may know the secret of a webhook, or may have chosen where it sends.
 
 use super::Webhook;
-use crate::limits::CREDENTIAL_FORMAT_VERSION;
 use crate::{Actor, Commit, Revision, State, UserId, WebhookId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -30,9 +29,9 @@ impl Webhook {
 }
 
 impl State {
-    /// Records the users behind a change. Does nothing before format version 5: older members would not store them.
+    /// Records the users behind a change.
     pub(super) fn add_webhook_holders(&mut self, id: &WebhookId, committed: &Commit) {
-        if self.header().active_version < CREDENTIAL_FORMAT_VERSION || committed.actor == Actor::System {
+        if !self.era().records_webhook_holders() || committed.actor == Actor::System {
             return;
         }
         let users = self.users_behind(&committed.actor);

@@ -4,14 +4,11 @@ use super::{Webhook, WebhookPatch, WebhookPause, WebhookSealing, WebhookSecret, 
 use crate::access::{Denial, Principal, authorize};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
-use crate::limits::{
-    API_KEY_OVERLAP_MS_MAX, MERGE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, SEALED_WEBHOOK_FORMAT_VERSION,
-    WEBHOOKS_PER_PROJECT_MAX,
-};
+use crate::limits::{API_KEY_OVERLAP_MS_MAX, WEBHOOKS_PER_PROJECT_MAX};
 use crate::{
-    Actor, AlertCause, AlertKind, CIPHERTEXT_PREFIX, ChangeAction, CommandProperties, CommandWeight, Commit,
-    Digest, EffectAction, EnvironmentId, Event, EventEffect, Limit, Permission, ProjectName, Receipt,
-    Rejection, Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, WebhookId,
+    Actor, AlertCause, AlertKind, ChangeAction, CommandProperties, CommandWeight, Commit, Digest,
+    EffectAction, EnvironmentId, Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection,
+    Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, WebhookId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -98,21 +95,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
             WebhookCommand::Advance { .. } => (None, CommandWeight::Upkeep),
         };
 
-        let version = match *self {
-            WebhookCommand::Create { secret, .. } | WebhookCommand::Rotate { secret, .. }
-                if secret.expose().starts_with(CIPHERTEXT_PREFIX) =>
-            {
-                SEALED_WEBHOOK_FORMAT_VERSION
-            }
-            WebhookCommand::Skip { .. } | WebhookCommand::Seal(_) => SEALED_WEBHOOK_FORMAT_VERSION,
-            WebhookCommand::Patch { .. } => MERGE_FORMAT_VERSION,
-            WebhookCommand::Create { .. }
-            | WebhookCommand::Update { .. }
-            | WebhookCommand::Rotate { .. }
-            | WebhookCommand::Delete { .. }
-            | WebhookCommand::Advance { .. } => REVIEW_FORMAT_VERSION,
-        };
-        CommandProperties::new(project, weight, version)
+        CommandProperties::new(project, weight)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {

@@ -47,13 +47,6 @@ fn only_a_new_cluster_has_a_default_retention() {
     let mut upgraded = started_with(2);
     assert_eq!(upgraded.header().audit_retention_ms, None);
     assert!(!prunes(&mut upgraded, 1, i64::MAX));
-    assert_eq!(
-        (
-            prune(1).properties().format_version,
-            Command::SetAuditRetention { age_ms: None }.properties().format_version
-        ),
-        (3, 3)
-    );
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! What a suspended project and a read-only cluster accept during an incident.
 
 use super::{State, accept, by, config, create_project, project, put};
-use crate::limits::CREDENTIAL_FORMAT_VERSION;
 use crate::{
     Actor, BindingChange, BuiltInRole, ChangeCommand, Command, Grant, Outcome, Precondition, Proposal,
     Reason, Rejection, RoleName, SuspensionChange, UserId, UserRights, WebhookCommand, WebhookFormat,
@@ -64,8 +63,8 @@ fn patch(id: &WebhookId, enabled: bool, url: Option<&str>) -> Command {
 #[test]
 fn a_suspension_accepts_containment_from_its_format_version() {
     use BuiltInRole::{Admin, PlatformAdmin};
-    let (state, id) = suspended(CREDENTIAL_FORMAT_VERSION);
-    let (earlier, _) = suspended(CREDENTIAL_FORMAT_VERSION - 1);
+    let (state, id) = suspended(5);
+    let (earlier, _) = suspended(4);
     let write = put(&config("p", "default", "db"), BindingChange::Keep, None, Precondition::Absent);
     let emergency =
         Command::Change(ChangeCommand::Emergency { reason: reason(), command: Box::new(write.clone()) });
@@ -90,7 +89,7 @@ fn a_suspension_accepts_containment_from_its_format_version() {
 
 #[test]
 fn a_read_only_cluster_disables_webhooks_and_locks_users() {
-    let (mut state, id) = suspended(CREDENTIAL_FORMAT_VERSION);
+    let (mut state, id) = suspended(5);
     accept(&mut state, Command::SetReadOnly { on: true });
     let lock = Command::SetUserLock { user: UserId::parse("bob").expect("an id"), on: true };
 

@@ -3,8 +3,8 @@
 use super::*;
 use crate::access::{Denial, Permission};
 use crate::{
-    AdmissionRequest, ApiKeyId, Digest, FORMAT_VERSION_MIN, KeyLabel, KeyRef, MemberAddress, MemberId,
-    MemberName, NewApiKey, NewMember,
+    AdmissionRequest, ApiKeyId, Digest, KeyLabel, KeyRef, MemberAddress, MemberId, MemberName, NewApiKey,
+    NewMember,
 };
 
 fn id(number: u64) -> MemberId {
@@ -79,7 +79,7 @@ fn a_read_only_cluster_accepts_only_upkeep() {
 #[test]
 fn the_active_version_is_only_raised() {
     let mut state = State::default();
-    assert_eq!(state.header().active_version, FORMAT_VERSION_MIN);
+    assert_eq!(state.header().active_version, 1);
     for (version, active) in [(2, 2), (1, 2), (3, 3)] {
         accept(&mut state, Command::ActivateVersion { version });
         assert_eq!(state.header().active_version, active, "after {version}");

@@ -17,10 +17,10 @@ mod recreated;
 mod references;
 mod restored;
 mod steps;
-mod stop_codes;
 mod time;
 mod transactions;
 mod unchanged;
+mod upgrade;
 
 use super::{Row, RowKey, State};
 use crate::{

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::access::{Principal, Scope, holds};
+use crate::upgrade::era::Era;
 use crate::{
     ApiKeyId, BuiltInRole, ClusterBootstrap, ClusterId, Digest, Grant, KeyLabel, KeyRef, NewApiKey,
     Permission, Restore, RoleName, UserId, UserRights,
@@ -29,7 +30,7 @@ fn key(id: &str) -> KeyRef {
 }
 
 fn all(version: u32) -> BTreeSet<Permission> {
-    BuiltInRole::PlatformAdmin.permissions_in(version)
+    BuiltInRole::PlatformAdmin.permissions_in(Era::of_version(version))
 }
 
 fn create(id: &str, permissions: BTreeSet<Permission>) -> Command {
@@ -44,7 +45,7 @@ fn is_accepted(state: &mut State, id: &str, command: Command) -> bool {
 fn of_format_2() -> State {
     let mut state = State::default();
     let cluster_id = ClusterId::parse("old").expect("an id");
-    let admin_key = new_key("admin", all(3)).in_format(2);
+    let admin_key = new_key("admin", all(2));
     accept(&mut state, Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version: 2 }));
     assert!(is_accepted(&mut state, "admin", create("second", all(2))));
     state
@@ -63,30 +64,9 @@ fn owners(state: &State) -> Vec<String> {
 
 fn admin_role(version: u32) -> UserRights {
     let role = RoleName::parse("role").expect("a name");
-    let permissions = BuiltInRole::Admin.permissions_in(version);
+    let permissions = BuiltInRole::Admin.permissions_in(Era::of_version(version));
     let grant = Grant { role, permissions, project: None, environments: None, key_prefixes: None };
     UserRights { grants: vec![grant], ..UserRights::default() }
-}
-
-#[test]
-fn a_key_with_a_new_permission_needs_its_format_version_even_in_a_wrapper() {
-    assert_eq!(create("k", all(2)).properties().format_version, 1);
-    assert_eq!(create("k", all(3)).properties().format_version, 3);
-    let wrapped = |command| Command::Layered {
-        checked: Revision(1),
-        command: Box::new(command),
-        overwrites: None,
-        segments: None,
-    };
-    assert_eq!(wrapped(create("k", all(2))).properties().format_version, 2);
-    assert_eq!(wrapped(create("k", all(3))).properties().format_version, 3);
-}
-
-#[test]
-fn rights_lose_only_the_inactive_permissions() {
-    assert_ne!(admin_role(3), admin_role(2));
-    assert_eq!(admin_role(3).in_format(2), admin_role(2));
-    assert_eq!(admin_role(3).in_format(3), admin_role(3));
 }
 
 #[test]
@@ -155,7 +135,11 @@ fn older_principals_gain_nothing() {
 #[test]
 fn a_key_that_could_revoke_the_first_administrator_key_still_can() {
     let mut state = activated();
-    assert!(is_accepted(&mut state, "second", create("lesser", BuiltInRole::Admin.permissions_in(2))));
+    assert!(is_accepted(
+        &mut state,
+        "second",
+        create("lesser", BuiltInRole::Admin.permissions_in(Era::of_version(2)))
+    ));
     assert!(!is_accepted(&mut state, "lesser", Command::RevokeApiKey { key: key("admin") }));
     assert!(is_accepted(&mut state, "second", Command::RevokeApiKey { key: key("admin") }));
 }

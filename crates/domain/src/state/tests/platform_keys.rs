@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::access::Denial;
-use crate::limits::{API_KEYS_PER_PROJECT_DEFAULT, CREDENTIAL_FORMAT_VERSION, RECOVERY_API_KEY_LIFETIME_MS};
+use crate::limits::{API_KEYS_PER_PROJECT_DEFAULT, RECOVERY_API_KEY_LIFETIME_MS};
+use crate::upgrade::era::Era;
 use crate::{
     ApiKeyId, ClusterBootstrap, ClusterId, Digest, IpRange, KeyLabel, KeyRef, KeyRotation, NewApiKey,
     Permission, Restore, RestoreError,
@@ -41,7 +42,10 @@ fn lesser_keys() -> [NewApiKey; 5] {
         NewApiKey { networks: ["10.0.0.0/8"].into_iter().map(IpRange::parse).collect(), ..full("lesser") },
         NewApiKey { environments: Some([environment("p", "prod").name].into()), ..full("lesser") },
         NewApiKey { key_prefixes: Some(["a".to_owned()].into()), ..full("lesser") },
-        full("lesser").in_format(2),
+        NewApiKey {
+            permissions: crate::BuiltInRole::PlatformAdmin.permissions_in(Era::of_version(2)),
+            ..full("lesser")
+        },
     ]
 }
 
@@ -105,7 +109,7 @@ fn restore(state: &State, secret: &str) -> Result<(), RestoreError> {
 fn the_last_administrator_key_is_not_revoked() {
     let last = |id| Some(Rejection::LastAdministratorKey(key(id).id));
     for lesser in lesser_keys() {
-        let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+        let mut state = cluster(5);
         assert_eq!(refusal(&mut state, "admin", create(lesser)), None);
         assert_eq!(refusal(&mut state, "admin", revoke("admin")), last("admin"));
 
@@ -119,7 +123,7 @@ fn the_last_administrator_key_is_not_revoked() {
 #[test]
 fn a_lesser_key_gets_no_secret_that_leads_to_more_rights() {
     for lesser in lesser_keys() {
-        let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+        let mut state = cluster(5);
         accept(&mut state, recover());
         assert_eq!(refusal(&mut state, "admin", create(lesser.clone())), None);
         for command in
@@ -133,7 +137,7 @@ fn a_lesser_key_gets_no_secret_that_leads_to_more_rights() {
 
 #[test]
 fn a_replaced_secret_ends_and_does_not_return_with_a_restore() {
-    let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+    let mut state = cluster(5);
     assert_eq!(restore(&state, "admin"), Ok(()));
     assert_eq!(refusal(&mut state, "admin", rotate("admin", "two")), None);
     assert_eq!(restore(&state, "admin"), Err(RestoreError::ReplacedAdminKey), "even in the overlap");
@@ -155,7 +159,7 @@ fn a_replaced_secret_ends_and_does_not_return_with_a_restore() {
 
 #[test]
 fn a_recovery_key_replaces_administrator_keys_until_it_expires() {
-    let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+    let mut state = cluster(5);
     accept(&mut state, recover());
     for command in [rotate("admin", "new"), create(full("second")), revoke("admin")] {
         assert_eq!(refusal(&mut state, RECOVERY, command), None);
@@ -167,14 +171,14 @@ fn a_recovery_key_replaces_administrator_keys_until_it_expires() {
 
 #[test]
 fn only_the_system_creates_a_recovery_key() {
-    let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+    let mut state = cluster(5);
     assert_eq!(refusal(&mut state, "admin", recover()), None);
     assert_eq!(refusal(&mut state, RECOVERY, rotate("admin", "new")), Some(Rejection::GrantExceedsOwn));
 }
 
 #[test]
 fn an_intruder_cannot_block_a_recovery() {
-    let mut state = cluster(CREDENTIAL_FORMAT_VERSION);
+    let mut state = cluster(5);
     for number in 1..API_KEYS_PER_PROJECT_DEFAULT {
         accept(&mut state, create(full(&format!("key-{number}"))));
     }
@@ -187,14 +191,13 @@ fn an_intruder_cannot_block_a_recovery() {
 
 #[test]
 fn the_rules_of_older_members_hold_until_the_activation() {
-    let mut state = cluster(CREDENTIAL_FORMAT_VERSION - 1);
-    assert_eq!(recover().properties().format_version, 1);
+    let mut state = cluster(4);
     accept(&mut state, recover());
     assert_eq!(refusal(&mut state, RECOVERY, rotate("admin", "new")), Some(Rejection::GrantExceedsOwn));
     assert_eq!(refusal(&mut state, "admin", revoke("admin")), None);
     assert!(!state.is_replaced_admin_key(&digest("admin")));
 
-    let activate = Command::ActivateVersion { version: CREDENTIAL_FORMAT_VERSION };
+    let activate = Command::ActivateVersion { version: 5 };
     assert_eq!(refusal(&mut state, RECOVERY, activate), None);
     assert_eq!(refusal(&mut state, RECOVERY, create(full("second"))), None);
 }

@@ -4,8 +4,8 @@ use super::layers::{defined, layer, layered, tree};
 use super::*;
 use crate::limits::HISTORY_ROW_BYTES;
 use crate::{
-    ApiKeyId, ClusterBootstrap, ClusterId, Digest, Epoch, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, KeyLabel,
-    LayerMode, NewApiKey, PruneRange, Restore, RestoreError, UserId, Version,
+    ApiKeyId, ClusterBootstrap, ClusterId, Digest, Epoch, FORMAT_VERSION_MAX, KeyLabel, LayerMode, NewApiKey,
+    PruneRange, Restore, RestoreError, UserId, Version,
 };
 use std::collections::BTreeSet;
 
@@ -144,8 +144,7 @@ fn an_upgraded_cluster_gets_its_incarnation_with_the_activation() {
 
 #[test]
 fn a_recovery_activates_the_format_version_that_it_needs() {
-    let needed = Command::Recover.properties().format_version;
-    for (before, after) in [(FORMAT_VERSION_MIN, needed), (needed + 1, needed + 1)] {
+    for (before, after) in [(1, 2), (3, 3)] {
         let cluster_id = cluster("old");
         let admin_key = admin_key(1);
         let mut state = State::default();

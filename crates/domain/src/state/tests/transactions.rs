@@ -84,7 +84,6 @@ fn repeated_configs_and_too_many_operations_are_refused() {
         let before = state.revision();
         assert_eq!(accept(&mut state, many(max)), before.next());
     }
-    assert_eq!((many(128).properties().format_version, many(129).properties().format_version), (1, 3));
 }
 
 fn many(count: u16) -> Command {

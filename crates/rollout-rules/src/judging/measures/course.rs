@@ -97,7 +97,6 @@ impl MeasureCourse {
         self.result.measure == Measure::ClientErrors
             && verdict != MeasureVerdict::Ignored
             && moment.now.since(self.last_worse) <= REFUSALS_SETTLING_TIME
-            && moment.rules.lets_refusals_settle()
     }
 
     /// Rule `confirmed_measure`: a measure that is worse at the end of the bake holds the stage, and aborts it 120

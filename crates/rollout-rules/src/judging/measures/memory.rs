@@ -37,7 +37,7 @@ impl MeasureMemory {
 
     pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) -> RuleFinding {
         let GroupFacts { group, moment, .. } = *facts;
-        if moment.plan.judges_signals() && moment.rules.compares_work() {
+        if moment.plan.judges_signals() {
             self.update(facts, bake_end);
         }
 

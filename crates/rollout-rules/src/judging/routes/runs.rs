@@ -105,7 +105,7 @@ fn weigh(
     may_have_calls: usize,
     judged_since: Option<SteadyTime>,
 ) -> Option<RouteSuspicion> {
-    let rules = RuleSet::newest();
+    let rules = RuleSet::general();
     let runs: Vec<_> =
         answers.iter().filter_map(|answer| Some((*answer, answer.run_since_change(kind)?))).collect();
     let began = runs.iter().map(|(answer, run)| answer.time_of(run.began_ms)).min()?;

@@ -27,7 +27,7 @@ impl RouteMemory {
         let lists_routes = |instance: &ClassifiedInstance| {
             instance.report().vitals.routes.as_ref().is_some_and(|routes| !routes.items.is_empty())
         };
-        if !moment.judges_routes() || !group.in_cohort().any(lists_routes) {
+        if !moment.plan.judges_signals() || !group.in_cohort().any(lists_routes) {
             return RuleFinding::NOTHING;
         }
 

@@ -87,10 +87,6 @@ pub(super) fn commit(request: &mut ChangeRequest, step: NextStep, now: Second) -
             let at = rollout.stages.get(wave.stage).map_or(at, |begun| begun.at);
             set_stage(rollout, wave.stage, StageStart { threshold: 0, expected: wave.expected, at })
         }
-        NextStep::Place(placement) => {
-            let start = StageStart { threshold: placement.threshold, expected: placement.expected, at };
-            set_stage(rollout, placement.stage, start)
-        }
         NextStep::Apply => {
             let guard_seconds = request.plan.as_ref().and_then(|plan| plan.guard_seconds);
             rollout.guard = guard_seconds.map(|seconds| RolloutGuard {

@@ -60,7 +60,7 @@ impl Scenario {
             RecalledChange::of(&self.request).filter(|change| change.is_paced(wall_time(self.now)));
         let changes = PacedChanges { rolling: Vec::new(), recalled: recalled.into_iter().collect() };
         let instances = &self.observations().environments[0].instances;
-        EnvironmentPace::new(instances, &changes, RuleSet::newest(), steady(self.now), wall_time(self.now))
+        EnvironmentPace::new(instances, &changes, RuleSet::general(), steady(self.now), wall_time(self.now))
             .waiting
             .len()
     }

@@ -51,7 +51,6 @@ pub(crate) struct FakeCluster {
     pub(crate) leader: LeaderKnowledge,
     pub(crate) blocker: Option<Blocker>,
     pub(crate) refused_step: Option<RefusedStep>,
-    pub(crate) format_version: u32,
     pub(crate) demands_rollouts: bool,
     pub(crate) query_seconds: Second,
     pub(crate) is_automatic: bool,
@@ -74,7 +73,6 @@ pub(crate) fn web(instances: usize) -> Scenario {
         leader,
         blocker: None,
         refused_step: None,
-        format_version: domain::FORMAT_VERSION_MAX,
         demands_rollouts: false,
         query_seconds: 0,
         is_automatic: false,
@@ -115,14 +113,13 @@ impl Scenario {
         self
     }
 
-    /// `None` for a request from before format version 5.
-    pub(crate) fn direction(mut self, direction: Option<domain::ChangeDirection>) -> Self {
-        self.request.direction = direction;
-        if direction.is_none() { self.before_format_6() } else { self }
+    pub(crate) fn without_direction(mut self) -> Self {
+        self.request.direction = None;
+        self
     }
 
-    pub(crate) fn before_format_6(mut self) -> Self {
-        self.request.rules_version = 0;
+    pub(crate) fn way_back(mut self) -> Self {
+        self.request.direction = Some(domain::ChangeDirection::Back);
         self
     }
 
@@ -317,7 +314,7 @@ impl Scenario {
         };
 
         let arrived = self.answers.iter().filter(|(arrival, _)| *arrival <= self.now);
-        let moment = RolloutMoment::new(&self.request, self.cluster.format_version, now, wall_time(self.now));
+        let moment = RolloutMoment::new(&self.request, now, wall_time(self.now));
         Observations {
             moment: RolloutMoment {
                 is_automatic: self.cluster.is_automatic,

@@ -65,7 +65,6 @@ fn kept_place() {
     cases! {
         "a node is not heard for 29 seconds": is_kept(|| web(4), 39) => true;
         "for 30 seconds": is_kept(|| web(4), 40) => false;
-        "before format version 6": is_kept(|| web(4).before_format_6(), 15) => false;
     }
 
     let is_kept = |scenario: Scenario| scenario.cohort_ids() == web(4).cohort_ids();
@@ -91,20 +90,5 @@ fn open_cohort() {
         "once it has admitted everyone": gets_candidate(last_stage()) => true;
         "if the leader may not know everyone": gets_candidate(last_stage().partial_fleet()) => false;
         "unhealthy instances join then": last_stage().stable(2, FailsHealthCheck).size() => 4;
-    }
-}
-
-#[test]
-fn threshold_cohort() {
-    let format_3 = |count| web(count).cluster(|cluster| cluster.format_version = 3);
-    let upgraded = format_3(8).at(10).cluster(|cluster| cluster.format_version = 4);
-    cases! {
-        "25 % of 8": format_3(8).size() => 2;
-        "25 % of 9": format_3(9).size() => 3;
-        "service groups play no part": format_3(2).with(2, "api").size() => 1;
-        "nor does the pace": format_3(8).percent(100).all(Ignores).size() => 8;
-        "not even after an upgrade": upgraded.stable(6, Ignores).next_stage().size() => 8;
-        "the threshold rises when all have left": format_3(4).cohort_at(&[10], ShutsDown).size() => 2;
-        "the last stage applies the change": format_3(4).next_stage().end() => Passed(120);
     }
 }

@@ -20,7 +20,6 @@ fn repeated_exits() {
         "the others follow after its bake": three().at(130).size() => 3;
         "that one exits too": three().at(70).cohort(1, ShutsDown).end() => Aborted("repeated_exits", 130);
         "a stable instance leaves too": beside_scale_in().end() => Passed(140);
-        "a request of format version 4": twice(web(4).direction(None)).end() => Passed(75);
     }
 }
 

@@ -24,7 +24,6 @@ fn newer_candidate() {
         "errors with a newer one prolong the guard until its timeout": erring(working()).end() => Passed(400);
         "a newer one without errors": working().at(5).all(TakesOtherCandidate).end() => Passed(300);
         "they outlast it": applied.end() => Aborted("error_rate", 116);
-        "before format version 6": erring(working().before_format_6()).end() => Aborted("error_rate", 25);
         "it rejects a guarded key": newer().named("web-1", RejectsStableConfig).end() => Aborted("rejected", 10);
     }
 }
@@ -37,7 +36,6 @@ fn newest_guard_first() {
         "the newer guard fails too": failing(beside(Failing)).by(200) => Held("newer_guard");
         "it does not": failing(beside(Calm)).end() => Aborted("rejected", 20);
         "only the newer one fails": beside(Failing).end() => Passed(100);
-        "before format version 6": failing(beside(Failing).before_format_6()).end() => Aborted("rejected", 10);
     }
 }
 
@@ -91,6 +89,5 @@ fn untested_guard() {
         "a quiet service had some in the guard": quiet().guard(300).at(100).all(Serves(IDLE)).untested_end() => None;
         "it leaves": quiet().guard(300).at(100).all(ShutsDown).untested_end() => untested(false, false);
         "a metric check tests the change": web(2).check(&[MetricVerdict::Passing]).guard(300).at(10).all(ShutsDown).untested_end() => None;
-        "before format version 6": working().before_format_6().at(10).all(ShutsDown).untested_end() => None;
     }
 }

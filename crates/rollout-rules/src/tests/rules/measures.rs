@@ -2,7 +2,7 @@
 
 use crate::tests::harness::*;
 use domain::MeasureVerdict::{Ignored, Passing, Untested, Warning};
-use domain::{ChangeDirection, Measure, Sickness, UntestedRule};
+use domain::{Measure, Sickness, UntestedRule};
 
 const SLOW: FakeLoad = FakeLoad { duration_ms: 400, ..NORMAL };
 const REFUSING: FakeLoad = FakeLoad { refused: 20, ..IDLE };
@@ -98,7 +98,7 @@ fn worse_measure() {
         "slower without stable instances": alone(SLOW).shown(Measure::Duration) => Warning;
         "a warning holds nothing": alone(SLOW).end() => Passed(60);
         "4xx without stable instances": alone(REFUSING).end() => Aborted("client_errors", 180);
-        "an older client": web(4).shown(Measure::Hang) => Untested;
+        "a minimal client": web(4).shown(Measure::Hang) => Untested;
     }
 }
 
@@ -124,7 +124,6 @@ fn settled_duration() {
     cases! {
         "the stable instances stay slow": all_slow(changed(NORMAL, SLOW)).end() => Passed(131);
         "they are slow for a moment": all_slow(changed(NORMAL, SLOW)).at(105).stable(3, Serves(FakeLoad { good: 4000, ..NORMAL })).end() => Aborted("slowdown", 180);
-        "before format version 6": all_slow(changed(NORMAL, SLOW).before_format_6()).end() => Passed(101);
     }
 }
 
@@ -135,7 +134,6 @@ fn settled_refusals() {
     cases! {
         "the refusals end": lucky(changed(NORMAL, REFUSING)).end() => Passed(111);
         "they pause for a moment": refusing_again(changed(NORMAL, REFUSING)).end() => Aborted("client_errors", 180);
-        "before format version 6": refusing_again(changed(NORMAL, REFUSING).before_format_6()).end() => Passed(101);
     }
 }
 
@@ -172,7 +170,7 @@ fn refused_idleness() {
     cases! {
         "no work": refusing(serving(IDLE)) => Aborted("timeout", 660);
         "work": refusing(serving(NORMAL)) => Passed(60);
-        "an older client": refusing(web(4)) => Passed(60);
+        "a minimal client": refusing(web(4)) => Passed(60);
     }
 }
 
@@ -189,8 +187,7 @@ fn repair() {
 #[test]
 fn ignored_measure() {
     let ignoring = |load, measure| changed(NORMAL, load).plan(|plan| plan.ignore = Some([measure].into()));
-    let undo = |load| changed(NORMAL, load).direction(Some(ChangeDirection::Back));
-    let earlier_format = serving(NORMAL).direction(None).at(0).cohort(1, Serves(HUNG));
+    let undo = |load| changed(NORMAL, load).way_back();
     cases! {
         "the harmed measure": ignoring(SLOW, Measure::Duration).end() => Passed(60);
         "it is shown so": ignoring(SLOW, Measure::Duration).shown(Measure::Duration) => Ignored;
@@ -198,8 +195,8 @@ fn ignored_measure() {
         "errors include the signals": ignoring(FAILING, Measure::Errors).end() => Passed(60);
         "no signals": serving(NORMAL).plan(|plan| plan.signals = Some(false)).at(0).all(Serves(HUNG)).end() => Passed(60);
         "a slow undo": undo(SLOW).end() => Passed(60);
+        "a stored request that may be an undo": changed(NORMAL, SLOW).without_direction().end() => Passed(60);
         "an undo that hangs": undo(HUNG).end() => Aborted("hang", 180);
-        "a request of format version 4": earlier_format.end() => Passed(60);
     }
 }
 

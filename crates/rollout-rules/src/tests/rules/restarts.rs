@@ -99,8 +99,9 @@ fn repeated_bakes() {
 
 #[test]
 fn too_many_replacements() {
-    // From format version 5, the rule `repeated_exits` stops these shutdowns sooner.
-    let five = || web(8).direction(None).percent(10).cohort_at(&[1, 7, 13, 19, 25], ShutsDown);
+    // The rule `repeated_exits` would stop these shutdowns sooner.
+    crate::RolloutFault::plant(Some(crate::RolloutFault::ExitsUnbounded));
+    let five = || web(8).percent(10).cohort_at(&[1, 7, 13, 19, 25], ShutsDown);
     cases! {
         "five for one place": five().by(40) => Held("baking");
         "six": five().cohort_at(&[31], ShutsDown).end() => Aborted("too_many_replacements", 31 + 5);

@@ -2,7 +2,7 @@
 
 use crate::tests::harness::*;
 use crate::{IgnoredRoutes, RoutePast};
-use domain::{ChangeDirection, Measure, RunKind};
+use domain::{Measure, RunKind};
 
 /// It has had 100 successes in 10 minutes, and now fails every 10 seconds, from second 10 on.
 const DEAD: FakeRoute = FakeRoute {
@@ -34,7 +34,6 @@ fn failed_route() {
         "the fifth result": with(FakeRoute { every: 45, ..DEAD }).end() => Aborted("failed_route", 190);
         "half failed before, so it takes 17": with(after(50, 50)).end() => Aborted("failed_route", 170);
         "during a guard": web(1).guard(300).all(Calls(DEAD)).end() => Aborted("failed_route", 110);
-        "a request from before format version 6": web(1).before_format_6().all(Calls(DEAD)).end() => Passed(60);
     }
 }
 
@@ -132,7 +131,7 @@ fn ignored_route() {
         "errors": without(Measure::Errors, DEAD).end() => Passed(60);
         "4xx": without(Measure::ClientErrors, REFUSED).end() => Passed(60);
         "4xx, but it fails": without(Measure::ClientErrors, DEAD).end() => Aborted("failed_route", 110);
-        "a rollback may refuse": with(REFUSED).direction(Some(ChangeDirection::Back)).end() => Passed(60);
+        "a rollback may refuse": with(REFUSED).way_back().end() => Passed(60);
         "a variant of a changed flag": with(variant("db")).end() => Aborted("failed_route", 110);
         "a variant of another flag": with(variant("other")).end() => Passed(60);
         "another change intends it": intended_by("db").end() => Passed(60);

@@ -157,7 +157,6 @@ fn simultaneous_failure() {
         "one after the other": guard(3).named("web-1", Serves(FAILING)).at(160).all(Serves(FAILING)).end() => Aborted("error_rate", 180);
         "the one that has baked is well": two_new.end() => Aborted("error_rate", 90);
         "none has baked": rolling(1).at(10).all(Serves(FAILING)).end() => Aborted("error_rate", 30);
-        "before format version 6": outage(last_stage(3).before_format_6(), 100).end() => Aborted("error_rate", 90);
     }
 }
 
@@ -171,7 +170,6 @@ fn stage_rate() {
         "2.9 % in the stage": shown(&[5, 5, 5, 2, 2, 2, 2, 2, 2, 2]) => Passing;
         "4 % lately": shown(&[4]) => Warning;
         "it holds nothing": windows(serving(), &earlier, 100).end() => Passed(60);
-        "before format version 6": windows(serving().before_format_6(), &earlier, 100).signal().verdict => Passing;
     }
 }
 
@@ -183,6 +181,5 @@ fn pooled_past() {
     };
     cases! {
         "the new instances fail too": grown(web(1)) => Held("shared_failure");
-        "before format version 6": grown(web(1).before_format_6()) => Held("baking");
     }
 }

@@ -58,6 +58,5 @@ fn own_crashes() {
         "longer before": crashing(before(2, &[-610])) => Aborted("crashed", 20);
         "no other instance runs the change": crashing(before(1, &[-600])) => Aborted("crashed", 20);
         "it is admitted last": before(4, &[-600]).percent(75).pace(100).cohort_ids() => ["web-2", "web-3", "web-4"];
-        "before format version 6": again(web(3).before_format_6()).end() => Aborted("crashed", 80);
     }
 }

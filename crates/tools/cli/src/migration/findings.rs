@@ -80,6 +80,6 @@ impl Findings {
         let count = counted(&self.binary.len(), "binary value");
         let failure = Failure::usage(format!("the source has {count}, and a document holds only text"));
         let failure = self.binary.iter().fold(failure, Failure::detail);
-        Err(failure.advise("add --binary skip to import the rest, or --binary base64 to import all"))
+        Err(failure.advise("save a text as UTF-8; else add --binary skip to import the rest, or --binary base64 to import all"))
     }
 }

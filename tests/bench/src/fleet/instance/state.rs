@@ -104,8 +104,7 @@ mod tests {
     use crate::fleet::configs::{document, key};
 
     fn read(revision: u64, content: &str) -> Result<StatePart> {
-        let meta =
-            r#""project":"p","environment":"e","version":1,"revision":1,"updated_at":"","updated_by":"""#;
+        let meta = r#""project":"p","environment":"e","version":1,"revision":1,"message":"","created_at":"","updated_at":"","updated_by":"""#;
         let put = format!(r#""put":[{{{meta},"key":"{}","content":{content}}}]"#, key(0));
         let rest = r#""full":false,"more":false,"delete":[],"errors":[],"candidates":[],"heartbeat_ms":1"#;
         StatePart::read(format!(r#"{{"revision":{revision},{put},{rest}}}"#).as_bytes())

@@ -31,7 +31,6 @@ async fn each_kind_of_client_holds_back_what_it_really_lacks() {
         (refusing("go/0.3.0", "no"), json!(["own", "shared"])),
         (refusing("rust/0.3.0", "own: no"), json!(["own", "shared"])),
         (with(refusing("go/0.3.0", "no"), "keys", json!(["own", "earlier"])), json!(["own"])),
-        (refusing("rust/0.3.0", "own.json: the check failed"), json!(["own"])),
         (with(refusing("rust/0.3.0", "own: no"), "reloads_by_restart", json!(true)), json!(["own"])),
         (newer.clone(), json!(["own"])),
         (with(newer.clone(), "held_back", json!(["shared"])), json!(["own", "shared"])),
@@ -42,7 +41,7 @@ async fn each_kind_of_client_holds_back_what_it_really_lacks() {
 }
 
 #[tokio::test]
-async fn a_second_bad_version_does_not_hide_what_an_older_sdk_holds_back() {
+async fn a_second_bad_version_does_not_hide_what_a_minimal_client_holds_back() {
     let site = RolloutSite::new().await;
     site.report(json!({ "sdk": "go/0.3.0" })).await;
     let delete =

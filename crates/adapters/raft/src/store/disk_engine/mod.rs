@@ -27,7 +27,6 @@ use parking_lot::Mutex;
 use redb::{Database, ReadableDatabase as _};
 use segments::Segments;
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 use std::{fmt, io};
@@ -45,15 +44,12 @@ const CACHE_BYTES: usize = 32 * 1024 * 1024;
 const SEGMENT_BYTES: u64 = 64 * 1024 * 1024;
 /// Maximum time that a write of a running node waits for disk space.
 const SPACE_TIMEOUT: Duration = Duration::from_mins(10);
-/// The format version that introduced segments. Older releases expect all rows in redb.
-const SEGMENTS_VERSION: u32 = 2;
 
 /// The state file and the segments of one data folder.
 pub struct DiskEngine {
     /// The result of the last commit. Declared first, because it must be dropped before the database.
     view: ArcSwap<DiskView>,
     database: Database,
-    writes_segments: AtomicBool,
     /// Held from the start of a transaction until its view is published.
     writing: Mutex<()>,
     /// The file of the last compacted segment. Its space is free only when no view has it open.
@@ -99,8 +95,8 @@ impl DiskEngine {
     fn new(database: Database, folder: Arc<dyn SegmentFolder>, segment_bytes: u64) -> io::Result<Self> {
         let read = database.begin_read().map_err(other)?;
         let view = DiskView::new(&read, Segments::load(&read, folder, segment_bytes)?)?;
-        let (writes_segments, writing, compacted) = Default::default();
-        Ok(Self { view: ArcSwap::from_pointee(view), database, writes_segments, writing, compacted })
+        let (writing, compacted) = Default::default();
+        Ok(Self { view: ArcSwap::from_pointee(view), database, writing, compacted })
     }
 
     /// Runs `work` in a transaction, commits it durably, and deletes the segments that the transaction emptied.
@@ -124,15 +120,11 @@ impl DiskEngine {
         let _no_transaction = self.writing.lock();
         self.view.load().segments.delete_other_files()
     }
-
-    fn write(&self, transaction: &mut DiskTransaction, batch: &Batch) -> io::Result<()> {
-        transaction.write(batch, self.writes_segments.load(Ordering::Relaxed))
-    }
 }
 
 impl Engine for DiskEngine {
     fn commit(&self, batch: &Batch) -> io::Result<()> {
-        self.transact(|transaction| self.write(transaction, batch))
+        self.transact(|transaction| transaction.write(batch, Table::layout))
     }
 
     fn view(&self) -> io::Result<Arc<dyn EngineView>> {
@@ -147,14 +139,10 @@ impl Engine for DiskEngine {
         self.transact(|transaction| {
             tables.iter().try_for_each(|table| transaction.clear(*table))?;
             while let Some(batch) = fill()? {
-                self.write(transaction, &batch)?;
+                transaction.write(&batch, Table::layout)?;
             }
             Ok(())
         })
-    }
-
-    fn activate(&self, format_version: u32) {
-        self.writes_segments.fetch_or(format_version >= SEGMENTS_VERSION, Ordering::Relaxed);
     }
 
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {

@@ -1,5 +1,6 @@
 //! The engine behaves like ordered maps, frees the space of removed rows, and never returns a damaged row.
 
+use super::index::RowLayout;
 use super::*;
 use crate::store::engine::RowChange;
 use proptest::prelude::*;
@@ -22,9 +23,7 @@ fn try_open(dir: &Path) -> io::Result<DiskEngine> {
 }
 
 fn open(dir: &Path) -> DiskEngine {
-    let engine = try_open(dir).expect("undamaged files");
-    engine.activate(SEGMENTS_VERSION);
-    engine
+    try_open(dir).expect("undamaged files")
 }
 
 fn segment_bytes(dir: &Path) -> u64 {
@@ -67,7 +66,8 @@ enum EngineCall {
     Commit(Vec<RowChange>),
     Replace(Table, Vec<RowChange>),
     Abort(Vec<RowChange>),
-    Activate,
+    /// As the first release did, which had no segments.
+    CommitInline(Vec<RowChange>),
     Compact,
     Reopen,
 }
@@ -87,7 +87,7 @@ fn call() -> impl Strategy<Value = EngineCall> {
         8 => (changes(), changes(), changes()).prop_map(|(a, b, c)| EngineCall::Commit([a, b, c].concat())),
         1 => (table(), changes()).prop_map(|(table, changes)| EngineCall::Replace(table, changes)),
         1 => changes().prop_map(EngineCall::Abort),
-        4 => Just(EngineCall::Activate),
+        4 => changes().prop_map(EngineCall::CommitInline),
         3 => Just(EngineCall::Compact),
         1 => Just(EngineCall::Reopen),
     ]
@@ -130,7 +130,11 @@ proptest! {
                     let fill = &mut || batch.take().map(Some).ok_or_else(|| io::Error::other("aborted"));
                     engine.replace(&TABLES, fill).expect_err("aborted");
                 }
-                EngineCall::Activate => engine.activate(SEGMENTS_VERSION),
+                EngineCall::CommitInline(changes) => {
+                    change_model(&mut model, &changes);
+                    let batch = Batch { changes };
+                    engine.transact(|transaction| transaction.write(&batch, |_| RowLayout::Inline)).expect("writes");
+                }
                 EngineCall::Compact => engine.compact(&|_| true).expect("writes"),
                 EngineCall::Reopen => {
                     drop((before, engine));
@@ -144,15 +148,6 @@ proptest! {
         commit(&engine, model.into_keys().map(|(table, key)| (table, key, None)));
         prop_assert_eq!(segment_bytes(dir.path()), 0, "no row is left");
     }
-}
-
-#[test]
-fn segments_wait_for_their_format_version() {
-    let dir = tempfile::tempdir().expect("a folder");
-    let engine = try_open(dir.path()).expect("files");
-    engine.activate(SEGMENTS_VERSION - 1);
-    commit(&engine, Table::REPLICATED.map(|table| put(table, 1)));
-    assert_eq!(segment_bytes(dir.path()), 0);
 }
 
 #[test]

@@ -31,12 +31,11 @@ impl DiskTransaction {
         self.index.delete_table(table.definition()).map(drop).map_err(other)
     }
 
-    /// Writes a batch. If `to_segments` is false, all new rows are stored in redb, whatever the layout of their table.
-    pub(super) fn write(&mut self, batch: &Batch, to_segments: bool) -> io::Result<()> {
+    /// Writes a batch. `layout_of` differs from [`Table::layout`] only in tests, which also write rows as the first release did.
+    pub(super) fn write(&mut self, batch: &Batch, layout_of: fn(Table) -> RowLayout) -> io::Result<()> {
         for changes in batch.changes.chunk_by(|(table, ..), (next, ..)| table == next) {
             let table = changes[0].0;
-            let layout = if to_segments { table.layout() } else { RowLayout::Inline };
-            let mut writer = self.table(table, layout)?;
+            let mut writer = self.table(table, layout_of(table))?;
             if table.layout() == RowLayout::Packed {
                 writer.change_blocks(changes)?;
                 continue;

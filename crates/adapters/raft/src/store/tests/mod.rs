@@ -73,6 +73,15 @@ fn new_key(id: u8) -> NewApiKey {
     }
 }
 
+/// Permissions are declared in the order of their format versions.
+fn permissions_of_format_2() -> std::collections::BTreeSet<domain::Permission> {
+    domain::Permission::ALL
+        .iter()
+        .copied()
+        .take_while(|permission| *permission != domain::Permission::ChangePropose)
+        .collect()
+}
+
 fn put(key: u8, text: &str, expected: Precondition) -> Command {
     Command::PutConfig {
         write: ConfigWrite {
@@ -184,7 +193,7 @@ fn first_commands() -> Vec<Command> {
         Command::Bootstrap(ClusterBootstrap {
             cluster_id: ClusterId::parse("c").expect("a name"),
             // The golden files are compared in the newest released format, which both releases of a cluster write.
-            admin_key: new_key(0).in_format(2),
+            admin_key: NewApiKey { permissions: permissions_of_format_2(), ..new_key(0) },
             active_version: 2,
         }),
         Command::CreateProject { name, display_name: DisplayName::default() },

@@ -6,7 +6,6 @@ use super::super::replay::{Replay, RestoreTarget};
 use super::*;
 use crate::type_config::{LogEntry, Payload};
 use application::KeyFilter;
-use domain::limits::REVIEW_FORMAT_VERSION;
 use domain::{ChangeCommand, ChangeRequestId, ChangeWindow, Restore, Submission};
 use openraft::EntryPayload;
 use std::ops::Bound;
@@ -55,7 +54,7 @@ fn accept(store: &Store, commands: &[Command]) -> Vec<ApplyItem> {
 fn with_requests(dir: &Path, texts: &[&str]) -> Store {
     let store = open(dir);
     accept(&store, &first_commands());
-    accept(&store, &[Command::ActivateVersion { version: REVIEW_FORMAT_VERSION }]);
+    accept(&store, &[Command::ActivateVersion { version: 3 }]);
     accept(&store, &texts.iter().map(|text| submit(text)).collect::<Vec<_>>());
     store
 }

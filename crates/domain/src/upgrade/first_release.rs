@@ -8,22 +8,26 @@
 //! first release is recognised by two things that no later release writes: a header without a time, and a bootstrap
 //! command at the time 0.
 
-use super::{ApplyRules, State};
+use super::versions::FORMAT_VERSION_FIRST;
 use crate::limits::{ANSWERS_CLEARED_MAX, ANSWERS_MAX, QUOTA_MAX};
 use crate::{
-    Command, Digest, Event, FORMAT_VERSION_MIN, Project, ProjectBounds, Proposal, Quotas, Retention,
-    Timestamp,
+    ApplyRules, Command, Digest, Event, Project, ProjectBounds, Proposal, Quotas, Retention, State, Timestamp,
 };
 
 impl State {
     /// Whether the first release wrote this state, and [`Command::Migrate`] is still to come.
     pub fn needs_migration(&self) -> bool {
-        self.header.time.is_none()
+        self.header().time.is_none()
+    }
+
+    /// The next command of a state that [needs an upgrade](Self::needs_upgrade) to this format version.
+    pub fn upgrade_command(&self, version: u32) -> Command {
+        if self.needs_migration() { Command::Migrate } else { Command::ActivateVersion { version } }
     }
 
     /// The size to store in a row; `None` under the rules of the first release, which counts no sizes.
     pub(crate) fn counted(&self, bytes: u64) -> Option<u64> {
-        (!self.needs_migration()).then_some(bytes)
+        self.era().counts_sizes().then_some(bytes)
     }
 
     /// The rules that are in force.
@@ -36,7 +40,7 @@ impl State {
         match &proposal.command {
             Command::Migrate => ApplyRules::Current,
             Command::Bootstrap(bootstrap)
-                if proposal.at == Timestamp(0) && bootstrap.active_version == FORMAT_VERSION_MIN =>
+                if proposal.at == Timestamp(0) && bootstrap.active_version == FORMAT_VERSION_FIRST =>
             {
                 ApplyRules::FirstRelease
             }
