@@ -1,6 +1,5 @@
 """A project of the released data that has one area of capabilities."""
 from abc import ABC, abstractmethod
-from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from released_api import Api, Headers, wait
@@ -8,10 +7,6 @@ from released_api import Api, Headers, wait
 DEFAULT = "/environments/default"
 # Members of a change request that are computed for each response.
 COMPUTED = ("actions", "checks", "rollout/detail")
-
-
-def from_now(**span: float) -> str:
-    return (datetime.now(UTC) + timedelta(**span)).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 def put_operation(key: str, content: Any, environment: str = "default") -> dict[str, Any]:

@@ -3,9 +3,9 @@ import json
 
 from released_api import Api, Headers, bearer, wait
 from released_area import DEFAULT, Area
-from released_controls import READ
 from released_users import Administrator, create_user, sign_in
 
+READ = "config:document:read"
 PROPOSE = "change:request:propose"
 
 

@@ -1,14 +1,13 @@
-"""Rollouts with named cohorts, their guards and their findings in the released data."""
+"""Instances and rollouts, from which the areas of the released data are made."""
+import time
 from collections.abc import Callable
 from typing import Any
 
-from released_api import bearer, side_by_side, wait
+from released_api import wait
 from released_area import Area, put_operation
-from released_reviews import CHECK
 
 ZONE_A = {"selector": {"zone": "a"}, "bake_seconds": 0}
 EVERYONE = {"bake_seconds": 0}
-FAILING = {"state": "failing", "reason": "no pool"}
 DAY_S = 86400
 
 
@@ -83,107 +82,38 @@ def state_of(area: Area, handle: str) -> str:
     return str((request.get("guard") or request)["state"])
 
 
-def pause_first_stage(area: Area) -> Staged:
-    """The instance `a` has a seat, and a higher error rate than its group."""
-    rollout = Staged(area, "paused", "a b")
-    rollout.hosts["a"].bad_percent, rollout.hosts["b"].bad_percent = 20, 0
-    rollout.start(ZONE_A | {"manual": True})
-    rollout.reach("a")
-    rollout.step("pause")
+class Worker(Host):
+    """An instance with measures. It finishes 50 requests a second."""
+
+    def __init__(self, area: Area, environment: str, name: str) -> None:
+        super().__init__(area, environment, name, bad_percent=0)
+        self.began = time.monotonic()
+
+    def follow(self) -> bool:
+        uptime_ms = int(1000 * (time.monotonic() - self.began))
+        count = uptime_ms // 20
+        work = {"started": count, "finished": count, "failed": 0, "client_errors": 0, "throttled": 0,
+                "oldest_open_ms": 0, "durations": [count] + 29 * [0]}
+        self.members["measures"] = {"uptime_ms": uptime_ms, "cpu_ms": count, "work": work}
+        return super().follow()
+
+
+def with_past(area: Area, name: str, seconds: int) -> Staged:
+    """Returns when the workers `a` and `b` have run well for this long."""
+    rollout = Staged(area, name)
+    rollout.hosts = {host: Worker(area, name, host) for host in "ab"}
+    for _ in range(seconds):
+        for host in rollout.hosts.values():
+            host.follow()
+        time.sleep(1)
     return rollout
 
 
-class Cohorts(Area):
-    """The instances never say goodbye, so the node must stop within 45 s, before they are lost."""
-
-    def fill(self) -> None:
-        side_by_side(lambda: pause_first_stage(self), self.fill_rolling, self.fill_recalled, self.fill_watching,
-                     self.fill_passed, self.fill_overtaken, lambda: self.fail("undone"), lambda: self.fail("failed"))
-
-    def fill_rolling(self) -> None:
-        rollout = Staged(self, "rolling", "a b")
-        rollout.start(ZONE_A | {"environments": ["rolling"]}, EVERYONE | {"manual": True}, guard_seconds=DAY_S,
-                      max_unavailable_percent=50, signals=False, untested="refuse")
-        rollout.reach("b")
-
-    def fill_recalled(self) -> None:
-        rollout = Staged(self, "recalled", "a b")
-        rollout.start(ZONE_A | {"manual": True})
-        rollout.reach("a")
-        rollout.step("abort?now=true&message=latency")
-
-    def fill_watching(self) -> None:
-        """The change unpins the schema, and the cohort has a seat for a sick instance."""
-        self.send("POST", "/schemas", {"name": "count", "schema": {"type": "integer"}})
-        rollout = Staged(self, "watching", "a b", schema={"name": "count", "version": 1})
-        rollout.hosts["b"].health = FAILING
-        rollout.start(EVERYONE, put={"schema": {"name": "count"}}, guard_seconds=DAY_S)
-        rollout.play("watching")
-
-    def fill_passed(self) -> None:
-        rollout = Staged(self, "passed")
-        rollout.start(EVERYONE, guard_seconds=1, untested="allow")
-        rollout.play("passed")
-
-    def fill_overtaken(self) -> None:
-        rollout = Staged(self, "overtaken")
-        rollout.start(EVERYONE, guard_seconds=DAY_S, untested="allow")
-        rollout.play("watching")
-        self.put("web", 3, "overtaken")
-
-    def fail(self, state: str) -> None:
-        """The instance fails during the guard. A contract refuses the undo of `failed`."""
-        rollout = Staged(self, state, "a")
-        rollout.start(EVERYONE, guard_seconds=DAY_S)
-        rollout.play("watching")
-        if state == "failed":
-            contract = {"schema": {"minimum": 2}, "permanent": True}
-            self.send("PUT", "/environments/failed/configs/web/contracts/proxy", contract)
-        rollout.hosts["a"].health = FAILING
-        rollout.play(state)
-
-    def record(self) -> None:
-        expected = {name: name for name in self.handles} | {"paused": "rolling", "recalled": "aborted",
-                                                            "overtaken": "passed"}
-        if (found := {name: state_of(self, name) for name in self.handles}) != expected:
-            raise SystemExit(f"the rollouts of {self.name} are {found}: run again on an idle machine")
-        self.record_changes()
-        self.api.record_list(f"{self.path}/alerts", lasting=False)
-        self.api.record_list(f"{self.path}/environments/undone/configs/web/history")
+def remove_hosts(rollout: Staged) -> None:
+    """Otherwise they would be lost, and open an alert."""
+    for host in rollout.hosts.values():
+        rollout.area.send("DELETE", f"{host.path}/instances/{host.name}")
 
 
-class ForgottenPause(Area):
-    """Filled in the past, so that the pause has opened its alert."""
-
-    def fill(self) -> None:
-        # After the pause of a second actor, the pause belongs to neither.
-        permissions = ["config:document:read", "change:emergency:write"]
-        key = self.send("POST", "/api-keys", {"name": "on call", "permissions": permissions})
-        pause_first_stage(self).step("pause", bearer(key["key"]))
-
-    def record(self) -> None:
-        self.record_changes()
-        self.api.record(f"{self.path}/alerts", lasting=False, restored=False)
-
-
-class Findings(Area):
-    """A rollout that a signal has aborted, with a sick instance and the history of a check. Takes half a minute."""
-
-    def fill(self) -> None:
-        rollout = Staged(self, "aborted", "a b b2")
-        for host in rollout.hosts.values():
-            host.bad_percent = 1
-        rollout.hosts["b2"].health = FAILING
-        rollout.start(ZONE_A | {"bake_seconds": 300}, checks=[CHECK | {"max": 3}], min_events=10, signals=True)
-        rollout.reach("a")
-        rollout.hosts["a"].bad_percent = 60
-        rollout.play("aborted", 1)
-        for name in rollout.hosts:
-            self.send("DELETE", f"/environments/aborted/instances/{name}")
-        found = self.send("GET", "/changes/1")["rollout"]
-        if not (found["counts"]["sick"] and found["checks"][0]["history"]
-                and found["groups"][0]["signals"][0]["history"]):
-            raise SystemExit(f"the findings are incomplete: {found}")
-
-    def record(self) -> None:
-        self.record_changes()
+def has_alert(area: Area, kind: str) -> bool:
+    return any(alert["kind"] == kind for alert in area.send("GET", "/alerts")["items"])

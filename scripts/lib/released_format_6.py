@@ -5,8 +5,8 @@ from typing import Any
 from released_api import side_by_side, wait
 from released_area import Area
 from released_assistants import Assistants, Overlaps, Uses
+from released_cohorts import has_alert
 from released_keys import write_key
-from released_measures import has_alert
 from released_node import Node
 from released_protection import EmptySeals, Protection
 from released_routes import Routes, Untested

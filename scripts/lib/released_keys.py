@@ -1,15 +1,10 @@
 """The keys of the released data. They are derived from fixed names, as in tests/released/keys.rs."""
 import base64
 import hashlib
-import json
-import subprocess
-import tempfile
 from pathlib import Path
-from typing import Any
 
 # The starts of private keys in PKCS#8; 32 secret bytes follow (RFC 8410, RFC 5915).
 ED25519 = bytes.fromhex("302e020100300506032b657004220420")
-P256 = bytes.fromhex("3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420")
 BECH32_DIGITS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
 BECH32_GENERATOR = (0x3B6A57B2, 0x26508E6D, 0x1EA119FA, 0x3D4233DD, 0x2A1462B3)
 
@@ -18,27 +13,8 @@ def derived(name: str) -> bytes:
     return hashlib.sha256(f"released data: {name}".encode()).digest()
 
 
-def base64url(data: bytes) -> str:
-    return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
 def pem(label: str, der: bytes) -> str:
     return f"-----BEGIN {label}-----\n{base64.b64encode(der).decode()}\n-----END {label}-----\n"
-
-
-def public_key(name: str, kind: bytes = ED25519) -> bytes:
-    """The SubjectPublicKeyInfo in DER. It ends with the key's coordinates."""
-    command = ["openssl", "pkey", "-inform", "DER", "-pubout", "-outform", "DER"]
-    return subprocess.check_output(command, input=kind + derived(name))
-
-
-def jwt(name: str, claims: dict[str, Any]) -> str:
-    text = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "EdDSA", "kid": name}, claims))
-    with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "key").write_bytes(ED25519 + derived(name))
-        Path(folder, "text").write_text(text)
-        command = ["openssl", "pkeyutl", "-sign", "-rawin", "-keyform", "DER", "-inkey", "key", "-in", "text"]
-        return f"{text}.{base64url(subprocess.check_output(command, cwd=folder))}"
 
 
 def age_identity(name: str) -> str:

@@ -3,8 +3,6 @@ import hashlib
 import os
 import shutil
 import subprocess
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 from released_api import WAIT_S, Api, wait
@@ -47,10 +45,6 @@ class Node:
 
     def spawn(self, environment: dict[str, str] | None = None) -> subprocess.Popen[bytes]:
         return subprocess.Popen(self.command("server"), env=environment)
-
-    def recover_access(self) -> str:
-        """Returns a new recovery key."""
-        return subprocess.check_output(self.command("recover-access"), text=True).strip()
 
     def start(self, environment: dict[str, str] | None = None) -> None:
         """Starts the node, by default at the real time."""
@@ -97,21 +91,3 @@ class Node:
             # Older versions of psql do not know these two commands.
             lines = (line for line in dump.splitlines(True) if not line.startswith(("\\restrict", "\\unrestrict")))
             (target / "identity.sql").write_text("".join(lines))
-
-    @contextmanager
-    def losing_database_changes(self) -> Iterator[None]:
-        """Afterwards, the node runs with the identity database from before."""
-        self.stop()
-        files = {file: file.read_bytes() for file in self.folder.glob("identity.db*")}
-        dump = subprocess.check_output(["pg_dump", "--clean", self.postgres]) if self.postgres else None
-        self.start()
-        yield
-        self.stop()
-        for file in self.folder.glob("identity.db*"):
-            file.unlink()
-        for file, content in files.items():
-            file.touch(0o600)
-            file.write_bytes(content)
-        if self.postgres:
-            subprocess.check_output(["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", self.postgres], input=dump)
-        self.start()

@@ -4,12 +4,9 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from released_api import Api, bearer, wait
+from released_api import Api, bearer
 
 CREATE, ANY = {"If-None-Match": "*"}, {"If-Match": "*"}
-# More versions than a project without a retention keeps since format 2.
-LEDGER_VERSIONS = 1030
-LEDGER = "/projects/ledger/environments/default/configs/counter"
 RETRIED = '{"content":{"attempt":1}}'
 
 SERVICE = {
@@ -18,10 +15,6 @@ SERVICE = {
     "properties": {"port": {"$ref": "schema:port"}, "hosts": {"type": "array", "items": {"$ref": "#/$defs/host"}}},
     "$defs": {"host": {"type": "string", "minLength": 1}},
 }
-# Only format 1 accepted these patterns and this number in a schema.
-LAX = r"""{"type": "object", "properties": {"name": {"pattern": "(?i)\\A[a-z\\-]+$"},
-    "letter": {"pattern": "^(?P<n>\\p{Greek})$"}, "bracket": {"pattern": "^[[:alpha:]]+$"},
-    "ratio": {"minimum": 1e-2000}}}"""
 
 
 @dataclass
@@ -34,24 +27,7 @@ class Keys:
     revoked: str
 
 
-def fill_ledger(api: Api, format_version: int) -> None:
-    api.send("POST", "/projects", {"name": "ledger"})
-    for number in range(1, LEDGER_VERSIONS + 1):
-        api.send("PUT", LEDGER, {"content": number}, ANY if number > 1 else CREATE)
-    if format_version > 1:
-        wait("the oldest versions are pruned", lambda: api.status(f"{LEDGER}/history/30") != 200)
-
-
-def record_ledger(api: Api, format_version: int) -> None:
-    api.record("/projects/ledger")
-    versions = api.record_list(f"{LEDGER}/history")
-    if len(versions) != (LEDGER_VERSIONS if format_version == 1 else 1000):
-        raise SystemExit(f"the history has {len(versions)} versions")
-    for version in (versions[0], versions[-1]):
-        api.record(f"{LEDGER}/history/{version['version']}")
-
-
-def fill_project(api: Api, name: str, format_version: int) -> Keys:
+def fill_project(api: Api, name: str) -> Keys:
     """Creates a project with each kind of change."""
     project = f"/projects/{name}"
     configs = f"{project}/environments/default/configs"
@@ -75,14 +51,8 @@ def fill_project(api: Api, name: str, format_version: int) -> Keys:
         {"op": "put", "environment": "default", "key": "pinned", "content": 22, "expected_version": 1},
         {"op": "delete", "environment": "default", "key": "gone", "expected_version": 1},
     ]})
-    if format_version == 1:
-        api.send("POST", f"{project}/schemas", f'{{"name": "lax", "schema": {LAX}}}')
-        api.send("PUT", f"{configs}/lax", {"content": {"name": "Ab-c"}, "schema": {"name": "lax"}}, CREATE)
-        api.send("POST", f"{project}/schemas", {"name": "rate", "schema": {"properties": {"rate": {"type": "number"}}}})
-        api.send("PUT", f"{configs}/tiny", '{"content": {"rate": 1e-2000}, "schema": {"name": "rate"}}', CREATE)
-    else:
-        api.send("POST", f"{project}/environments", {"name": "staging", "base": "default"})
-        api.send("PUT", f"{project}/environments/staging/configs/App%2FFlags", {"content": [True]}, CREATE)
+    api.send("POST", f"{project}/environments", {"name": "staging", "base": "default"})
+    api.send("PUT", f"{project}/environments/staging/configs/App%2FFlags", {"content": [True]}, CREATE)
     return create_keys(api, project)
 
 
@@ -97,7 +67,7 @@ def create_keys(api: Api, project: str) -> Keys:
     return Keys(scoped["key"], rotated["key"], renewed["key"], revoked["key"])
 
 
-def record_project(api: Api, name: str, keys: Keys, format_version: int, *, lasting: bool) -> None:
+def record_project(api: Api, name: str, keys: Keys, *, lasting: bool) -> None:
     project = f"/projects/{name}"
     configs = f"{project}/environments/default/configs"
     api.record(project, lasting=lasting)
@@ -120,8 +90,8 @@ def record_project(api: Api, name: str, keys: Keys, format_version: int, *, last
     api.record(f"{configs}/gone", status=404)
     api.record(f"{configs}/retried", headers={"Idempotency-Key": name, **CREATE}, method="PUT", body=RETRIED,
                status=201)
-    # Since format 2, the previous secret of a key is valid for a day.
+    # The previous secret of a key is valid for a day.
     for secret, key, status in ((keys.scoped, "web", 200), (keys.scoped, "text", 403), (keys.revoked, "web", 401),
-                                (keys.before_rotation, "web", 401 if format_version == 1 else 200),
+                                (keys.before_rotation, "web", 200),
                                 (keys.after_rotation, "web", 200)):
         api.record(f"{configs}/{key}?version=1", headers=bearer(secret), status=status)

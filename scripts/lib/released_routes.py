@@ -4,8 +4,7 @@ from typing import Any
 
 from released_api import side_by_side
 from released_area import Area
-from released_cohorts import DAY_S, EVERYONE, ZONE_A, Staged
-from released_measures import Worker, has_alert, remove_hosts, with_past
+from released_cohorts import DAY_S, EVERYONE, ZONE_A, Staged, Worker, has_alert, remove_hosts, with_past
 
 ROUTE = "POST /checkout"
 # A route counts as broken after 90 s. The script waits for the rest of that time.

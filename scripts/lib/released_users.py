@@ -9,9 +9,8 @@ from released_api import Api, Response, bearer
 
 PASSWORD = "seven quiet otters by the river"
 BOOTSTRAP_TOKEN = "the bootstrap token of the released data"
-# Addresses as their users enter them. Only format 1 accepted the second list.
+# Addresses as their users enter them.
 ENTERED = ["\u00c4RGER@example.org", "Jose\u0301@example.org"]
-ENTERED_IN_FORMAT_1 = ["mi\u212ae@example.org", "zero\u200bwidth@example.org"]
 
 
 def anonymous(api: Api, path: str, body: Any) -> Response:
@@ -50,24 +49,18 @@ def one_time_code(secret: str) -> str:
     return f"{int.from_bytes(mac[start:start + 4], 'big') % 2**31 % 10**6:06}"
 
 
-def group_members(format_version: int) -> str:
-    return f"/groups/on-call/{'people' if format_version == 1 else 'members'}"
-
-
-def fill_users(api: Api, format_version: int) -> dict[str, Any]:
+def fill_users(api: Api) -> dict[str, Any]:
     """Needs the projects `shop` and `edited`. Returns the credentials with which the test continues."""
     names = "ann", "bob", "tess", "rita", "left"
     ann, bob, _, rita, left = (create_user(api, f"{name}@example.org") for name in names)
-    entered = ENTERED + (ENTERED_IN_FORMAT_1 if format_version == 1 else [])
-    sign_ins = {email: create_user(api, email) for email in entered}
+    sign_ins = {email: create_user(api, email) for email in ENTERED}
     api.send("DELETE", f"/users/{left}")
 
-    label = "label" if format_version == 1 else "display_name"
     api.send("PUT", "/roles/auditor", {"description": "Reads", "permissions": ["config:document:read"]})
-    api.send("PUT", "/groups/staff", {label: "Staff"})
-    api.send("PUT", "/groups/on-call", {label: "On call", "parent": "staff"})
-    api.send("PUT", f"{group_members(format_version)}/{bob}")
-    api.send("PUT", "/organisations/retail", {label: "Retail"})
+    api.send("PUT", "/groups/staff", {"display_name": "Staff"})
+    api.send("PUT", "/groups/on-call", {"display_name": "On call", "parent": "staff"})
+    api.send("PUT", f"/groups/on-call/members/{bob}")
+    api.send("PUT", "/organisations/retail", {"display_name": "Retail"})
     api.send("PUT", "/organisations/retail/projects/shop")
     api.send("PUT", "/organisations/retail/members/group:staff", {"role": "auditor"})
     api.send("PUT", f"/projects/edited/members/{ann}", {"role": "editor"})
@@ -99,13 +92,13 @@ def fill_users(api: Api, format_version: int) -> dict[str, Any]:
     }
 
 
-def record_users(api: Api, credentials: dict[str, Any], format_version: int) -> None:
+def record_users(api: Api, credentials: dict[str, Any]) -> None:
     for user in api.record_list("/users", lasting=False):
         api.record(f"/users/{user['id']}", lasting=user["email"] not in ("rita@example.org", "lena@example.org"))
         api.record(f"/users/{user['id']}/sessions", lasting=False)
     for path in ("/invitations", "/projects/edited/members"):
         api.record_list(path, lasting=False)
-    for path in ("/members", "/groups", group_members(format_version), "/organisations", "/projects/shop/members",
+    for path in ("/members", "/groups", "/groups/on-call/members", "/organisations", "/projects/shop/members",
                  "/organisations/retail/members", "/organisations/retail/projects"):
         api.record_list(path)
     api.record("/roles/auditor")

@@ -1,4 +1,4 @@
-//! Uses what format 3 added to the archives. `scripts/lib/released_format_3.py` wrote it.
+//! Uses what format 3 added to the archives. README.md lists it.
 
 mod accounts;
 mod documents;

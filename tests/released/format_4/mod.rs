@@ -1,4 +1,4 @@
-//! Uses what format 4 added to the archives. `scripts/lib/released_format_4.py` wrote it.
+//! Uses what format 4 added to the archives. README.md lists it.
 
 mod audit;
 mod cohorts;

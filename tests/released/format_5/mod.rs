@@ -1,4 +1,4 @@
-//! Uses what format 5 added to the archives. `scripts/lib/released_format_5.py` wrote it.
+//! Uses what format 5 added to the archives. README.md lists it.
 
 mod accounts;
 mod credentials;
