@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use domain::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 use openraft::{Config, Raft};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
 use tempfile::TempDir;
@@ -27,6 +28,8 @@ use crate::type_config::{LogId, NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote
 pub(super) const CLUSTER: &str = "test-1";
 /// The node that needs two heartbeat intervals for each append.
 pub(super) const DISTANT_NODE: NodeId = 28;
+/// The node that reports the format version of the release before the previous one.
+pub(super) const OUTDATED_NODE: NodeId = 29;
 
 pub(super) struct Ca {
     issuer: Issuer<'static, KeyPair>,
@@ -89,7 +92,8 @@ impl PeerHandler for Echo {
     }
 
     async fn status(&self, _: u64) -> NodeStatus {
-        let format_version_max = domain::FORMAT_VERSION_MAX;
+        let format_version_max =
+            if self.0 == OUTDATED_NODE { FORMAT_VERSION_MIN - 1 } else { FORMAT_VERSION_MAX };
         NodeStatus { node_id: self.0, revision: 5, format_version_max, ..NodeStatus::default() }
     }
 

@@ -29,6 +29,32 @@ async fn a_member_is_admitted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_member_with_an_outdated_release_is_named_even_beside_a_silent_one() {
+    use crate::node::upgrade::ask_versions;
+    let (ca, node, peers) = pair().await;
+    let outdated = Node::start(&ca, super::fixture::OUTDATED_NODE).await;
+    let [current, outdated] = [&node, &outdated].map(|node| (node.id, node.info()));
+    // Its certificate has another name, so no request reaches it.
+    let silent = (9, crate::type_config::PeerInfo { name: "member-9".to_owned(), ..node.info() });
+    // A busy machine makes a member look silent.
+    let first_answer = async |members: &[_]| {
+        let deadline = soon();
+        loop {
+            match ask_versions(&peers, members).await.transpose() {
+                Some(answer) => break answer,
+                None => assert!(Instant::now() < deadline, "no member responds"),
+            }
+        }
+    };
+
+    let versions = first_answer(std::slice::from_ref(&current)).await.expect("a current release");
+    assert_eq!(versions, [domain::FORMAT_VERSION_MAX]);
+    assert_eq!(ask_versions(&peers, &[current.clone(), silent.clone()]).await.expect("no refusal"), None);
+    let refusal = first_answer(&[current, silent, outdated]).await.expect_err("it is outdated").to_string();
+    assert!(refusal.starts_with("member member-29 runs a release before"), "{refusal}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn silent_connections_do_not_delay_a_member() {
     // A node that waits for the silent connections is late every time, and a pause of the machine only once.
     for _ in 0..3 {

@@ -40,7 +40,7 @@ mod start;
 mod state;
 mod status;
 mod timing;
-mod upgrade;
+pub(crate) mod upgrade;
 
 pub use identity::{DataFolderError, stored_node_id};
 #[cfg(test)]

@@ -7,13 +7,12 @@
 use super::timing::RETRY_PAUSE;
 use super::{NodeState, RaftNode};
 use crate::codec::command::encode_command;
-use crate::network::{ChangeError, NodeStatus};
-use crate::type_config::NodeId;
+use crate::network::{CONNECT_TIMEOUT, ChangeError, NodeStatus, Peers};
+use crate::type_config::{NodeId, PeerInfo};
 use application::ports::{ConsensusError, MemberFault, MemberRefusal};
 use bytes::Bytes;
 use domain::{Actor, Command, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, Proposal, Provenance};
 use futures::future::join_all;
-use openraft::async_runtime::WatchReceiver as _;
 use std::io;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -22,8 +21,6 @@ use tokio::time::{Instant, sleep, timeout_at};
 pub(super) const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// After this time, a member that does not respond is taken to run the previous release.
 const ALL_WITHIN: Duration = Duration::from_secs(10);
-/// Time limit for one response.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before the members are asked again.
 const INTERVAL: Duration = Duration::from_millis(50);
 
@@ -33,7 +30,25 @@ const INTERVAL: Duration = Duration::from_millis(50);
     "member {0} runs a release before 0.5.0, which cannot be upgraded to {RELEASE} one member at a time: stop all \
      members, then start each with {RELEASE}"
 )]
-struct OutdatedMember(String);
+pub(crate) struct OutdatedMember(String);
+
+/// The newest format version of each of these members; `None` if one does not respond.
+pub(crate) async fn ask_versions(
+    peers: &Peers,
+    members: &[(NodeId, PeerInfo)],
+) -> Result<Option<Vec<u32>>, OutdatedMember> {
+    let deadline = Instant::now() + CONNECT_TIMEOUT;
+    let asked = members.iter().map(|(id, info)| async move {
+        // At the start, the stored addresses may not have reached `peers` yet.
+        peers.learn(*id, info);
+        match peers.status(*id, deadline).await.ok().map(|status| status.format_version_max) {
+            Some(version) if version < FORMAT_VERSION_MIN => Err(OutdatedMember(info.name.clone())),
+            version => Ok(version),
+        }
+    });
+    let versions: Result<Vec<_>, _> = join_all(asked).await.into_iter().collect();
+    Ok(versions?.into_iter().collect())
+}
 
 impl RaftNode {
     /// Fails if this node has old data, and another member still runs a release that wrote it. Call this before changing
@@ -74,22 +89,12 @@ impl NodeState {
 
     /// The newest format version of each other member; `None` if one does not respond.
     async fn supported_versions(&self) -> Result<Option<Vec<u32>>, OutdatedMember> {
-        let others: Vec<NodeId> = {
-            let metrics = self.raft.server_metrics();
-            let now = metrics.borrow_watched();
-            let members = now.membership_config.membership().nodes().map(|(id, _)| *id);
-            members.filter(|id| *id != self.node_id).collect()
-        };
-
-        let deadline = Instant::now() + ANSWER_TIMEOUT;
-        let asked = others.into_iter().map(|id| async move {
-            match self.peers.status(id, deadline).await.ok().map(|status| status.format_version_max) {
-                Some(version) if version < FORMAT_VERSION_MIN => Err(OutdatedMember(self.display_name(id))),
-                version => Ok(version),
-            }
-        });
-        let versions: Result<Vec<_>, _> = join_all(asked).await.into_iter().collect();
-        Ok(versions?.into_iter().collect())
+        // The metrics have no members until Raft's task has run for the first time.
+        let membership = self.raft.with_raft_state(|raft| raft.membership_state.effective().clone());
+        let Ok(membership) = membership.await else { return Ok(None) };
+        let others = membership.nodes().filter(|(id, _)| **id != self.node_id);
+        let others: Vec<_> = others.map(|(id, info)| (*id, info.clone())).collect();
+        ask_versions(&self.peers, &others).await
     }
 
     /// Proposes the upgrade until the state has it. The state must have its cluster id: an empty state does not show
@@ -99,12 +104,8 @@ impl NodeState {
             return Ok(());
         }
 
-        let version = self.common_version().await;
         while self.needs_upgrade() {
-            // A leader of the previous release does not upgrade by itself, so a follower asks it to.
-            if self.raft.is_leader() || version == FORMAT_VERSION_MIN {
-                self.propose_upgrade(version).await?;
-            }
+            self.propose_upgrade().await?;
             sleep(INTERVAL).await;
         }
         tracing::info!(version = self.store.published().state.header().active_version, "data upgraded");
@@ -112,7 +113,7 @@ impl NodeState {
     }
 
     /// Makes one attempt.
-    async fn propose_upgrade(&self, version: u32) -> io::Result<()> {
+    async fn propose_upgrade(&self) -> io::Result<()> {
         // The log may have the upgrade already. The node would then activate a version ahead of its time.
         let deadline = Instant::now() + self.election_timeout.propose_timeout();
         let Some(leader) = self.leader_by(deadline).await else { return Ok(()) };
@@ -124,6 +125,14 @@ impl NodeState {
             return Ok(());
         }
 
+        // The members are asked only now, because until there is a leader, any of them may still start with any release.
+        let version = self.common_version().await;
+        // A leader of the previous release does not upgrade by itself, so a follower asks it to.
+        if !self.needs_upgrade() || (leader != self.node_id && version > FORMAT_VERSION_MIN) {
+            return Ok(());
+        }
+
+        let deadline = Instant::now() + self.election_timeout.propose_timeout();
         let payload = self.own_payload(self.store.published().state.upgrade_command(version), "upgrade")?;
         if let Err(error) = self.propose_to(leader, &payload, deadline).await {
             tracing::info!(%error, "upgrade not committed yet: retrying");
