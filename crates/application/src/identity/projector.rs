@@ -256,10 +256,34 @@ struct ChainRecord {
     trace_id: String,
 }
 
+/// What the records of a request's changes say about it.
+struct AppliedRequest {
+    author: String,
+    details: Map<String, Value>,
+}
+
+impl AppliedRequest {
+    /// `None` unless the change is `change.apply`, the only one with an author.
+    fn of(change: &Map<String, Value>, actor: &str) -> Option<Self> {
+        let author = change.get("author")?.as_str()?.to_owned();
+        let number: u64 = change.get("resource")?.as_str()?.rsplit('/').next()?.parse().ok()?;
+        let details = [
+            ("change_request", number.into()),
+            ("approvers", change.get("approvers")?.clone()),
+            ("applied_by", actor.into()),
+        ];
+        Some(Self {
+            author,
+            details: details.map(|(name, value)| (name.to_owned(), value)).into_iter().collect(),
+        })
+    }
+}
+
 /// One audit record for each change in an entry.
 pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
     let record: ChainRecord = serde_json::from_str(&entry.record)
         .map_err(|source| Error::Internal(Box::new(BadEntry::Form(entry.revision, source))))?;
+    let applied = record.changes.iter().rev().find_map(|change| AppliedRequest::of(change, &record.actor));
     let rows = record.changes.into_iter().zip(0..).map(|(mut change, index)| {
         let mut text = |name| match change.remove(name) {
             Some(Value::String(text)) => text,
@@ -270,14 +294,21 @@ pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
         if let Some(message) = record.message.clone().filter(|_| !change.contains_key("message")) {
             change.insert("message".to_owned(), Value::String(message));
         }
-        if let Some(digest) = &record.address_digest {
+
+        // Whoever applies a request only carries it out. The address is theirs, so it stays with `change.apply`.
+        let request =
+            applied.as_ref().filter(|_| ChangeAction::parse(&action).is_some_and(ChangeAction::is_by_author));
+        change.extend(request.into_iter().flat_map(|request| request.details.clone()));
+        let actor = request.map_or(&record.actor, |request| &request.author);
+        let is_sender = *actor == record.actor;
+        if let Some(digest) = record.address_digest.as_ref().filter(|_| is_sender) {
             change.insert(DIGESTS.to_owned(), serde_json::json!({ "address": digest }));
         }
 
         NewAuditRecord {
             at: Timestamp(record.at),
-            actor: ActorName::stored(&record.actor),
-            address: record.address.clone(),
+            actor: ActorName::stored(actor),
+            address: if is_sender { record.address.clone() } else { String::new() },
             user_agent: String::new(),
             project: ChangeAction::parse(&action)
                 .and_then(|action| action.project_of(&resource).map(str::to_owned)),

@@ -171,7 +171,7 @@ pub(super) fn messages(
             stage: change.stage,
             cohort: change.cohort,
             guard: change.kind.clone().filter(|_| kind.starts_with("rollout.")),
-            ..MessageData::new(webhook, &record.actor, entry.revision)
+            ..MessageData::new(webhook, &record.actor_of(change), entry.revision)
         };
         let page = data.describe(change.subject()?, |name| {
             let above = state.subtree(&EnvironmentId { project: project.clone(), name: name.clone() });

@@ -25,6 +25,12 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) bounds: Option<BoundsContent>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) cohort: Option<WaveCounts>,
+    /// The number of configs that a request writes or deletes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) config_count: Option<usize>,
+    /// The first of them, each as `environment/key`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) configs: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) description: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -93,6 +99,8 @@ impl AuditChange<'_> {
             binding: None,
             bounds: None,
             cohort: None,
+            config_count: None,
+            configs: Vec::new(),
             description: None,
             digest: None,
             display_name: None,

@@ -9,7 +9,7 @@ pub(crate) mod change;
 pub(crate) mod reader;
 
 use crate::upgrade::era::Era;
-use crate::{ChainAnchor, ChangeAction, Commit, Digest, Event, Revision, Timestamp, TraceId};
+use crate::{ChainAnchor, ChangeAction, ChangeEvent, Commit, Digest, Event, Revision, Timestamp, TraceId};
 use change::AuditChange;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -19,6 +19,9 @@ const CHAIN_DOMAIN: &[u8] = &[0x01];
 
 /// The size of the record of one write.
 const RECORD_BYTES_EXPECTED: usize = 640;
+
+/// Maximum number of configs that the record of a proposal names. A replay needs this number unchanged.
+const PROPOSED_CONFIGS_MAX: usize = 100;
 
 /// One entry of the chain.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -73,6 +76,13 @@ fn recorded_change<'a>(event: &'a Event, committed: &Commit, format_version: u32
         && Era::of_version(format_version).records_overlaps()
     {
         change.overlap_ms = Some(secret.previous_until.map_or(0, |end| end.0.saturating_sub(committed.at.0)));
+    }
+    if let Event::Change(ChangeEvent::Submitted { request, .. }) = event
+        && Era::of_version(format_version).records_proposed_configs()
+    {
+        change.config_count = Some(request.layers().count()).filter(|count| *count > 0);
+        let names = request.layers().map(|id| format!("{}/{}", id.environment, id.key));
+        change.configs = names.take(PROPOSED_CONFIGS_MAX).collect();
     }
     Some(change)
 }

@@ -18,6 +18,8 @@ pub struct RecordedCommand {
 pub struct RecordedChange {
     action: String,
     resource: String,
+    /// The author of an applied request.
+    author: Option<String>,
     pub cohort: Option<crate::WaveCounts>,
     /// The kind of an alert, or the state of a guard.
     pub kind: Option<String>,
@@ -47,6 +49,14 @@ pub enum RecordedSubject {
 impl AuditEntry {
     pub fn read(&self) -> Result<RecordedCommand, serde_json::Error> {
         serde_json::from_str(&self.record)
+    }
+}
+
+impl RecordedCommand {
+    /// The author of the request that the command has applied, if the change is a part of that request. Else the actor.
+    pub fn actor_of(&self, change: &RecordedChange) -> &str {
+        let author = self.changes.iter().rev().find_map(|applied| applied.author.as_deref());
+        author.filter(|_| change.action().is_some_and(ChangeAction::is_by_author)).unwrap_or(&self.actor)
     }
 }
 
@@ -92,6 +102,11 @@ impl RecordedChange {
 }
 
 impl ChangeAction {
+    /// Whether this is what an applied request has asked for, and not a step of a request, a rollout or an alert.
+    pub fn is_by_author(self) -> bool {
+        !["alert.", "change.", "rollout."].iter().any(|step| self.as_str().starts_with(step))
+    }
+
     /// The project that a change concerns: the whole resource, or its part before the first slash.
     pub fn project_of(self, resource: &str) -> Option<&str> {
         use ChangeAction as A;
