@@ -1730,7 +1730,7 @@ paths:
         '201': {$ref: '#/components/responses/ChangeRequestResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1814,7 +1814,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `confirmation_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `confirmation_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/approvals:
     post:
       tags: [changes]
@@ -1869,7 +1869,7 @@ paths:
           description: The new request, which has not started
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`, `not_approver`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`, `not_approver`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/pause:
     post:
       tags: [changes]
@@ -1953,7 +1953,7 @@ paths:
           description: The new request, which has not started
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`, `confirmation_required`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`, `confirmation_required`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/undo:
     post:
       tags: [changes]
@@ -1981,7 +1981,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -2072,7 +2072,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/enrolled-instances:
     get:
       tags: [api-keys]
@@ -2287,7 +2287,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -2411,7 +2411,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -2439,7 +2439,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -2484,7 +2484,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -2696,14 +2696,15 @@ paths:
       tags: [configs]
       summary: Roll back a config
       description: |-
-        Creates a version with the document of an earlier version. The document must satisfy the current
-        schema. `If-None-Match: *` restores a deleted config, which then follows the newest version of its
+        Creates a version with the document of an earlier version. A kill and newer secrets stay. The document must satisfy
+        the current schema. `If-None-Match: *` restores a deleted config, which then follows the newest version of its
         schema.
       operationId: rollback_config
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
       - $ref: '#/components/parameters/KeyPath'
+      - $ref: '#/components/parameters/SecretsQuery'
       - $ref: '#/components/parameters/IfMatchHeader'
       - name: If-None-Match
         in: header
@@ -2727,7 +2728,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/used-by:
     get:
       tags: [configs]
@@ -2989,8 +2990,8 @@ paths:
       summary: Roll back an environment
       description: |-
         In one transaction, returns all configs to their state at a revision. Configs that were created since then are
-        deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
-        2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
+        deleted, and those that were changed or deleted are restored. Kills and newer secrets stay. Each document must
+        satisfy the current schema. At most 2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
         effects first, and `expected_revision` to make exactly those changes.
       operationId: rollback_environment
       parameters:
@@ -2998,6 +2999,7 @@ paths:
       - $ref: '#/components/parameters/EnvironmentPath'
       - $ref: '#/components/parameters/BatchQuery'
       - $ref: '#/components/parameters/AfterKeyQuery'
+      - $ref: '#/components/parameters/SecretsQuery'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -3017,7 +3019,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -3368,7 +3370,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/PlanCheckResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/policies:
     get:
       tags: [changes]
@@ -3417,7 +3419,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -3844,7 +3846,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/trust-rules:
     get:
       tags: [api-keys]
@@ -11939,6 +11941,14 @@ components:
       required: true
       schema: {type: string, maxLength: 200, minLength: 1}
       example: timeout
+    SecretsQuery:
+      name: secrets
+      in: query
+      description: |-
+        `keep`: secrets that were changed since stay. `restore`: they get their earlier values. By default they stay, but
+        the rollback is refused if one was changed together with other values.
+      schema: {type: string, pattern: '^(keep|restore)$'}
+      example: keep
     SessionPath:
       name: session
       in: path

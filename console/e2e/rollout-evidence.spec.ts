@@ -175,7 +175,10 @@ test('the command that the demo prints is stopped by the error rate of one servi
 
   await link(page, 'Edit and try again').click();
   await button(page, /^Review/).click();
-  await expect(page.getByRole('dialog')).toContainText('Guardian stopped the same change of checkout.service');
+  await expect(page.getByRole('dialog')).toContainText('repeats the change of checkout.service in prod');
+  await button(page.getByRole('dialog'), 'Back').click();
+  await field(page, 'timeout_ms').fill('3000');
+  await button(page, /^Review/).click();
   await page.getByText('The plan, and what it can detect').click();
   await expect(group(page, 'What this plan can detect')).toContainText('checkout in prod begins with');
 });

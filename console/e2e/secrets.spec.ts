@@ -92,6 +92,20 @@ test('a secret is masked on every page, and a promotion leaves it out', async ({
   await expectShown(field(page, 'Secrets left out'), 'db /password');
 });
 
+test('a rollback asks about a secret that was changed with other values', async ({ page, demo }) => {
+  const { at, put, revealed } = await createProject(demo, 'rolled-back');
+  await put('default', { content: { host: 'b', password: 'hunter3', pin: 1234 } });
+  await openAs(page, demo, 'ana', at('default'));
+  await link(page, 'History').click();
+  await button(page, 'Roll back to this').click();
+  await expect(dialog(page)).toContainText('version 2 changed it together with other values');
+  await button(page, 'Keep the newer secrets').click();
+  await expect(dialog(page)).toContainText('keeps its newer secret at "/password"');
+  await button(dialog(page), 'Roll back').click();
+  await expect(dialog(page)).toBeHidden();
+  expect((await revealed('default')).content).toMatchObject({ host: 'a', password: 'hunter3' });
+});
+
 test('a secret is revealed for a moment, and a value is made secret and plain', async ({ page, demo }) => {
   const { at, revealed } = await createProject(demo, 'revealed');
   const traces = await recordTraces(page);

@@ -231,12 +231,14 @@ async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
 async fn what_ends_a_kill_is_named() {
     let shell = Shell::new().await;
     shell.run_line("flag set cart --on").ok();
-    shell.run_line("pull -f config").ok();
     shell.write("flags.json", format!(r#"{{"flags":{{"cart":{}}}}}"#, shell.run_line("get cart").ok()));
-    for command in ["plan -f config", "apply -f config --yes", "import --from flagd flags.json --yes"] {
-        shell.run_line("flag kill cart").ok();
-        assert!(shell.run_line(command).fails(0).contains("this ends the kill of cart"), "{command}");
-    }
+    shell.run_line("flag kill cart").ok();
+    assert!(
+        shell
+            .run_line("import --from flagd flags.json --yes")
+            .fails(0)
+            .contains("this ends the kill of cart")
+    );
     for command in ["flag kill cart", "flag off cart"] {
         shell.run_line(command).ok();
         let id = shell.run_line("flag on cart --at 1h -o name").ok();

@@ -131,14 +131,14 @@ async fn a_rollback_defaults_to_the_previous_version() {
     shell.run_line("set a 3").ok();
     shell.run_line("rollback a --if-version 2").fails(4);
     assert!(shell.run_line("rollback a --to 1").fails(2).contains("a version or a revision"));
-    assert_eq!(shell.run_line("rollback a").ok(), "a has version 4. It has the document of version 2.");
+    assert_eq!(shell.run_line("rollback a").ok(), "a has version 4. It is rolled back to version 2.");
     assert_eq!(shell.run_line("get a").ok(), "2");
     shell.run_line("rollback a --to 1h").fails(3);
     shell.run_line(&format!("rollback a --to {}", first["updated_at"].as_str().expect("a time"))).ok();
     assert_eq!(shell.run_line("get a").ok(), "1");
     shell.run_line("delete a").ok();
     paste(&shell, &shell.run_line("rollback a").fails(4), "to restore it:", "");
-    assert!(shell.run_line("rollback a").fails(3).contains("no previous document"));
+    assert!(shell.run_line("rollback a").fails(4).contains("version 7 has returned to version 5"));
     assert!(shell.run_line("rollback aa").fails(3).contains("does not exist"));
 }
 
@@ -156,7 +156,7 @@ async fn a_rollback_returns_to_an_inherited_document_and_passes_over_bindings() 
     };
     shell.run(&["set", "web", r#"{"n": 1}"#]).ok();
     check(&["set web 2 --pointer /n -e prod"], "1");
-    check(&[], "2");
+    shell.run_line("rollback web 1 -e prod").ok();
     check(&["set web 3 --pointer /n -e prod", "schema bind any --key web"], "2");
     check(&["delete web -e prod", "delete web --hide -e prod"], "1");
     check(&["set web 4 --pointer /n -e prod", "schema bind any@1 --key web -e prod"], "1");

@@ -50,6 +50,7 @@ mod shell;
 mod slips;
 mod spring;
 mod stale_start;
+mod stops;
 mod supervision;
 mod terminal;
 mod texts;

@@ -19,7 +19,7 @@ export function History({ place, source }: { place: ConfigPlace; source: ConfigS
     review({
       title: `Roll back ${place.key} in ${place.environment}`,
       submit: 'Roll back',
-      done: `${place.key} has the document of version ${version} again.`,
+      done: `${place.key} is rolled back to version ${version}.`,
       message: `Roll back to version ${version}`,
       call: () =>
         request('post', `${CONFIG}/rollback`, {

@@ -111,9 +111,9 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     throw error;
   };
   const check = (): Promise<Verdict> => {
-    const { waive, isEmergency } = bypass;
+    const { waive, isEmergency, secrets } = bypass;
     // The user gives the real reason after the dry run.
-    const query = isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') };
+    const query = { secrets, ...(isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') }) };
     return dryRun(withQuery(call(), query), !isEmergency && (change.isProposal || waive.length > 0)).catch(handOver);
   };
   const dryRunQuery = useQuery({
@@ -130,6 +130,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   const aborts = abortsRollout(dryRunQuery.data?.result.impact);
   const exact = withQuery(call(dryRunQuery.data?.revision, dryRunQuery.data?.result), {
     message: message.trim(),
+    secrets: bypass.secrets,
     ...way.query,
   });
   const [late, setLate] = useState<Warning[]>([]);
@@ -225,7 +226,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             )}
             <WayWarnings
               way={way}
-              call={call(undefined, dryRunQuery.data.result)}
+              call={withQuery(call(undefined, dryRunQuery.data.result), { secrets: bypass.secrets })}
               result={dryRunQuery.data.result}
               above={removals}
             />
@@ -239,7 +240,9 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             <Button onClick={showAllWays}>More ways to make this change</Button>
           </div>
         )}
-        {!refusal && !isPlain && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
+        {!refusal && !isPlain && way.isPlannable && (
+          <Planning way={way} call={withQuery(call(), { secrets: bypass.secrets })} isLocked={isLocked} />
+        )}
         <details>
           <summary>Show command</summary>
           <div className="stack">

@@ -25,6 +25,8 @@ export interface Verdict {
 export interface Bypass {
   waive: string[];
   isEmergency?: boolean;
+  /** What a rollback does with newer secrets. */
+  secrets?: 'keep' | 'restore';
 }
 
 /** A change that the caller may not make is tried again as a proposal. */

@@ -60,7 +60,7 @@ export function OriginTerms({ origin: { change, kept, error }, way, bypass, onBy
           label={`Waive the contracts that #${id} waives: ${waive.join(', ')}`}
           disabled={isLocked}
           checked={waive.every((consumer) => bypass.waive.includes(consumer))}
-          onChange={({ target }) => onBypass({ waive: target.checked ? [...others, ...waive] : others })}
+          onChange={({ target }) => onBypass({ ...bypass, waive: target.checked ? [...others, ...waive] : others })}
         />
       )}
     </>

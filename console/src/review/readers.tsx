@@ -111,6 +111,16 @@ export function Bypasses({
 }): ReactNode {
   const { consumer, environment, key } = (error instanceof ApiError && error.problem?.body) || {};
   const refusals = useRefusals({ project: useProjectName(), environment, key: environment && key });
+  if (hasCode(error, 'newer_secret')) {
+    return (
+      <div className="row">
+        <Button onClick={() => onChange({ ...bypass, secrets: 'keep' })}>Keep the newer secrets</Button>
+        <Button tone="danger" onClick={() => onChange({ ...bypass, secrets: 'restore' })}>
+          Restore the earlier secrets
+        </Button>
+      </div>
+    );
+  }
   if (!hasCode(error, 'contract_violated', 'rollout_in_progress')) return null;
   return (
     <>
@@ -121,12 +131,12 @@ export function Bypasses({
       </p>
       <div className="row">
         {consumer && !bypass.waive.includes(consumer) && (
-          <Button onClick={() => onChange({ waive: [...bypass.waive, consumer] })}>
+          <Button onClick={() => onChange({ ...bypass, waive: [...bypass.waive, consumer] })}>
             Waive the contract of {consumer}
           </Button>
         )}
         {!refusals('change:emergency:write') && (
-          <Button tone="danger" onClick={() => onChange({ waive: [], isEmergency: true })}>
+          <Button tone="danger" onClick={() => onChange({ ...bypass, waive: [], isEmergency: true })}>
             Review as an emergency change
           </Button>
         )}

@@ -185,6 +185,8 @@ codes! {
         "The request was applied, aborted, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
     ChangeNotDue = 409 "change_not_due" "Window has not begun"
         "The request may not be applied before `not_before`, or before the `change_request` that it follows. The cluster applies it then, if it is approved.",
+    ChangeRepeated = 409 "change_repeated" "Guardian has stopped this change before"
+        "The write sets all values of `change_request`, whose rollout Guardian has aborted or undone. Correct a value. If the application has been repaired, retry that request.",
     ChangeStale = 409 "change_stale" "Change request is stale"
         "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`. An undo gets this code if a config has changed since the request was applied.",
     DigestMismatch = 409 "digest_mismatch" "Approval of other content"
@@ -211,6 +213,10 @@ codes! {
         "The node cannot check the code, because it cannot decrypt the secret of the authenticator. Use a recovery code or a security key. An operator should run `guardian cluster keys`.",
     SecretKeyUnavailable = 503 "secret_key_unavailable" "The root key is not available"
         "This node lacks the root key of the project's secrets, or cannot reach it. Nothing was changed. Try another node.",
+    NewerSecret = 409 "newer_secret" "A secret is newer than the version"
+        "A rollback keeps a secret that was changed after its version. This one was changed together with other values, or is all that differs. Repeat the rollback with `secrets=keep` or `secrets=restore`.",
+    SecretOmitted = 409 "secret_omitted" "The document omits a secret"
+        "A write without an expected version lacks a secret of the config, which would be lost. Include its ciphertext or a new value, change the other values with a patch, or remove the secret by name.",
     SecretLost = 409 "secret_lost" "The secret is lost"
         "The key that sealed a value of the config was given up. Write all secrets of the config again, in one change.",
     SeedChangeRefused = 409 "seed_change_refused" "The seeds cannot be changed safely"

@@ -129,4 +129,4 @@ pub use watch::{
     ActiveWatch, OpenWatch, StateEntries, StateEntry, StateMark, StatePart, StateWatch, WatchPart, Watches,
 };
 pub use webhooks::{ChangedWebhook, SecurityEndpoint, SecurityWebhook, WebhookPorts, Webhooks};
-pub use write::{ChangeSummary, WriteOutcome};
+pub use write::{ChangeSummary, RollbackSecrets, WriteOutcome};

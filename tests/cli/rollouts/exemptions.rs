@@ -64,8 +64,9 @@ async fn a_rollback_aborts_a_rollout_or_else_takes_back_the_last_change() {
     assert_eq!(said, format!("Aborted the rollout of change request {id}. web keeps its stable document."));
     assert_eq!(shell.run_line("get web").ok(), "2");
 
-    let said = shell.run_line("rollback web --wait-timeout 0").fails(0);
-    assert!(said.contains(&format!("change request {id} was aborted, so it needs no rollback")), "{said}");
+    let said = shell.run_line("rollback web").fails(4);
+    assert!(said.contains(&format!("change request {id} was aborted after version 2")), "{said}");
+    shell.run_line("rollback web 1 --wait-timeout 0").ok();
     assert_eq!(shell.run_line("get web").ok(), "1");
     assert!(shell.run_line("history web").ok().contains("rollback, without stages"));
 }

@@ -28,6 +28,11 @@ async fn the_guard_undoes_a_change_that_fails_after_its_last_stage() {
     fleet.runs("web-default-1", 10).await;
     assert_eq!(shell.run_line("rollout list -o name").ok(), "");
     assert!(shell.run_line("rollout list --all").ok().contains("\n1   undone  default/db"));
+
+    // Neither a late rollback nor the same write brings the change back.
+    assert!(shell.run_line("rollback db").fails(4).contains("gone already"));
+    assert!(shell.run_line("set db 20").fails(4).contains("see change request 1"));
+    assert_eq!(shell.run_line("get db").ok(), "10");
 }
 
 #[tokio::test]

@@ -6,7 +6,7 @@ use super::{check, revealed, sealed};
 async fn a_move_keeps_a_seal_without_a_value_and_names_what_stays_behind() {
     let shell = sealed().await;
     for line in [
-        "set db {}",
+        r#"patch db --merge {"host":null,"pin":null}"#,
         "flag set payments --on",
         "api-key create till --only-prefix db",
         "policy set default --approvals 0",

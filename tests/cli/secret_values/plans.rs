@@ -37,7 +37,7 @@ async fn plaintext_at_a_sealed_pointer_is_not_printed() {
     check(&shell, "plan -f c --exit-code", 0, &["No changes."]);
 
     // Only the server remembers the pointer now. It also stays hidden in a refused plan, and in a new layer.
-    shell.run_line("set db {}").ok();
+    shell.run_line(r#"patch db --merge {"host":null,"pin":null}"#).ok();
     check(&shell, "plan -f c", 0, &["(secret)"]);
     shell.run_line("schema set never false").ok();
     let project = shell.variable("GUARDIAN_PROJECT");
@@ -92,5 +92,9 @@ async fn a_folder_does_not_bring_a_rotated_secret_back() {
     check(&pipeline, "apply -f c --yes --restore-secrets", 0, &["1 updated"]);
     assert_eq!(revealed(&shell, "db"), r#"{"host":"new","a":"hunter1","b":"hunter1"}"#);
     shell.run_with("hunter3", &["set", "db", "--secret", "/c"]).ok();
-    check(&pipeline, "plan -f c", 0, &["db.json removes the secret at /c"]);
+    pipeline.write("c/default/db.json", file.replace("old.example", "newer"));
+    check(&pipeline, "apply -f c --yes", 0, &["1 updated", "db.json omits the secret at /c"]);
+    assert!(revealed(&shell, "db").contains(r#""c":"hunter3""#));
+    check(&pipeline, "apply -f c --yes --restore-secrets", 0, &["1 updated"]);
+    shell.run_line("get db --pointer /c").fails(3);
 }

@@ -49,7 +49,7 @@ async fn other_commands_work_and_name_the_secret() {
         ("schema infer db -o raw", r#""pin":{"x-secret":true}"#),
         ("promote db --from default --to prod --yes", "guardian set db --secret /pin --env prod"),
         (&format!("rollback --all --to {revision} -e above --dry-run"), "The base default changed db"),
-        ("rollback db", "version 3"),
+        ("rollback db --restore-secrets", "version 3"),
         ("delete db", "deleted"),
         ("undelete db", "version 5"),
     ] {

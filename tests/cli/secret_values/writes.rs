@@ -74,7 +74,7 @@ async fn sealing_a_stored_value_warns_of_the_history() {
     shell.run_line(r#"set db {"a":"hunter1","b":"hunter2","c":""}"#).ok();
     assert!(shell.run_line("set db --seal /a --dry-run").fails(0).contains("rotate"));
     check(&shell, "set db --seal /a --seal /c", 0, &["plaintext of /a stays", "rotate"]);
-    assert!(!check(&shell, r#"set db {"a":"hunter3"}"#, 0, &[]).contains("rotate"));
+    assert!(!check(&shell, r#"set db {"a":"hunter3"} --if-version 2"#, 0, &[]).contains("rotate"));
     check(&shell, r#"set db {"b":"hunter2"} --merge --secret /b"#, 0, &["plaintext of /b stays"]);
     check(&editor(&shell).await, "set db --unseal /a", 6, &["config:secret:read"]);
     assert_eq!(revealed(&shell, "db"), r#"{"a":"hunter3","b":"hunter2"}"#);
@@ -92,7 +92,7 @@ async fn plaintext_in_overrides_and_restored_versions_is_named() {
     let warned = check(&shell, "set db --seal /pin", 0, &["prod/db still has its own plaintext for /pin"]);
     follow(&shell, &warned, "To seal it now: ");
     assert!(revealed(&shell, "db -e prod").contains("hunter2"));
-    check(&shell, "rollback db 1", 0, &["version 1 has /pin in plaintext"]);
+    check(&shell, "rollback db 1 --restore-secrets", 0, &["version 1 has /pin in plaintext"]);
     shell.run_line(r#"schema set s {"properties":{"pin":{"x-secret":true}}}"#).ok();
     shell.run_line(r#"set marked {"pin":"hunter3"} --schema s"#).ok();
     check(&shell, "set marked --unseal /pin", 2, &["once no schema marks it"]);

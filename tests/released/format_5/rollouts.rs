@@ -65,7 +65,7 @@ pub async fn check_directions(area: &ArchivedArea<'_>) {
     }
 }
 
-/// The stopped content gets a warning, and a later request resolves the alert.
+/// The stopped content is refused, and a later request resolves the alert.
 pub async fn correct_stopped(area: &ArchivedArea<'_>) {
     for (name, kind, state) in
         [("aborted", "rollout_aborted", "open"), ("undone", "change_undone", "resolved")]
@@ -73,8 +73,10 @@ pub async fn correct_stopped(area: &ArchivedArea<'_>) {
         assert_eq!(area.get(&area.change(name)).await["rollout"]["reason_code"], "rejected", "{name}");
         let oldest_alert = async || area.alerts(kind).await.pop().expect("an alert");
         assert_eq!(oldest_alert().await["state"], state, "{name}");
-        let again = propose(area, name, "web", &Value::Null).await.is(201).json();
-        assert_eq!(again["impact"]["warning_details"][0]["code"], "harm_repeated", "{again}");
+        propose(area, name, "web", &Value::Null).await.refused(409, "change_repeated");
+        let put = json!({ "op": "put", "environment": name, "key": "web", "content": 3, "expected_version": "any" });
+        let call = area.project.client.post(&area.project.path("/changes"));
+        let again = call.json(&json!({ "operations": [put] })).send().await.is(201).json();
         area.post(&format!("/changes/{}/apply", again["id"])).await.is(200);
         assert_eq!(oldest_alert().await["state"], "resolved", "{name}");
     }

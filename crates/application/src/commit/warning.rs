@@ -21,6 +21,7 @@ pub struct ChangeWarning {
 pub enum WarningCode {
     RolloutAborted,
     EmptyDefault,
+    Kept,
     KillEnded,
     KillMissed,
     ChangeMissed,
@@ -110,6 +111,7 @@ impl WarningCode {
         match self {
             Self::RolloutAborted => "rollout_aborted",
             Self::EmptyDefault => "empty_default",
+            Self::Kept => "kept",
             Self::KillEnded => "kill_ended",
             Self::KillMissed => "kill_missed",
             Self::ChangeMissed => "change_missed",

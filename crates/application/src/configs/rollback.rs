@@ -2,13 +2,14 @@
 
 use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
+use crate::commit::ChangeWarning;
 use crate::configs::history;
-use crate::error::Error;
+use crate::error::{Error, SecretError};
 use crate::layers::is_based;
 use crate::ports::Freshness;
 use crate::replica::require_environment;
 use crate::request::{ChangeRoute, RequestContext};
-use crate::write::{Attempts, Preparation, WriteOutcome};
+use crate::write::{Attempts, Preparation, RollbackSecrets, WriteOutcome};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
     Permission, Precondition, Resource, ReviewRefusal, Version,
@@ -21,12 +22,13 @@ pub struct Rollback {
     /// The version whose document to write again.
     pub to_version: Version,
     pub expected: Precondition,
+    pub secrets: RollbackSecrets,
     pub message: Message,
 }
 
 impl Configs {
     /// Writes the document of an earlier version again, as a new version that satisfies the current schema. With the
-    /// precondition `Absent`, a deleted config is recreated.
+    /// precondition `Absent`, a deleted config is recreated. A kill and newer secrets stay.
     ///
     /// While a rollout changes the config, the history lacks the change that the caller wants to take back. The rollback
     /// then only aborts the rollout, if it is an emergency change or the policies are automatic. Otherwise it is refused.
@@ -39,9 +41,10 @@ impl Configs {
         let prepare = |freshness| self.prepare_rollback(ctx, &request, freshness);
         let change = || async {
             let attempts = Attempts::linearizable(&self.writer, ctx);
-            let ((put, prepared), outcome) =
-                attempts.commit(prepare, |(_, put)| &put.command, |_| false).await?;
-            outcome.and_then_async(|changed| self.answer(ctx, &put, prepared, changed)).await
+            let ((put, prepared, kept), outcome) =
+                attempts.commit(prepare, |(_, put, _)| &put.command, |_| false).await?;
+            let outcome = outcome.and_then_async(|changed| self.answer(ctx, &put, prepared, changed)).await?;
+            Ok(outcome.with_warnings(kept))
         };
         let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
         self.writer.unless_replayed(ctx, change, |earlier| earlier.and_then_async(answer)).await
@@ -54,8 +57,8 @@ impl Configs {
         ctx: &RequestContext,
         request: &Rollback,
         freshness: Freshness,
-    ) -> Result<Preparation<(PutConfig, PreparedPut)>, Error> {
-        let Rollback { id, to_version: from, expected, message } = request.clone();
+    ) -> Result<Preparation<(PutConfig, PreparedPut, Vec<ChangeWarning>)>, Error> {
+        let Rollback { id, to_version: from, expected, secrets, message } = request.clone();
         let resource = Resource::Config(&id);
         let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
         // The response contains the earlier document, so read permission is needed.
@@ -91,7 +94,7 @@ impl Configs {
                 message,
             };
             let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Update).await?;
-            return Ok(prepared.map(|prepared| (put, prepared)));
+            return Ok(prepared.map(|prepared| (put, prepared, Vec::new())));
         }
 
         // In an environment with a base, the precondition treats an inherited config as existing.
@@ -112,14 +115,29 @@ impl Configs {
             ctx.require(&view, Permission::DocumentDelete, resource, self.replica.now())?;
         }
 
+        let restored = Box::pin(self.writer.restored_layer(ctx, &view, &id, Some(&earlier), secrets)).await?;
+        let keeps_as_asked = secrets == RollbackSecrets::Keep && restored.kept_secrets.is_some();
+        if restored.is_idle && !keeps_as_asked {
+            // Somebody who chooses this version means to reverse what it lacks, and must not be told that this is done.
+            return Err(if let Some(pointers) = restored.kept_secrets {
+                let cause = format!("version {from} differs in nothing else");
+                SecretError::Newer { config: id, pointers, cause }.into()
+            } else {
+                let message = format!(
+                    "a rollback to version {from} would only end the kill; `guardian flag on` does that"
+                );
+                Error::Invalid { field: "to_version", message }
+            });
+        }
+
         let kind =
             if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
         let binding = restored_binding(current, Some(&earlier));
         let mode = Some(earlier.mode);
-        let content = earlier.content.unwrap_or_else(Content::empty);
+        let content = restored.content.unwrap_or_else(Content::empty);
         let put = PutConfig { id, content, mode, binding, expected, message };
         let prepared = self.prepare(ctx, &ahead, &put, &kind).await?;
-        Ok(prepared.map(|prepared| (put, prepared)))
+        Ok(prepared.map(|prepared| (put, prepared, restored.kept)))
     }
 }
 

@@ -15,6 +15,15 @@ pub enum SecretError {
     /// A write cannot be sealed as it asks.
     #[error("the secret at {pointer:?} {rule}")]
     Invalid { pointer: String, rule: String },
+    /// A rollback must say whether it keeps or restores a secret.
+    #[error("config {} has a newer secret at {pointers}, and {cause}; choose whether to keep it or to restore the earlier one", .config.key)]
+    Newer { config: ConfigId, pointers: String, cause: String },
+    /// `pointer` is `None` if the caller may not read the config.
+    #[error(
+        "the document omits a secret of config {}{}, which would be lost; include it, or remove it by name with a patch",
+        .config.key, .pointer.as_ref().map(|pointer| format!(" at {pointer:?}")).unwrap_or_default()
+    )]
+    Omitted { config: ConfigId, pointer: Option<String> },
     #[error("secret values need a root key, and this node has none")]
     NotConfigured,
     #[error("this node cannot use the secrets of the project: {0}")]

@@ -8,7 +8,7 @@ use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
 use domain::{
     AlertCommand, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction,
-    RolloutCommand, StageFindings, StopCode,
+    RolloutCommand, StageFindings, StopCode, Timestamp,
 };
 use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
 
@@ -23,7 +23,7 @@ pub(super) enum ControllerAction {
 }
 
 impl ControllerAction {
-    pub(super) fn of(decision: &RolloutDecision, moment: &RolloutMoment<'_>) -> Option<Self> {
+    pub(super) fn of(decision: &RolloutDecision, moment: &RolloutMoment<'_>, now: Timestamp) -> Option<Self> {
         if let StageVerdict::Abort(reason) = &decision.verdict {
             let mut findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
             if let Some((name, failed)) = reason.route()
@@ -34,6 +34,13 @@ impl ControllerAction {
                 }
             }
             return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings)));
+        }
+
+        // The change has done no harm, so its findings get no code.
+        if let Some(end) = moment.request.window.not_after.filter(|end| *end <= now && !moment.is_guard()) {
+            let reason =
+                as_message(&format!("the request expired at {end}, before its rollout had finished"));
+            return Some(Self::Stop(reason, retained(evidence(decision, moment))));
         }
 
         Some(match decision.step.clone()? {

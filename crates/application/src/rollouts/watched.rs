@@ -81,7 +81,8 @@ impl WatchedRollout {
             self.queries.send(*query, rollouts.metrics.as_ref(), &decision.survey, &moment);
         }
         let alert = self.shared_failure.follow(&decision.verdict, state, &moment);
-        let action = ControllerAction::of(&decision, &moment).or(alert.map(ControllerAction::Alert));
+        let action = ControllerAction::of(&decision, &moment, rollouts.replica.now())
+            .or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();
         self.suspects_failure = decision.suspects_failure();

@@ -4,13 +4,14 @@ use super::opener::{ciphertext_at, effort};
 use super::schemas::{bindings_of, marked_pointers, marking};
 use super::service::SecretValues;
 use super::values::WrittenValues;
-use crate::error::Error;
+use crate::error::{Error, SecretError};
 use crate::layers::{present, read_error};
 use crate::ports::{SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
 use domain::{
-    Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, ProjectName, SecretForm, Version,
+    Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, Permission, Precondition,
+    ProjectName, Resource, SecretForm, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -88,7 +89,18 @@ impl WriteSealer<'_> {
         let values = self.values(write).await?;
         let bytes = effort(&write.content) + values.before.as_ref().map_or(0, effort);
         let is_stored = matches!(write.kind, ChangeKind::Rollback { .. } | ChangeKind::Undelete { .. });
-        let values = ctx.work(bytes, move || values.open(is_stored)).await??;
+        // Without a version, the writer may never have seen the document, and so cannot mean to remove anything.
+        let is_blind = write.kind == ChangeKind::Update
+            && matches!(write.expected, Precondition::Any | Precondition::Present);
+        let may_read =
+            ctx.require(view, Permission::DocumentRead, Resource::Config(id), replica.now()).is_ok();
+        let open = move || match is_blind.then(|| values.first_omitted()).flatten() {
+            Some(pointer) => {
+                Err(SecretError::Omitted { config: values.id, pointer: may_read.then_some(pointer) }.into())
+            }
+            None => values.open(is_stored),
+        };
+        let values = ctx.work(bytes, open).await??;
 
         let mut denial = secrets.require_secrets(ctx, view, [id]).err();
         let may_compare = denial.is_none();

@@ -58,6 +58,16 @@ fn too_many(pointer: &str) -> SecretError {
 }
 
 impl WrittenValues {
+    /// A secret of the layer itself at which the write has no value, not even `null`.
+    pub(super) fn first_omitted(&self) -> Option<String> {
+        let own = SecretForm::Sealed(self.id.environment.clone());
+        let mut places =
+            self.before.iter().flat_map(Content::secrets).filter(|place| place.form == own).peekable();
+        places.peek()?;
+        let document = parse(self.content.as_str())?;
+        places.map(|place| &place.pointer).find(|pointer| document.place(pointer).is_err()).cloned()
+    }
+
     /// Replaces each ciphertext by its value, and refuses one that does not belong where it is. In a copy of a stored
     /// version, only the listed places have any.
     pub(super) fn open(mut self, is_stored: bool) -> Result<Self, Error> {

@@ -2,6 +2,7 @@
 
 use super::Transactions;
 use super::rollback::RestoreEnvironment;
+use crate::commit::ChangeWarning;
 use crate::configs::restored_binding;
 use crate::documents::Moment;
 use crate::documents::history::{self, as_of};
@@ -19,7 +20,7 @@ pub struct DivergedConfig {
     pub id: ConfigId,
     /// Its current state; `None` if it does not exist.
     pub current: Option<Config>,
-    /// Its version at the earlier revision, with its document; `None` if it did not exist. `current` and
+    /// Its version at the earlier revision, with the document to write; `None` if it did not exist. `current` and
     /// `wanted` are never both `None`.
     pub wanted: Option<ConfigRevision>,
 }
@@ -48,6 +49,17 @@ impl Transactions {
         ctx: &RequestContext,
         request: &RestoreEnvironment,
         max: usize,
+    ) -> Result<AtRevision<Vec<DivergedConfig>>, Error> {
+        self.diverged_keeping(ctx, request, max, &mut Vec::new()).await
+    }
+
+    /// As [`Self::diverged`]. Adds the kills and the secrets that stay to `kept`.
+    pub(super) async fn diverged_keeping(
+        &self,
+        ctx: &RequestContext,
+        request: &RestoreEnvironment,
+        max: usize,
+        kept: &mut Vec<ChangeWarning>,
     ) -> Result<AtRevision<Vec<DivergedConfig>>, Error> {
         let resource = Resource::Configs(&request.id, &request.prefix);
         let freshness = Freshness::LINEARIZABLE;
@@ -80,12 +92,21 @@ impl Transactions {
                 continue;
             }
 
+            let restored = self.writer.restored_layer(ctx, &view, &id, wanted.as_ref(), request.secrets);
+            let restored = Box::pin(restored).await?;
+            if restored.is_idle {
+                kept.extend(restored.kept);
+                continue;
+            }
+            let wanted = wanted.map(|wanted| ConfigRevision { content: restored.content, ..wanted });
+
             if let Some(expected) = request.expected {
                 unchanged_since(&view, &id, Some(&id), expected)?;
             }
             if !capacity.admits(wanted.as_ref().and_then(|wanted| wanted.content.as_ref()))? {
                 break;
             }
+            kept.extend(restored.kept);
             diverged.push(DivergedConfig { id, current, wanted });
         }
 

@@ -6,7 +6,7 @@ use crate::commit::require_first_step;
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{ChangeRoute, RequestContext};
-use crate::write::{Attempts, WriteOutcome};
+use crate::write::{Attempts, RollbackSecrets, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     ChangeKind, ChangeRequest, Command, ConfigKey, ConfigRevision, Content, EnvironmentId, Message,
@@ -25,20 +25,29 @@ pub struct RestoreEnvironment {
     /// The revision at which the rollback was planned. No selected config may have changed since then.
     pub expected: Option<Revision>,
     pub portion: Portion,
+    pub secrets: RollbackSecrets,
     pub message: Message,
 }
 
 impl RestoreEnvironment {
     /// The rollback of all configs in one transaction, without a precondition.
     pub fn new(id: EnvironmentId, to_revision: Revision, message: Message) -> Self {
-        Self { id, to_revision, prefix: String::new(), expected: None, portion: Portion::Whole, message }
+        Self {
+            id,
+            to_revision,
+            prefix: String::new(),
+            expected: None,
+            portion: Portion::Whole,
+            secrets: RollbackSecrets::default(),
+            message,
+        }
     }
 }
 
 impl Transactions {
     /// Rolls an environment back to an earlier revision, in one transaction: deletes the configs that were created
     /// after that revision, and restores the configs that were deleted or changed. Each document must satisfy its
-    /// current schema. See [`Portion`] for more configs than fit into one transaction.
+    /// current schema. Kills and newer secrets stay. See [`Portion`] for more configs than fit into one transaction.
     pub async fn restore(
         &self,
         ctx: &RequestContext,
@@ -54,7 +63,9 @@ impl Transactions {
         };
 
         let restore = || async {
-            let diverged = self.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
+            let mut kept = Vec::new();
+            let diverged =
+                self.diverged_keeping(ctx, &request, TRANSACTION_OPERATIONS_MAX, &mut kept).await?;
             // `diverged` has made a linearizable read. After a first request, it finds nothing to take back.
             let view = self.replica.view(Freshness::STALE).await?;
             if let Some(earlier) = self.writer.replayed_in(ctx, &view).await? {
@@ -64,9 +75,12 @@ impl Transactions {
             self.stop_later_rollouts(ctx, &request, &diverged.item).await?;
             let steps: Vec<Step> = diverged.item.into_iter().map(put_back).collect();
             if steps.is_empty() {
-                return Ok(unchanged(ctx, diverged.revision));
+                return Ok(unchanged(ctx, diverged.revision).with_warnings(kept));
             }
-            self.transact(ctx, Transact { steps, message: request.message.clone() }).await
+            Ok(self
+                .transact(ctx, Transact { steps, message: request.message.clone() })
+                .await?
+                .with_warnings(kept))
         };
         let change = || Attempts::repeat(&self.writer, ctx, restore, is_conflict);
         self.writer.unless_replayed(ctx, change, |earlier| earlier.and_then_async(answer)).await

@@ -1,7 +1,7 @@
 //! The two ways in which a write succeeds.
 
 use super::summary::ChangeSummary;
-use crate::commit::{ChangeResult, LayerEffects};
+use crate::commit::{ChangeResult, ChangeWarning, LayerEffects, add_warnings};
 use crate::error::Error;
 
 #[derive(Clone, Debug)]
@@ -46,6 +46,17 @@ impl<T> WriteOutcome<T> {
     /// The same outcome with another entity.
     pub(crate) fn map<U>(self, form: impl FnOnce(T) -> Result<U, Error>) -> Result<WriteOutcome<U>, Error> {
         self.and_then(|changed| changed.map(form))
+    }
+
+    pub(crate) fn with_warnings(mut self, warnings: Vec<ChangeWarning>) -> Self {
+        match &mut self {
+            Self::Changed(changed) => add_warnings(&mut changed.warnings, warnings),
+            Self::Proposed(request) => {
+                add_warnings(&mut request.warnings, warnings);
+                request.item.warnings.clone_from(&request.warnings);
+            }
+        }
+        self
     }
 
     /// Adds the effects on effective documents to the result of a change.

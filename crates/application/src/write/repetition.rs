@@ -1,5 +1,5 @@
-//! The warning that a write repeats content whose rollout Guardian has aborted or undone. The write is still accepted,
-//! because the application may have been repaired since.
+//! The warning that a write repeats content whose rollout Guardian has aborted or undone. It is for the writes that
+//! `stopped` lets pass, such as a retry.
 
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
@@ -10,7 +10,7 @@ use domain::{ChangeRequest, Command, ConfigId, ConfigWrite, LayerContent, Operat
 use std::collections::BTreeMap;
 
 /// Maximum number of stopped requests whose commands one write reads.
-const COMPARED_MAX: usize = 5;
+pub(super) const COMPARED_MAX: usize = 5;
 
 /// `None` stands for a deletion.
 type WrittenLayers = BTreeMap<ConfigId, Option<LayerContent>>;

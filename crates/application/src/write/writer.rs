@@ -125,6 +125,7 @@ impl Writer {
             let bytes = checked_size(&command)?;
             let command = with_digests(ctx, command).await?;
 
+            self.refuse_stopped(ctx, &command).await?;
             let mut about_intent = self.intent_warnings(ctx, &command).await?;
             about_intent.extend(self.repetition_warning(ctx, &command).await?);
             let ExemptionVerdict { exemption, only_aborts, warning } = self.exemption(ctx, &command).await?;

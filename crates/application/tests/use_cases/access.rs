@@ -87,7 +87,13 @@ async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), E
             app.configs.put(ctx, put_request("missing", "1", BindingChange::Keep, expected)).await.map(drop)
         }
         17 => {
-            let request = Rollback { id, to_version: Version(1), expected, message };
+            let request = Rollback {
+                id,
+                to_version: Version(1),
+                expected,
+                secrets: application::RollbackSecrets::default(),
+                message,
+            };
             app.configs.rollback(ctx, request).await.map(drop)
         }
         18 => app.configs.delete(ctx, DeleteConfig { id, expected, message }).await.map(drop),

@@ -92,7 +92,20 @@ async fn a_writer_in_the_middle_cannot_cut_off_a_binding() {
     let id = of("prod", "a");
     let expected = Precondition::Any;
     let message = Message::default();
-    is_denied(&app.configs.rollback(&key, Rollback { id, to_version: Version(1), expected, message }).await);
+    is_denied(
+        &app.configs
+            .rollback(
+                &key,
+                Rollback {
+                    id,
+                    to_version: Version(1),
+                    expected,
+                    secrets: application::RollbackSecrets::default(),
+                    message,
+                },
+            )
+            .await,
+    );
 
     let id = environment("prod");
     let base = BaseChange::Set(None);

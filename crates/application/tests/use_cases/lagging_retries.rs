@@ -43,7 +43,13 @@ impl World {
                 answer(application.configs.patch(ctx, patch).await?)
             }
             "rollback" => {
-                let rollback = Rollback { id, to_version: Version(1), expected, message };
+                let rollback = Rollback {
+                    id,
+                    to_version: Version(1),
+                    expected,
+                    secrets: application::RollbackSecrets::default(),
+                    message,
+                };
                 answer(application.configs.rollback(ctx, rollback).await?)
             }
             "new schema" => {

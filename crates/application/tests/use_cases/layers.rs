@@ -103,7 +103,13 @@ async fn a_rollback_of_a_hidden_config_restores_its_binding() {
     let application = &world.test.application;
     let admin = &world.test.admin;
     let message = Message::default();
-    let one = Rollback { id: of("prod", "a"), to_version: Version(1), expected, message: message.clone() };
+    let one = Rollback {
+        id: of("prod", "a"),
+        to_version: Version(1),
+        expected,
+        secrets: application::RollbackSecrets::default(),
+        message: message.clone(),
+    };
     application.configs.rollback(admin, one).await.expect("valid");
     assert_eq!(bound(), Some(schema("s").name));
     world.layer("prod", "a", LayerMode::Hide, "").await.expect("accepted");
@@ -127,7 +133,13 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
     let delete =
         Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
-    let request = Rollback { id: id.clone(), to_version: Version(1), expected, message };
+    let request = Rollback {
+        id: id.clone(),
+        to_version: Version(1),
+        expected,
+        secrets: application::RollbackSecrets::default(),
+        message,
+    };
     let made = world
         .test
         .application
@@ -153,7 +165,13 @@ async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schem
     let delete =
         Command::DeleteConfig(DeletionRequest { id: id.clone(), expected: at(2), message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
-    let request = Rollback { id, to_version: Version(1), expected: Precondition::Absent, message };
+    let request = Rollback {
+        id,
+        to_version: Version(1),
+        expected: Precondition::Absent,
+        secrets: application::RollbackSecrets::default(),
+        message,
+    };
     let made = world
         .test
         .application
@@ -210,7 +228,10 @@ async fn a_rollback_hides_a_config_that_the_base_has_lost() {
     let expected = Precondition::Any;
     application
         .configs
-        .rollback(admin, Rollback { id, to_version, expected, message })
+        .rollback(
+            admin,
+            Rollback { id, to_version, expected, secrets: application::RollbackSecrets::default(), message },
+        )
         .await
         .expect("accepted");
     assert_eq!(world.show("prod", "a").await, None);

@@ -140,7 +140,16 @@ impl Attempt {
                 let to_version = Version(self.number % 4 + 1);
                 application
                     .configs
-                    .rollback(ctx, Rollback { id, to_version, expected, message })
+                    .rollback(
+                        ctx,
+                        Rollback {
+                            id,
+                            to_version,
+                            expected,
+                            secrets: application::RollbackSecrets::default(),
+                            message,
+                        },
+                    )
                     .await
                     .map(drop)
             }

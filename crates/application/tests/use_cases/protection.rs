@@ -64,7 +64,12 @@ impl World {
         request.mode = Some(LayerMode::Replace);
         request.content = content(r#"{"dsn":"first"}"#).with_secrets(vec![place]);
         self.test.application.configs.put(&self.test.admin, request).await.expect("sealed");
-        self.layer(name, key, mode, "{}").await.expect("emptied");
+
+        let version = self.test.node.state().config(&of(name, key)).expect("a layer").version;
+        let mut request = put_request(key, "{}", BindingChange::Keep, Precondition::Version(version));
+        request.id = of(name, key);
+        request.mode = Some(mode);
+        self.test.application.configs.put(&self.test.admin, request).await.expect("emptied");
     }
 
     /// Whether a plain write of `/dsn` is stored as a secret.

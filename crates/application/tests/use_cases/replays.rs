@@ -70,8 +70,13 @@ async fn a_replay_reports_that_its_version_was_pruned() {
         expected: at(2),
         message: Message::default(),
     };
-    let rollback =
-        || Rollback { id: config("a"), to_version: Version(1), expected: at(3), message: Message::default() };
+    let rollback = || Rollback {
+        id: config("a"),
+        to_version: Version(1),
+        expected: at(3),
+        secrets: application::RollbackSecrets::default(),
+        message: Message::default(),
+    };
     let [one, two, three] = ["one", "two", "three"].map(|key| world.keyed(key));
     let made = [
         configs.put(&one, put()).await.and_then(WriteOutcome::changed).expect("put").revision,

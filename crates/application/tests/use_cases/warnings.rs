@@ -136,7 +136,14 @@ async fn a_secret_keeps_its_age_through_edits_rollbacks_and_pruning() {
     assert_eq!(leader.after(1).await, [Open]);
     set_password(&world, "new", 1).await;
     assert_eq!(leader.after(0).await, [Resolved]);
-    world.rollback("db", 20, Precondition::Present).await.expect("retained");
+    let rollback = application::Rollback {
+        id: config("db"),
+        to_version: domain::Version(20),
+        expected: Precondition::Present,
+        secrets: application::RollbackSecrets::Restore,
+        message: domain::Message::default(),
+    };
+    world.test.application.configs.rollback(&world.test.admin, rollback).await.expect("retained");
     assert_eq!(leader.after(0).await, [Resolved, Open]);
 
     set_password(&world, "old", 2).await;

@@ -108,7 +108,13 @@ impl World {
     pub async fn rollback(&self, key: &str, to: u64, expected: Precondition) -> Result<WrittenConfig, Error> {
         let id = config(key);
         let message = Message::default();
-        let request = Rollback { id, to_version: Version(to), expected, message };
+        let request = Rollback {
+            id,
+            to_version: Version(to),
+            expected,
+            secrets: application::RollbackSecrets::default(),
+            message,
+        };
         self.test
             .application
             .configs

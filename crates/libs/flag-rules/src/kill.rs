@@ -2,7 +2,7 @@
 
 use crate::branches::{has_kill_switch, is_killed, kept_by_kill, member, operands};
 use crate::walk::string;
-use exact_json::JsonNode;
+use exact_json::{JsonMember, JsonNode};
 
 /// Whether `after` is `before` with nothing but a kill: it serves the variant `off`, or without one a variant that is
 /// `false`, and it keeps the rule and all other members. A flag that is killed in this way is its own kill.
@@ -28,6 +28,62 @@ pub fn begins_kill(before: Option<&JsonNode<'_>>, after: &JsonNode<'_>) -> bool 
         kill_variant(before) == kill_variant(after) && is_killed(before) == is_killed(after)
     };
     has_kill_switch(after) && !before.is_some_and(is_same_kill)
+}
+
+/// The text of `layer` with the kill of `killed` around its rule; `None` if it has that kill already, or if `killed` has
+/// none. `is_merged` says whether the layer is a merge patch of a base's flag.
+pub fn with_kill_of(killed: &JsonNode<'_>, layer: &JsonNode<'_>, is_merged: bool) -> Option<String> {
+    let is_off = |flag| matches!(member(flag, "state"), Some(JsonNode::Scalar(r#""DISABLED""#)));
+    let name = kill_variant(killed).filter(|_| !is_off(killed) && matches!(layer, JsonNode::Object(_)))?;
+    if kill_variant(layer).as_ref() == Some(&name) && !is_off(layer) {
+        return None;
+    }
+
+    let kill = member(killed, "targeting")?;
+    let [_, variant, copy] = operands(kill, "if") else { return None };
+    let own = member(layer, "targeting");
+    let (mark, kept) = match own {
+        None if is_merged => (r#""killed, rule inherited""#, copy.clone()),
+        _ => (r#""killed""#, kept_rule(layer).map_or_else(JsonNode::null, without_removals)),
+    };
+
+    // A merge patch must remove the operators of the base, because a rule has only one.
+    let mut rule = JsonNode::Object(Vec::new());
+    if is_merged {
+        rule.set_place("/fractional", JsonNode::null());
+        let removals = [Some(kill), own].into_iter().flatten().flat_map(members);
+        for operator in removals.filter(|operator| operator.value.is_null()) {
+            rule.set_place(&step(&operator.name()), JsonNode::null());
+        }
+    }
+    rule.set_place("/if", JsonNode::Array(vec![JsonNode::Scalar(mark), variant.clone(), kept]));
+
+    let mut flag = layer.clone();
+    if member(killed, "state").or(member(layer, "state")).is_some() {
+        flag.set_place("/state", JsonNode::Scalar(r#""ENABLED""#));
+    }
+    let served = member(killed, "variants").and_then(|variants| member(variants, &name));
+    if let Some(served) = served.filter(|_| member(layer, "variants").is_some()) {
+        flag.set_place(&format!("/variants{}", step(&name)), served.clone());
+    }
+    flag.set_place("/targeting", rule);
+    Some(if flag.equals(killed) { killed.text() } else { flag.text() })
+}
+
+/// The part of a JSON Pointer that leads to a member.
+fn step(name: &str) -> String {
+    format!("/{}", name.replace('~', "~0").replace('/', "~1"))
+}
+
+fn members<'a, 'text>(node: &'a JsonNode<'text>) -> &'a [JsonMember<'text>] {
+    if let JsonNode::Object(members) = node { members } else { &[] }
+}
+
+/// The rule of a merge layer without the operators of its base that it removes.
+fn without_removals<'text>(rule: &JsonNode<'text>) -> JsonNode<'text> {
+    let JsonNode::Object(operators) = rule else { return rule.clone() };
+    let operators: Vec<_> = operators.iter().filter(|operator| !operator.value.is_null()).cloned().collect();
+    if operators.is_empty() { JsonNode::null() } else { JsonNode::Object(operators) }
 }
 
 fn kill_variant(flag: &JsonNode<'_>) -> Option<String> {
@@ -112,6 +168,38 @@ mod tests {
         check(std::slice::from_ref(&named), &[named.clone(), kill("yes", &rule())], false);
         check(std::slice::from_ref(&both), &[both.clone(), kill("no", &rule())], false);
         check(std::slice::from_ref(&colours), &[colours.clone(), kill("red", &rule())], false);
+    }
+
+    #[test]
+    fn a_kill_is_kept_around_another_rule() {
+        let keep = |killed: &str, layer: &str, is_merged| {
+            let parsed = |text| exact_json::parse(text).expect("JSON");
+            let text = with_kill_of(&parsed(killed), &parsed(layer), is_merged)?;
+            serde_json::from_str::<Value>(&text).ok()
+        };
+        let value = |text: String| serde_json::from_str::<Value>(&text).ok();
+        let killed = flag(&[kill("off", &rule())]);
+        let other = json!({ "var": "beta" });
+
+        for earlier in [
+            json!({ "targeting": other }),
+            json!({ "targeting": other, "state": "DISABLED" }),
+            json!({ "targeting": other, "variants": { "on": true } }),
+            json!({ "targeting": other, "variants": { "on": true, "off": true } }),
+            kill("on", &other),
+        ] {
+            let kept = keep(&killed, &flag(std::slice::from_ref(&earlier)), false);
+            assert_eq!(kept, value(flag(&[kill("off", &other)])), "{earlier}");
+        }
+        assert_eq!(keep(&killed, &flag(&[kill("off", &other)]), false), None, "it has the kill");
+        assert_eq!(keep(&flag(&[]), &flag(&[]), false), None, "there is no kill");
+
+        let layer = r#"{"targeting":{"in":null,"if":["killed","off",1]}}"#;
+        let merged = |mark: &str, kept: Value| {
+            Some(json!({ "targeting": { "fractional": null, "in": null, "if": [mark, "off", kept] } }))
+        };
+        assert_eq!(keep(layer, r#"{"targeting":{"var":"beta","in":null}}"#, true), merged("killed", other));
+        assert_eq!(keep(layer, "{}", true), merged("killed, rule inherited", json!(1)));
     }
 
     #[test]

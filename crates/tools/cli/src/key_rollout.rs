@@ -2,7 +2,7 @@
 
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
-use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody, List};
+use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
@@ -49,27 +49,6 @@ impl<'a> KeyRollout<'a> {
             "the rollout of change request {id} still changes {key}. To stop it: guardian change abort {id}"
         );
         warnings::print("", &invocation.hints.complete(&text));
-    }
-
-    /// Warns if the key's last rollout was aborted after the time `changed_at`. Whoever wants to stop a rollout can lose
-    /// the race against its abort, and then takes back the good change before it.
-    pub async fn warn_of_abort(invocation: &Invocation, key: &str, changed_at: &str) {
-        let Ok(project) = invocation.project() else { return };
-        let call = project.call(Method::GET, &["changes"]).query("state", "aborted");
-        let newest = call.query("environment", invocation.target.environment_name()).json().await;
-        let Ok(List::<ChangeRequestBody> { items, .. }) = newest else { return };
-
-        // The server writes all times in one form, which sorts as text.
-        let is_later = |request: &&ChangeRequestBody| {
-            request.created_at.as_str() > changed_at
-                && request.targets.iter().any(|target| target.name == key)
-        };
-        if let Some(ChangeRequestBody { id, .. }) = items.iter().find(is_later) {
-            let text = format!(
-                "change request {id} was aborted, so it needs no rollback; this takes back the change of {key} before it"
-            );
-            warnings::print("", &text);
-        }
     }
 
     /// Whether the policies let a kill or a rollback with these options abort it.

@@ -185,6 +185,10 @@ fn of_code(code: Code) -> Option<&'static str> {
             "correct the change; or change the layers of these environments first, or all layers in one transaction"
         }
         Code::LayerModeRequired => "add --merge to change some fields, or --replace to stop inheriting",
+        Code::NewerSecret => "repeat the command with --keep-secrets or --restore-secrets",
+        Code::SecretOmitted => {
+            "to change only the given fields, add --merge; to replace the document all the same, add --if-version N"
+        }
         Code::Inherited => "to hide a config of the base: guardian delete KEY --hide",
         Code::PromotionConflicts => "choose a side with --strategy, or skip values with --exclude",
         Code::EnvironmentNotEmpty | Code::ProjectNotEmpty => "delete the configs first",
@@ -207,6 +211,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         }
         Code::ChangeNotFound => "see the change requests: guardian change list --state all",
         Code::DigestMismatch => "review the request again: guardian change show ID",
+        Code::ChangeRepeated => {
+            "correct or revert the value; if the application has been repaired: guardian change retry ID --wait"
+        }
         Code::ChangeStale => {
             "see what changed with `guardian change show ID`; the author can propose it again"
         }

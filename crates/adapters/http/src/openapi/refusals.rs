@@ -90,6 +90,7 @@ pub(crate) const PRECONDITION: &[Code] =
 pub(crate) const LAYERS: &[Code] = &[
     Code::BaseRequired,
     Code::ChangeBreaksDocuments,
+    Code::ChangeRepeated,
     Code::Contended,
     Code::ContractViolated,
     Code::DocumentTooLarge,
@@ -106,6 +107,7 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::SecretKeyUnavailable,
     Code::SecretLost,
     Code::SecretNotInherited,
+    Code::SecretOmitted,
 ];
 /// Refusals of reads that can reveal secrets.
 pub(crate) const REVEAL: &[Code] =

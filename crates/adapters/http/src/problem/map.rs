@@ -174,7 +174,7 @@ impl From<Error> for Problem {
 
 impl Problem {
     /// Adds the environment and key of a config, which may not appear in the request.
-    fn with_config(self, id: &ConfigId) -> Self {
+    pub(super) fn with_config(self, id: &ConfigId) -> Self {
         self.with("environment", id.environment.as_str()).with("key", id.key.as_str())
     }
 }

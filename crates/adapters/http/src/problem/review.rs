@@ -27,6 +27,9 @@ impl From<ReviewRefusal> for Problem {
                 .with("until", freeze.until.to_string()),
             R::NoChange(_) => problem(Code::ChangeNotFound),
             R::Closed { ending, .. } => problem(Code::ChangeClosed).with("state", ending.name()),
+            R::Repeated { number, id } => {
+                problem(Code::ChangeRepeated).with("change_request", *number).with_config(id)
+            }
             R::Stale(_) | R::ChangedSince { .. } => problem(Code::ChangeStale),
             R::NotDue(start) => problem(Code::ChangeNotDue).with("not_before", start.to_string()),
             R::AwaitsStep(number) => problem(Code::ChangeNotDue).with("change_request", *number),

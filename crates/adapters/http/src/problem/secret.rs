@@ -13,6 +13,10 @@ pub(super) fn refused(error: &SecretError) -> Problem {
         SecretError::Invalid { pointer, .. } => {
             problem(Code::InvalidSecret).with("pointer", pointer.as_str())
         }
+        SecretError::Newer { config, .. } => problem(Code::NewerSecret).with_config(config),
+        SecretError::Omitted { config, pointer } => {
+            problem(Code::SecretOmitted).with_config(config).with("pointer", pointer.as_deref())
+        }
         SecretError::NotConfigured => problem(Code::SecretsNotConfigured),
         SecretError::KeyUnavailable(_) => problem(Code::SecretKeyUnavailable),
         SecretError::SeedChangeRefused(_) => problem(Code::SeedChangeRefused),

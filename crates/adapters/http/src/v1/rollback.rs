@@ -2,15 +2,17 @@
 
 use super::configs::written;
 use super::outcome::respond;
-use crate::extract::{ChangeContext, ConfigPath, JsonBody, RollbackPrecondition};
+use crate::extract::{ChangeContext, ConfigPath, JsonBody, Query, RollbackPrecondition};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
-use application::Rollback;
+use application::{Rollback, RollbackSecrets};
 use axum::extract::State;
 use axum::response::Response;
 use domain::Version;
 use guardian_api::{ConfigBody, RollbackBody};
+use serde::Deserialize;
+use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -20,16 +22,44 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 refusals! {
     RollbackRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
-        Code::VersionNotFound, Code::HistoryPruned, Code::QuotaExceeded, Code::UnknownSchema];
+        Code::VersionNotFound, Code::HistoryPruned, Code::NewerSecret, Code::QuotaExceeded, Code::UnknownSchema];
+}
+
+/// What a rollback does with newer secrets.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(super) struct RollbackQuery {
+    /// `keep`: secrets that were changed since stay. `restore`: they get their earlier values. By default they stay, but
+    /// the rollback is refused if one was changed together with other values.
+    #[param(value_type = Option<String>, pattern = "^(keep|restore)$", example = "keep")]
+    secrets: Option<SecretsChoice>,
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum SecretsChoice {
+    Keep,
+    Restore,
+}
+
+impl RollbackQuery {
+    pub(super) fn secrets(&self) -> RollbackSecrets {
+        match self.secrets {
+            None => RollbackSecrets::KeepOrRefuse,
+            Some(SecretsChoice::Keep) => RollbackSecrets::Keep,
+            Some(SecretsChoice::Restore) => RollbackSecrets::Restore,
+        }
+    }
 }
 
 /// Roll back a config
 ///
-/// Creates a version with the document of an earlier version. The document must satisfy the current
-/// schema. `If-None-Match: *` restores a deleted config, which then follows the newest version of its
+/// Creates a version with the document of an earlier version. A kill and newer secrets stay. The document must satisfy
+/// the current schema. `If-None-Match: *` restores a deleted config, which then follows the newest version of its
 /// schema.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback",
-    tag = "configs", params(ConfigPath,
+    tag = "configs", params(ConfigPath, RollbackQuery,
         ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version"),
         ("If-None-Match" = Option<String>, Header, pattern = "^[*]$",
@@ -43,6 +73,7 @@ async fn rollback_config(
     State(api): State<Api>,
     change: ChangeContext,
     path: ConfigPath,
+    Query(query): Query<RollbackQuery>,
     RollbackPrecondition(expected): RollbackPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -51,6 +82,7 @@ async fn rollback_config(
         id: path.id(),
         to_version: Version(body.to_version),
         expected,
+        secrets: query.secrets(),
         message: change.message(body.message.as_deref())?,
     };
     respond(api.app.configs.rollback(&change.with(&bytes), request).await?, written)

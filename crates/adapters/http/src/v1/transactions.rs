@@ -1,6 +1,7 @@
 //! Transactions, and rollbacks of environments.
 
 use super::outcome::respond;
+use super::rollback::RollbackQuery;
 use crate::convert::transaction::{check_prefix, steps, transaction_answer};
 use crate::extract::{
     BatchQuery, ChangeContext, EnvironmentPath, JsonBody, ProjectPath, Query, TransactionBytes,
@@ -26,7 +27,7 @@ refusals! {
     TransactionRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
         Code::VersionConflict, Code::ConfigRepeated, Code::QuotaExceeded, Code::UnknownSchema];
     RollbackRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::FutureRevision, Code::HistoryPruned,
-        Code::QuotaExceeded, Code::TooManyChanges, Code::UnknownSchema, Code::VersionConflict];
+        Code::NewerSecret, Code::QuotaExceeded, Code::TooManyChanges, Code::UnknownSchema, Code::VersionConflict];
 }
 
 /// Execute a transaction
@@ -58,11 +59,11 @@ async fn transact(
 /// Roll back an environment
 ///
 /// In one transaction, returns all configs to their state at a revision. Configs that were created since then are
-/// deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
-/// 2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
+/// deleted, and those that were changed or deleted are restored. Kills and newer secrets stay. Each document must
+/// satisfy the current schema. At most 2,000 configs and 8 MiB may change; see `batch` for more. Use `dry_run=true` to see the
 /// effects first, and `expected_revision` to make exactly those changes.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/rollback", tag = "configs",
-    params(EnvironmentPath, BatchQuery), request_body = EnvironmentRollbackBody,
+    params(EnvironmentPath, BatchQuery, RollbackQuery), request_body = EnvironmentRollbackBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer),
         RollbackRefusals))]
 async fn rollback_environment(
@@ -70,6 +71,7 @@ async fn rollback_environment(
     change: ChangeContext,
     path: EnvironmentPath,
     Query(batch): Query<BatchQuery>,
+    Query(query): Query<RollbackQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let body: EnvironmentRollbackBody = bytes.parse().await?;
@@ -81,6 +83,7 @@ async fn rollback_environment(
         prefix: body.prefix.unwrap_or_default(),
         expected: body.expected_revision.map(Revision),
         portion: batch.portion()?,
+        secrets: query.secrets(),
         message: change.message(body.message.as_deref())?,
     };
 

@@ -6,6 +6,7 @@ use crate::documents::history::{Instant, as_of, layer_at};
 use crate::error::Error;
 use crate::layers::content_bytes;
 use crate::request::yield_now;
+use crate::write::newer_secrets::with_secrets_of;
 use domain::{
     ChangeAction, ChangeKind, ChangeRequest, ConfigId, ConfigRevision, Ending, ReviewOutcome, Revision,
 };
@@ -97,7 +98,15 @@ impl ExaminedChange<'_> {
 
         let is_same = match &earlier {
             Some(earlier) => {
-                new.kind != ChangeKind::Delete && (new.digest, new.mode) == (earlier.digest, earlier.mode)
+                let with_newer_secrets = || {
+                    let (last, earlier) = last.content.as_ref().zip(earlier.content.as_ref())?;
+                    last.has_secrets()
+                        .then(|| with_secrets_of(last, earlier))?
+                        .map(|content| content.digest())
+                };
+                new.kind != ChangeKind::Delete
+                    && new.mode == earlier.mode
+                    && (new.digest == earlier.digest || Some(new.digest) == with_newer_secrets())
             }
             None => new.kind == ChangeKind::Delete,
         };

@@ -26,7 +26,13 @@ async fn roll_back_on(
 ) -> Written<WrittenConfig> {
     let is_live = world.test.node.state().stack(&id).exists();
     let expected = if is_live { Precondition::Present } else { Precondition::Absent };
-    let request = Rollback { id, to_version: Version(to), expected, message: Message::default() };
+    let request = Rollback {
+        id,
+        to_version: Version(to),
+        expected,
+        secrets: application::RollbackSecrets::default(),
+        message: Message::default(),
+    };
     Box::pin(world.test.application.configs.rollback(ctx, request)).await
 }
 
@@ -109,7 +115,7 @@ async fn the_rollback_of_an_undo_takes_stages() {
 }
 
 #[tokio::test]
-async fn the_rollback_of_a_kill_takes_stages() {
+async fn no_rollback_ends_a_kill() {
     let flag =
         |rule| format!(r#"{{"state":"ENABLED","variants":{{"on":true,"off":false}},"targeting":{rule}}}"#);
     let kills = [
@@ -122,7 +128,8 @@ async fn the_rollback_of_a_kill_takes_stages() {
         protect(&world, "default", automatic()).await;
         made(transact(&world, &route(&world), vec![whole("cart", &flag(switch))]).await);
 
-        takes_stages(roll_back(&world, "cart", 1).await, switch);
+        let refused = roll_back(&world, "cart", 1).await;
+        assert!(matches!(refused, Err(Error::Invalid { field: "to_version", .. })), "{switch}: {refused:?}");
     }
 }
 
@@ -224,7 +231,14 @@ async fn a_secret_and_a_segment_with_its_flags_are_rolled_back_at_once() {
     }
     protect(&world, "default", automatic()).await;
 
-    made(roll_back(&world, "db", 1).await);
+    let request = Rollback {
+        id: config("db"),
+        to_version: Version(1),
+        expected: Precondition::Present,
+        secrets: application::RollbackSecrets::Restore,
+        message: Message::default(),
+    };
+    made(Box::pin(world.test.application.configs.rollback(&direct(&world), request)).await);
     made(roll_back(&world, "beta", 1).await);
     assert!(world.show("default", "cart").await.expect("a flag").contains("ann"));
 }

@@ -52,7 +52,7 @@ async fn a_shared_failure_has_an_alert_until_it_or_the_rollout_ends() {
 }
 
 #[tokio::test]
-async fn aborted_content_is_accepted_with_a_warning() {
+async fn aborted_content_gets_only_a_warning_once_its_config_has_changed() {
     let campus = rolling(CandidateVerdict::Rejected("no".to_owned())).await;
     let admin = &campus.world.test.admin;
     let dry_run = RequestContext { dry_run: true, ..admin.clone() };

@@ -146,6 +146,11 @@ pub enum ReviewRefusal {
     NotOfAssistant(u64),
     #[error("an assistant cannot schedule a change")]
     ScheduleOfAssistant,
+    /// Only a proposer refuses this, so no receipt stores it.
+    #[error(
+        "this repeats the change of {} in {} that Guardian has stopped: see change request {number}", .id.key, .id.environment
+    )]
+    Repeated { number: u64, id: crate::ConfigId },
 }
 
 fn approvals(count: u32) -> String {

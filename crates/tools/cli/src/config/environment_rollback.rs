@@ -37,6 +37,8 @@ pub struct EnvironmentRollbackRun<'a> {
     pub environment: &'a EnvironmentClient,
     pub state: &'a EarlierState,
     pub options: &'a AllArgs,
+    /// The parameter `secrets` of the API.
+    pub secrets: Option<&'a str>,
     pub change: &'a ChangeArgs,
 }
 
@@ -140,7 +142,7 @@ impl EnvironmentRollbackRun<'_> {
         body.prefix.clone_from(&self.options.prefix);
         body.expected_revision = expected_revision;
         body.message.clone_from(&self.change.message);
-        self.environment.call(Method::POST, &["rollback"]).body(&body)
+        self.environment.call(Method::POST, &["rollback"]).query_if("secrets", self.secrets).body(&body)
     }
 
     fn batches(&self) -> BatchArgs {

@@ -27,6 +27,7 @@ mod search;
 mod set;
 mod set_part;
 mod set_stored;
+mod stops;
 pub mod update;
 
 pub use blame::BlameArgs;

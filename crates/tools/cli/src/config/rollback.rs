@@ -5,10 +5,12 @@
 use super::base_changes::{explain, last_of_values, mention, since};
 use super::environment_rollback::{AllArgs, EnvironmentRollbackRun};
 use super::moment::EarlierState;
+use super::stops::recent_stop;
 use super::update::put_body;
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
+use crate::flag::has_kill;
 use crate::invocation::{Confirmation, Invocation};
 use crate::key_rollout::KeyRollout;
 use crate::output::note;
@@ -41,11 +43,31 @@ pub struct RollbackArgs {
     to: Option<EarlierState>,
     #[command(flatten)]
     options: AllArgs,
+    #[command(flatten)]
+    secrets: RollbackSecretArgs,
     /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
+}
+
+/// What a rollback does with newer secrets.
+#[derive(Args, Debug)]
+struct RollbackSecretArgs {
+    /// Keep newer secrets, also if they were changed together with other values
+    #[arg(long)]
+    keep_secrets: bool,
+    /// Give secrets their earlier values too
+    #[arg(long, conflicts_with = "keep_secrets")]
+    restore_secrets: bool,
+}
+
+impl RollbackSecretArgs {
+    /// The parameter `secrets` of the API.
+    fn parameter(&self) -> Option<&'static str> {
+        self.keep_secrets.then_some("keep").or(self.restore_secrets.then_some("restore"))
+    }
 }
 
 /// Runs the command.
@@ -63,8 +85,14 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         let state = args.to.as_ref().ok_or_else(|| Failure::usage("--all needs --to"))?;
         let options = &args.options;
         let change = &args.change;
-        let rollback =
-            EnvironmentRollbackRun { invocation, environment: &environment, state, options, change };
+        let rollback = EnvironmentRollbackRun {
+            invocation,
+            environment: &environment,
+            state,
+            options,
+            secrets: args.secrets.parameter(),
+            change,
+        };
         return rollback.run(args.yes || change.review.only_proposes()).await;
     };
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
@@ -225,7 +253,21 @@ impl ConfigRollback<'_> {
         if args.if_version.is_some_and(|expected| expected != version) {
             return Err(refused(exit::CONFLICT, format!("{key} has version {version}")));
         }
-        KeyRollout::warn_of_abort(invocation, key, &change.created_at).await;
+        if let Some(cause) =
+            recent_stop(invocation, key, change, own.as_ref().and_then(|own| own.previous.as_ref())).await
+        {
+            let failure =
+                refused(exit::CONFLICT, format!("{cause}, so the bad change of {key} may be gone already"));
+            let history = invocation.suggestion(&["history", key], name);
+            return Err(failure.advise(match previous {
+                Some(previous) => format!(
+                    "see its versions with `{history}`; to return to version {} all the same: {}",
+                    previous.version,
+                    self.instead(&["rollback", key, &previous.version.to_string()])
+                ),
+                None => format!("see its versions: {history}"),
+            }));
+        }
         if let Some(previous) = previous {
             return self.write(previous.version, Some(version)).await;
         }
@@ -245,6 +287,12 @@ impl ConfigRollback<'_> {
     /// Removes the layer, or empties it if its binding must stay.
     async fn inherit(&self, newest: &HistoryItem, keeps_binding: bool) -> Result {
         let Self { invocation, environment, key, args } = *self;
+        if exposure::layer(environment, key, newest.version).await.is_some_and(|layer| has_kill(&layer)) {
+            let message = format!("this would end the kill of {key}; nothing was rolled back");
+            let command = self.instead(&["flag", "on", key]);
+            return Err(Failure::new(exit::CONFLICT, message).advise(format!("to end it: {command}")));
+        }
+
         let call = if keeps_binding {
             let empty =
                 ConfigPut { mode: Some(LayerModeBody::Merge), ..put_body(&JsonNode::Object(Vec::new()))? };
@@ -272,16 +320,19 @@ impl ConfigRollback<'_> {
 
     async fn write(&self, to_version: u64, if_version: Option<u64>) -> Result {
         let call = self.environment.call(Method::POST, &["configs", self.key, "rollback"]);
+        let call = call.query_if("secrets", self.args.secrets.parameter());
         let call = call.precondition(existing(if_version)).body(&RollbackBody::new(to_version));
         let done = |config: &ConfigBody| {
             let Confirmation { name, text } = written(config);
             if self.args.version.is_some() || config.unchanged == Some(true) {
                 return Confirmation { name, text };
             }
-            Confirmation::new(name, format!("{text} It has the document of version {to_version}."))
+            Confirmation::new(name, format!("{text} It is rolled back to version {to_version}."))
         };
         self.invocation.change_config(self.key, call, &self.change(), done).await?;
-        Box::pin(exposure::check_restored(self.environment, self.key, to_version)).await;
+        if self.args.secrets.restore_secrets {
+            Box::pin(exposure::check_restored(self.environment, self.key, to_version)).await;
+        }
         Ok(())
     }
 }

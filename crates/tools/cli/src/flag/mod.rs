@@ -17,6 +17,7 @@ use crate::output::note;
 use clap::Subcommand;
 use edit::FlagEdit;
 use guardian_toolkit::failure::Result;
+pub use kill::has_kill;
 
 /// `guardian flag`.
 #[derive(Debug, Subcommand)]

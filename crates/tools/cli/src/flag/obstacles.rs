@@ -8,20 +8,25 @@ use crate::key_rollout::KeyRollout;
 use crate::output::note;
 use guardian_client::api::{ChangeRequestBody, ChangeTargetBody};
 use guardian_client::{Method, ProjectClient};
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
-/// Runs after the switch was made. `verb` is its command.
+/// Runs after the switch was made. `verb` is its command. Fails if a kill has missed an heir.
 pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
     let project = invocation.project()?;
     let here = invocation.target.environment_name();
     let Ok(config) = project.environment(here).config(key).await else { return Ok(()) };
     let own = FlagOutline::of(&config.content).state;
     let heirs = heirs::names(&project, here).await;
+    let mut missed = Vec::new();
     for name in &heirs {
         let effect = match (verb, state(&project, name, key).await) {
             ("on", Some("killed")) if own == "on" => "still killed",
             ("off", Some("on" | "killed")) => "not off",
-            ("kill", Some(state)) if state != "killed" => "not killed",
+            ("kill", Some(state)) if state != "killed" => {
+                missed.push(name.clone());
+                continue;
+            }
             _ => continue,
         };
         let command = invocation.suggestion(&["flag", verb, key], name);
@@ -43,7 +48,16 @@ pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
             )
         });
     }
-    Ok(())
+
+    if missed.is_empty() {
+        return Ok(());
+    }
+    let message =
+        format!("{key} is killed in {here}, but not in {}, where it is overridden", missed.join(", "));
+    let commands: Vec<_> =
+        missed.iter().map(|name| invocation.suggestion(&["flag", "kill", key], name)).collect();
+    Err(Failure::new(exit::CONFLICT, message)
+        .advise(format!("to kill it there too: {}", commands.join("; "))))
 }
 
 async fn state(project: &ProjectClient, environment: &str, key: &str) -> Option<&'static str> {

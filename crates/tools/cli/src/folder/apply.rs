@@ -200,6 +200,7 @@ async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]
                     Code::ApprovalRequired
                     | Code::Frozen
                     | Code::ChangeClosed
+                    | Code::ChangeRepeated
                     | Code::RolloutInProgress
                     | Code::PlanTooLoose
                     | Code::InvalidSecret

@@ -9,6 +9,7 @@ mod comments;
 mod environments;
 pub mod files;
 mod impact;
+mod kills;
 mod layout;
 mod manifest;
 mod plan;

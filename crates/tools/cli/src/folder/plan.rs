@@ -2,6 +2,7 @@
 
 use super::change::{Action, PlannedChange};
 use super::environments::EnvironmentDifference;
+use super::kills::{keep_kills, keeps_layer};
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::prune::{PruneArgs, require_evidence};
@@ -123,12 +124,16 @@ impl Plan {
         let configs = found.unwrap_or_default();
         self.trace(&configs);
         secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
+        keep_kills(environment, &mut files, &configs);
         let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).collect();
         for key in keys {
             let before = configs.own.get(key);
             let file = files.get(key);
             if file.is_none() && !prune {
                 self.extra += 1;
+                continue;
+            }
+            if file.is_none() && before.is_some_and(|stored| keeps_layer(environment, key, stored)) {
                 continue;
             }
             let schema = match file {

@@ -7,15 +7,15 @@ use crate::output::{compact, note};
 use crate::secret::{exposure, is_within, mask, places};
 use clap::Args;
 use guardian_client::EnvironmentClient;
-use guardian_client::api::Document;
+use guardian_client::api::{Document, LayerModeBody};
 use guardian_toolkit::document::at;
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
 /// The option of `plan` and `apply` for outdated secrets.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct RotatedSecretArgs {
-    /// Write the secrets of the folder also where the server has newer ones
+    /// Write the secrets of the folder also where the server has newer ones, and remove those that it omits
     #[arg(long)]
     restore_secrets: bool,
 }
@@ -33,7 +33,7 @@ impl RotatedSecretArgs {
         }
         for (key, file) in files {
             let Some(stored) = configs.own.get(key) else { continue };
-            warn_of_removed(stored, file);
+            keep_omitted(stored, file)?;
             let pointers = outdated(environment, key, stored, &file.content).await;
             for pointer in &pointers {
                 if let Some(present) = at(&stored.content, pointer) {
@@ -54,17 +54,27 @@ impl RotatedSecretArgs {
 }
 
 /// A file from before a secret was added looks like one that removes it on purpose.
-fn warn_of_removed(stored: &ServerConfig, file: &DocumentFile) {
-    let mut removed = stored.content.secrets().to_vec();
-    removed.retain(|pointer| at(&stored.content, pointer).is_some() && at(&file.content, pointer).is_none());
-    if !removed.is_empty() {
+fn keep_omitted(stored: &ServerConfig, file: &mut DocumentFile) -> Result {
+    let mut omitted = Vec::new();
+    for pointer in stored.content.secrets().iter().filter(|_| file.mode != LayerModeBody::Hide) {
+        if let Some(present) = at(&stored.content, pointer).filter(|_| at(&file.content, pointer).is_none()) {
+            let failed = |failure: Failure| {
+                let place = format!("{} has no place for the secret at {pointer}", file.path.display());
+                failure.during(place).advise("to remove that secret, add --restore-secrets")
+            };
+            file.content = replaced(&file.content, pointer, present).map_err(failed)?;
+            omitted.push(pointer.clone());
+        }
+    }
+    if !omitted.is_empty() {
         note(&format!(
-            "warning: {} removes the secret at {}, so the value of a base takes its place if there is one. If the \
-             file is only outdated, run `guardian pull`",
+            "note: {} omits the secret at {}, so the server keeps it. `guardian pull` fetches it; --restore-secrets \
+             removes it",
             file.path.display(),
-            places(&removed)
+            places(&omitted)
         ));
     }
+    Ok(())
 }
 
 /// The pointers at which a file has other ciphertext than the server, or plaintext from before the seal.

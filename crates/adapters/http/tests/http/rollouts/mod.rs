@@ -12,6 +12,7 @@ mod root_keys;
 mod routes;
 mod schedules;
 mod steering;
+mod stops;
 mod suspension;
 mod unsealing;
 mod warnings;

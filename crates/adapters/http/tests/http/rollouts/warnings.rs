@@ -146,6 +146,10 @@ async fn every_way_to_write_gives_every_warning() {
         assert_eq!(codes(&plan["warning_details"]), previewed);
 
         for way in [W::Put, W::Transaction, W::Import, W::Promotion, W::Rollback, W::EnvironmentRollback] {
+            // A rollback keeps the kill.
+            if case.code == "kill_ended" && matches!(way, W::Rollback | W::EnvironmentRollback) {
+                continue;
+            }
             let (site, revision) = RolloutSite::before_case(&case).await;
             let tried = site.write_by(way, &case, &revision, "dry_run=true").await.is(200).json();
             let proposed = site.write_by(way, &case, &revision, "propose=true").await.is(202).json();

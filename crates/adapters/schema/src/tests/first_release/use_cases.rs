@@ -92,7 +92,13 @@ async fn check_writes(test: &TestApplication) {
     let to_version = Version(1);
     let expected = Precondition::Any;
     let message = Message::default();
-    let rollback = Rollback { id: config("a"), to_version, expected, message };
+    let rollback = Rollback {
+        id: config("a"),
+        to_version,
+        expected,
+        secrets: application::RollbackSecrets::default(),
+        message,
+    };
     test.application.configs.rollback(&test.admin, rollback).await.expect("the number is stored");
 }
 

@@ -1,0 +1,145 @@
+//! Refuses a change that sets all values of one that Guardian has aborted or undone. Otherwise every later run of a
+//! pipeline would harm another cohort.
+
+use super::repetition::COMPARED_MAX;
+use super::writer::Writer;
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::request::{ChangeRoute, RequestContext};
+use domain::{
+    ChangeDirection, ChangeRequest, Command, ConfigId, Content, LayerMode, Operation, ReviewRefusal, State,
+    StopCode,
+};
+use exact_json::JsonNode;
+use std::collections::BTreeMap;
+
+/// `None` stands for a deletion.
+type WrittenLayers = BTreeMap<ConfigId, Option<(LayerMode, Content)>>;
+
+impl Writer {
+    /// A retry, a rollback and an emergency change name what they bring back, so they pass.
+    pub(super) async fn refuse_stopped(&self, ctx: &RequestContext, command: &Command) -> Result<(), Error> {
+        let Some(project) = command.properties().project.filter(|_| command.writes_documents()) else {
+            return Ok(());
+        };
+        let view = self.replica.view(Freshness::STALE).await?;
+        let state = &view.state;
+        if state.harmful_changes(project).next().is_none() || names_its_purpose(ctx, state) {
+            return Ok(());
+        }
+
+        // The refusal would confirm a guess of the content to a caller who may not read it.
+        let now = self.replica.now();
+        let written = written_layers(command);
+        let stopped: Vec<ChangeRequest> = state
+            .harmful_changes(project)
+            // These say nothing against the values, and the remedy is another plan.
+            .filter(|request| {
+                !matches!(request.stop_code(), Some(StopCode::Timeout | StopCode::UntestedKeys))
+            })
+            .filter(|request| request.changed_layers().all(|id| written.contains_key(id)))
+            .filter(|request| {
+                is_last_event(state, request) && state.may_read_change(ctx.principal(), request, now)
+            })
+            .take(COMPARED_MAX)
+            .cloned()
+            .collect();
+        if stopped.is_empty() {
+            return Ok(());
+        }
+
+        let bytes: u64 = stopped.iter().map(|request| request.body_bytes).sum();
+        let view = view.clone();
+        let compare =
+            move || stopped.iter().try_for_each(|request| refuse_repetition(&view, request, &written));
+        Box::pin(ctx.work(usize::try_from(bytes).unwrap_or(usize::MAX), compare)).await?
+    }
+}
+
+fn names_its_purpose(ctx: &RequestContext, state: &State) -> bool {
+    let terms = match &ctx.route {
+        ChangeRoute::Direct => None,
+        ChangeRoute::Propose(terms) => Some((terms.retries, terms.direction)),
+        ChangeRoute::Apply(id) | ChangeRoute::Review(id) => {
+            state.change(id).map(|request| (request.retries, request.direction.unwrap_or_default()))
+        }
+        ChangeRoute::Emergency(_) | ChangeRoute::Undo(_) | ChangeRoute::Finish(..) => return true,
+    };
+    ctx.direction == ChangeDirection::Back
+        || terms.is_some_and(|(retries, direction)| retries.is_some() || direction == ChangeDirection::Back)
+}
+
+/// Whether the configs are as the stop has left them. Only then can the request be retried.
+fn is_last_event(state: &State, request: &ChangeRequest) -> bool {
+    let undone = request.guard().filter(|_| request.is_undone()).map(|guard| guard.revision);
+    let stopped = undone.or(request.end.as_ref().map(|end| end.revision));
+    state.layers_near(request.changed_layers()).iter().all(|layer| state.layer_changed(layer) <= stopped)
+}
+
+fn refuse_repetition(view: &View, request: &ChangeRequest, written: &WrittenLayers) -> Result<(), Error> {
+    let Some(body) = view.archive.change_body(&request.id.body())? else { return Ok(()) };
+    let stopped = written_layers(&body.command);
+
+    let mut first = None;
+    for id in request.changed_layers() {
+        let stored = view.state.config(id).map(|layer| view.archive.config_revision(id, layer.version));
+        let stable = stored
+            .transpose()?
+            .flatten()
+            .map(|stable| (stable.mode, stable.content.unwrap_or_else(Content::empty)));
+        let [stable, bad, new] = [stable.as_ref(), layer(&stopped, id), layer(written, id)];
+
+        let modes = [stable, bad, new].map(|layer| layer.map(|(mode, _)| *mode));
+        let trees = [stable, bad, new].map(|layer| exact_json::parse(layer?.1.as_str()));
+        let [stable, bad, new] = trees.each_ref().map(Option::as_ref);
+        if modes[1] != modes[2] || !sets_all(stable, bad, new) {
+            return Ok(());
+        }
+        // A change of only the binding has no values that could be repeated.
+        if modes[0] != modes[1] || !is_same(stable, bad) {
+            first.get_or_insert(id);
+        }
+    }
+
+    let refusal = |id: &ConfigId| ReviewRefusal::Repeated { number: request.id.number, id: id.clone() };
+    first.map_or(Ok(()), |id| Err(Error::Rejected(refusal(id).into())))
+}
+
+fn layer<'a>(layers: &'a WrittenLayers, id: &ConfigId) -> Option<&'a (LayerMode, Content)> {
+    layers.get(id)?.as_ref()
+}
+
+/// Whether `new` has every value in which `bad` differs from `stable`. Lists and texts count whole.
+fn sets_all(stable: Option<&JsonNode<'_>>, bad: Option<&JsonNode<'_>>, new: Option<&JsonNode<'_>>) -> bool {
+    let [Some(stable), Some(bad), Some(new)] = [stable, bad, new].map(members) else {
+        return is_same(stable, bad) || is_same(bad, new);
+    };
+    let mut names = stable.keys().chain(bad.keys().filter(|name| !stable.contains_key(*name)));
+    names.all(|name| sets_all(stable.get(name).copied(), bad.get(name).copied(), new.get(name).copied()))
+}
+
+fn members<'a, 'text>(node: Option<&'a JsonNode<'text>>) -> Option<BTreeMap<String, &'a JsonNode<'text>>> {
+    let JsonNode::Object(members) = node? else { return None };
+    Some(members.iter().map(|member| (member.name().into_owned(), &member.value)).collect())
+}
+
+fn is_same(one: Option<&JsonNode<'_>>, other: Option<&JsonNode<'_>>) -> bool {
+    match (one, other) {
+        (Some(one), Some(other)) => one.equals(other),
+        (one, other) => one.is_none() && other.is_none(),
+    }
+}
+
+fn written_layers(command: &Command) -> WrittenLayers {
+    let put = |write: &domain::ConfigWrite| (write.id.clone(), Some((write.mode, write.content.clone())));
+    let of_operation = |operation: &Operation| match operation {
+        Operation::Put(write) => Some(put(write)),
+        Operation::Delete { id, .. } => Some((id.clone(), None)),
+        Operation::Check { .. } => None,
+    };
+    match command.unlayered() {
+        Command::PutConfig { write, .. } => [put(write)].into(),
+        Command::DeleteConfig(deletion) => [(deletion.id.clone(), None)].into(),
+        other => other.properties().operations.iter().filter_map(of_operation).collect(),
+    }
+}
