@@ -100,7 +100,7 @@ test('a rollback asks about a secret that was changed with other values', async 
   await button(page, 'Roll back to this').click();
   await expect(dialog(page)).toContainText('version 2 changed it together with other values');
   await button(page, 'Keep the newer secrets').click();
-  await expect(dialog(page)).toContainText('keeps its newer secret at "/password"');
+  await expect(dialog(page)).toContainText('keeps its secrets at "/password"');
   await button(dialog(page), 'Roll back').click();
   await expect(dialog(page)).toBeHidden();
   expect((await revealed('default')).content).toMatchObject({ host: 'a', password: 'hunter3' });

@@ -40,7 +40,7 @@ async fn a_rollback_keeps_a_newer_secret() {
     refuses(&shell, "rollback db", 4, "version 2 differs in nothing else");
 
     let rolled_back = shell.run_line("rollback db 1");
-    assert!(rolled_back.err.contains(r#"keeps its newer secret at "/pin""#), "{rolled_back:?}");
+    assert!(rolled_back.err.contains(r#"keeps its secrets at "/pin""#), "{rolled_back:?}");
     assert_eq!(db(&shell), json!({ "pool": 1, "pin": "new" }));
 
     run(&shell, &["set db 3 --pointer /pool", &format!("rollback --all --to {good} --yes")]);
@@ -65,6 +65,56 @@ async fn a_secret_that_changed_with_its_user_needs_a_choice() {
     run(&shell, &[protect, "rollback db --keep-secrets"]);
     assert_eq!(db(&shell), json!({ "user": "a", "pin": "of-b" }));
     assert_eq!(shell.run_line("change list --state all -o name").ok(), "");
+}
+
+#[tokio::test]
+async fn a_later_rotation_does_not_cost_a_rollback_its_exemption() {
+    let shell = Shell::new().await;
+    run(&shell, &[r#"set db {"pool":1,"pin":"old"} --secret /pin"#, "set db 2 --pointer /pool"]);
+    let protect = "policy set default --approvals 0 --automatic --min-stages 50% --min-bake 1h";
+    run(&shell, &[r#"set db {"pin":"new"} --merge"#, protect]);
+    assert!(shell.run_line("rollback db 1 --restore-secrets --dry-run").ok().contains("rolled out"));
+    run(&shell, &["rollback db 1"]);
+    assert_eq!(db(&shell), json!({ "pool": 1, "pin": "new" }));
+    assert_eq!(shell.run_line("change list --state all -o name").ok(), "");
+}
+
+#[tokio::test]
+async fn a_secret_that_was_removed_or_overridden_does_not_come_back() {
+    let shell = Shell::new().await;
+    run(
+        &shell,
+        &["env create eu --base default", r#"set db {"pool":1,"pin":"leaked"} --secret /pin"#, "pull -f c"],
+    );
+    let before = revision(&shell);
+    run(&shell, &[r#"set db {"pin":"new"} --merge -e eu"#]);
+    refuses(&shell, "rollback db -e eu", 4, "would lose its own secret");
+    refuses(&shell, &format!("rollback --all --to {before} --yes -e eu"), 4, "the value of its base");
+    run(
+        &shell,
+        &[&format!("rollback --all --to {before} --yes -e eu --keep-secrets"), "apply -f c --prune --yes"],
+    );
+    assert_eq!(shell.run_line("get db --pointer /pin --reveal -e eu").ok(), r#""new""#);
+
+    run(&shell, &[r#"patch db --merge {"pool":2,"pin":null}"#]);
+    refuses(&shell, "rollback db 1", 4, "was removed or moved");
+    run(&shell, &["rollback db 1 --keep-secrets"]);
+    assert_eq!(db(&shell), json!({ "pool": 1 }));
+}
+
+#[tokio::test]
+async fn a_kill_outlasts_a_new_override_and_the_rollback_of_its_base() {
+    let shell = Shell::new().await;
+    run(&shell, &["env create eu --base default", "env create us --base default"]);
+    let before = revision(&shell);
+    run(&shell, &["flag set cart --on", "pull -f c", "flag kill cart -e us"]);
+    run(&shell, &[&format!("rollback --all --to {before} --yes")]);
+    assert_eq!(cart(&shell, "us"), "false");
+
+    run(&shell, &["flag kill cart"]);
+    shell.write("c/eu/cart.json", std::fs::read(shell.path("c/default/cart.json")).expect("the file"));
+    run(&shell, &["apply -f c --yes"]);
+    assert_eq!(cart(&shell, "eu"), "false");
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, Preparation, RollbackSecrets, WriteOutcome};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
-    Permission, Precondition, Resource, ReviewRefusal, Version,
+    Permission, Precondition, Rejection, Resource, ReviewRefusal, Version,
 };
 
 /// A rollback to an earlier version.
@@ -41,8 +41,13 @@ impl Configs {
         let prepare = |freshness| self.prepare_rollback(ctx, &request, freshness);
         let change = || async {
             let attempts = Attempts::linearizable(&self.writer, ctx);
+            let is_outdated: fn(&Rejection) -> bool = if names_no_version(request.expected) {
+                |rejection| matches!(rejection, Rejection::VersionConflict { .. })
+            } else {
+                |_| false
+            };
             let ((put, prepared, kept), outcome) =
-                attempts.commit(prepare, |(_, put, _)| &put.command, |_| false).await?;
+                attempts.commit(prepare, |(_, put, _)| &put.command, is_outdated).await?;
             let outcome = outcome.and_then_async(|changed| self.answer(ctx, &put, prepared, changed)).await?;
             Ok(outcome.with_warnings(kept))
         };
@@ -130,6 +135,12 @@ impl Configs {
             });
         }
 
+        // A kill or a new secret that arrives before the commit must outdate what was kept.
+        let expected = if restored.depends_on_layer && names_no_version(expected) {
+            Precondition::Version(current.map(|layer| layer.version).unwrap_or_default())
+        } else {
+            expected
+        };
         let kind =
             if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
         let binding = restored_binding(current, Some(&earlier));
@@ -139,6 +150,10 @@ impl Configs {
         let prepared = self.prepare(ctx, &ahead, &put, &kind).await?;
         Ok(prepared.map(|prepared| (put, prepared, restored.kept)))
     }
+}
+
+fn names_no_version(expected: Precondition) -> bool {
+    matches!(expected, Precondition::Any | Precondition::Present)
 }
 
 /// The change to the binding when an earlier version is restored. A live config keeps its binding. A config that is now

@@ -16,7 +16,7 @@ pub enum SecretError {
     #[error("the secret at {pointer:?} {rule}")]
     Invalid { pointer: String, rule: String },
     /// A rollback must say whether it keeps or restores a secret.
-    #[error("config {} has a newer secret at {pointers}, and {cause}; choose whether to keep it or to restore the earlier one", .config.key)]
+    #[error("the secret of config {} at {pointers} has changed since, and {cause}; choose whether to keep the present secrets or to restore the earlier ones", .config.key)]
     Newer { config: ConfigId, pointers: String, cause: String },
     /// `pointer` is `None` if the caller may not read the config.
     #[error(

@@ -23,16 +23,40 @@ pub(super) fn newer_secrets(old: &Content, new: &Content) -> Vec<SecretPlace> {
     new.secrets().iter().filter(differs).cloned().collect()
 }
 
-/// The document `old` with the secrets of `new`; `None` if it has no place for one, or becomes too large.
+/// The secrets of `old` at which `new` has no value.
+pub(super) fn removed_secrets(old: &Content, new: &Content) -> Vec<SecretPlace> {
+    let Some(after) = tree(new).filter(|_| old.has_secrets()) else { return Vec::new() };
+    let is_removed = |place: &&SecretPlace| {
+        after.place(&place.pointer).ok().is_none_or(JsonNode::is_null)
+            && !new.secrets().iter().any(|outer| is_within(&place.pointer, &outer.pointer))
+    };
+    old.secrets().iter().filter(is_removed).cloned().collect()
+}
+
+/// Whether the later version has new secrets, and nothing else.
+pub(super) fn is_rotation(before: &ConfigRevision, after: &ConfigRevision) -> bool {
+    let Some((old, new)) = before.content.as_ref().zip(after.content.as_ref()) else { return false };
+    new.has_secrets()
+        && before.mode == after.mode
+        && !newer_secrets(old, new).is_empty()
+        && !differs_in_plaintext(old, new)
+}
+
+/// The document `old` with the secrets of `new`, and no others; `None` if it has no place for one, or becomes too large.
 pub(super) fn with_secrets_of(new: &Content, old: &Content) -> Option<Content> {
     let (source, mut document) = tree(new).zip(tree(old))?;
+    let removed = removed_secrets(old, new);
+    for place in &removed {
+        document.remove_place(&place.pointer);
+    }
     for SecretPlace { pointer, .. } in new.secrets() {
         document.set_place(pointer, source.place(pointer).ok()?.clone());
         document.place(pointer).ok()?;
     }
 
-    let is_replaced =
-        |old: &SecretPlace| new.secrets().iter().any(|new| is_within(&old.pointer, &new.pointer));
+    let is_replaced = |old: &SecretPlace| {
+        removed.contains(old) || new.secrets().iter().any(|new| is_within(&old.pointer, &new.pointer))
+    };
     let mut places: Vec<_> =
         old.secrets().iter().filter(|old| !is_replaced(old)).chain(new.secrets()).cloned().collect();
     places.sort_by(|one, other| one.pointer.cmp(&other.pointer));

@@ -2,7 +2,7 @@
 //! command that names them may reverse those.
 
 use super::new_keys::is_flag_layer;
-use super::newer_secrets::{entanglement, newer_secrets, tree, with_secrets_of};
+use super::newer_secrets::{entanglement, newer_secrets, removed_secrets, tree, with_secrets_of};
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::{DocumentFault, Error, SecretError};
@@ -10,7 +10,7 @@ use crate::layers::{present, read_error};
 use crate::ports::View;
 use crate::request::RequestContext;
 use domain::limits::DOCUMENT_BYTES_MAX;
-use domain::{ConfigId, ConfigRevision, Content, LayerMode};
+use domain::{ConfigId, ConfigRevision, Content, LayerMode, SecretPlace};
 
 /// What a rollback does with the secrets that are newer than its version.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
@@ -31,6 +31,8 @@ pub(crate) struct RestoredLayer {
     pub(crate) kept_secrets: Option<String>,
     /// Whether the layer differs from the earlier one only in what is kept.
     pub(crate) is_idle: bool,
+    /// Whether it was made from the present layer too.
+    pub(crate) depends_on_layer: bool,
 }
 
 impl Writer {
@@ -44,9 +46,11 @@ impl Writer {
         secrets: RollbackSecrets,
     ) -> Result<RestoredLayer, Error> {
         let content = earlier.and_then(|earlier| earlier.content.clone());
-        let mut layer = RestoredLayer { content, kept: Vec::new(), kept_secrets: None, is_idle: false };
         let is_flag = is_flag_layer(&view.state, id);
-        if !is_flag && view.state.marks(id).is_none() {
+        let depends_on_layer = is_flag || view.state.marks(id).is_some();
+        let mut layer =
+            RestoredLayer { content, kept: Vec::new(), kept_secrets: None, is_idle: false, depends_on_layer };
+        if !depends_on_layer {
             return Ok(layer);
         }
 
@@ -61,8 +65,14 @@ impl Writer {
 
         let (view, id, earlier) = (view.clone(), id.clone(), earlier.cloned());
         let restore = move || {
-            if let Some((earlier, own)) = earlier.as_ref().zip(own.as_ref()) {
-                layer.keep_secrets(&view, earlier, own, secrets)?;
+            match (&earlier, &own) {
+                (_, None) => {}
+                _ if secrets == RollbackSecrets::Restore => {}
+                (Some(earlier), Some(own)) => layer.keep_secrets(&view, earlier, own, secrets)?,
+                (None, Some(own)) => layer.keep_override(&view, own, secrets)?,
+            }
+            if is_flag && earlier.is_none() {
+                layer.keep_base_of_kill(&view, &id)?;
             }
             let own_content = own.as_ref().and_then(|own| own.content.as_ref());
             let mode = earlier.as_ref().map(|earlier| earlier.mode);
@@ -88,27 +98,93 @@ impl RestoredLayer {
         secrets: RollbackSecrets,
     ) -> Result<(), Error> {
         let Some((old, new)) = earlier.content.as_ref().zip(own.content.as_ref()) else { return Ok(()) };
-        let newer = newer_secrets(old, new);
-        if newer.is_empty() || secrets == RollbackSecrets::Restore {
+        let (newer, removed) = (newer_secrets(old, new), removed_secrets(old, new));
+        if newer.is_empty() && removed.is_empty() {
             return Ok(());
         }
 
         let id = &own.id;
-        let pointers =
-            newer.iter().map(|place| format!("{:?}", place.pointer)).collect::<Vec<_>>().join(", ");
-        let refused =
-            |cause: String| SecretError::Newer { config: id.clone(), pointers: pointers.clone(), cause };
-        if secrets == RollbackSecrets::KeepOrRefuse
-            && let Some(cause) = entanglement(view, earlier, own, &newer)?
-        {
-            return Err(refused(cause).into());
+        let pointers = quoted(newer.iter().chain(&removed));
+        let kept = with_secrets_of(new, old);
+        if secrets == RollbackSecrets::KeepOrRefuse && kept.is_some() {
+            let removal = (!removed.is_empty()).then(|| format!("{} was removed or moved", quoted(&removed)));
+            if let Some(cause) =
+                removal.map_or_else(|| entanglement(view, earlier, own, &newer), |cause| Ok(Some(cause)))?
+            {
+                return Err(SecretError::Newer { config: id.clone(), pointers, cause }.into());
+            }
         }
-        let no_place = || refused(format!("the document of version {} has no place for it", earlier.version));
-        self.content = Some(with_secrets_of(new, old).ok_or_else(no_place)?);
 
-        let message = format!("{}/{} keeps its newer secret at {pointers}", id.environment, id.key);
+        let no_place = || {
+            let version = earlier.version;
+            if secrets == RollbackSecrets::Keep {
+                let message = format!(
+                    "version {version} has no place for the secret at {pointers}; restore the earlier secrets, or edit the config"
+                );
+                return Error::Invalid { field: "secrets", message };
+            }
+            let cause = format!("version {version} has no place for it");
+            SecretError::Newer { config: id.clone(), pointers: pointers.clone(), cause }.into()
+        };
+        self.content = Some(kept.ok_or_else(no_place)?);
+
+        let message =
+            format!("{}/{} keeps its secrets at {pointers} as they are now", id.environment, id.key);
         self.kept.push(ChangeWarning::new(WarningCode::Kept, message).about(id));
         self.kept_secrets = Some(pointers);
+        Ok(())
+    }
+
+    /// Without its layer, the environment would get the secrets of its base, which it may have replaced for a reason.
+    fn keep_override(
+        &mut self,
+        view: &View,
+        own: &ConfigRevision,
+        secrets: RollbackSecrets,
+    ) -> Result<(), Error> {
+        let id = &own.id;
+        let places = own.content.as_ref().map(Content::secrets).unwrap_or_default();
+        let bases = view.state.chain(&id.environment_id());
+        if places.is_empty()
+            || bases.iter().skip(1).all(|base| view.state.config(&base.config(&id.key)).is_none())
+        {
+            return Ok(());
+        }
+
+        let pointers = quoted(places);
+        if secrets == RollbackSecrets::KeepOrRefuse {
+            let cause = format!("{} would get the value of its base", id.environment);
+            return Err(SecretError::Newer { config: id.clone(), pointers, cause }.into());
+        }
+        let message = format!(
+            "{}/{} keeps its whole override, because of its secrets at {pointers}",
+            id.environment, id.key
+        );
+        self.kept.push(ChangeWarning::new(WarningCode::Kept, message).about(id));
+        self.is_idle = true;
+        Ok(())
+    }
+
+    /// The kill in a merge layer is no flag without the layer below it.
+    fn keep_base_of_kill(&mut self, view: &View, id: &ConfigId) -> Result<(), Error> {
+        for heir in view.state.subtree(&id.environment_id()).iter().map(|above| above.config(&id.key)) {
+            let Some(layer) =
+                view.state.config(&heir).filter(|layer| heir != *id && layer.mode == LayerMode::Merge)
+            else {
+                continue;
+            };
+            let content =
+                view.archive.config_revision(&heir, layer.version)?.and_then(|stored| stored.content);
+            if content.as_ref().and_then(tree).is_some_and(|layer| flag_rules::has_kill_switch(&layer)) {
+                let message = format!(
+                    "{}/{} stays, because an environment that inherits it has killed it",
+                    id.environment, id.key
+                );
+                self.kept.push(ChangeWarning::new(WarningCode::Kept, message).about(id));
+                self.is_idle = true;
+                break;
+            }
+        }
         Ok(())
     }
 
@@ -126,8 +202,7 @@ impl RestoredLayer {
 
         if let Some(content) = self.content.clone() {
             let Some(layer) = tree(&content) else { return Ok(()) };
-            let overrides =
-                !is_merged || ["/state", "/targeting"].iter().any(|name| layer.place(name).is_ok());
+            let overrides = flag_rules::overrides_kill(&layer, is_merged);
             let killed = own_kill.or_else(|| inherited_kill().filter(|_| overrides));
             let Some(text) = killed.and_then(|killed| flag_rules::with_kill_of(&killed, &layer, is_merged))
             else {
@@ -151,4 +226,8 @@ impl RestoredLayer {
         self.kept.push(ChangeWarning::new(WarningCode::Kept, message).about(id));
         Ok(())
     }
+}
+
+fn quoted<'a>(places: impl IntoIterator<Item = &'a SecretPlace>) -> String {
+    places.into_iter().map(|place| format!("{:?}", place.pointer)).collect::<Vec<_>>().join(", ")
 }

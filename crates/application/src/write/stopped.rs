@@ -7,8 +7,8 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
 use domain::{
-    ChangeDirection, ChangeRequest, Command, ConfigId, Content, LayerMode, Operation, ReviewRefusal, State,
-    StopCode,
+    ChangeDirection, ChangeRequest, Command, ConfigId, Content, LayerMode, Operation, Permission, Resource,
+    ReviewRefusal, State, StopCode,
 };
 use exact_json::JsonNode;
 use std::collections::BTreeMap;
@@ -44,16 +44,58 @@ impl Writer {
             .take(COMPARED_MAX)
             .cloned()
             .collect();
-        if stopped.is_empty() {
-            return Ok(());
+        for request in &stopped {
+            Box::pin(self.refuse_repetition(ctx, &view, request, &written)).await?;
+        }
+        Ok(())
+    }
+
+    async fn refuse_repetition(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &ChangeRequest,
+        written: &WrittenLayers,
+    ) -> Result<(), Error> {
+        let Some(body) = view.archive.change_body(&request.id.body())? else { return Ok(()) };
+        let stopped = written_layers(&body.command);
+
+        let mut first = None;
+        for id in request.changed_layers() {
+            let stable = view.state.config(id).map(|layer| view.archive.config_revision(id, layer.version));
+            let stable = stable.transpose()?.flatten();
+            let stable = stable.map(|stable| (stable.mode, stable.content.unwrap_or_else(Content::empty)));
+            let mut layers = [stable, stopped.get(id).cloned().flatten(), written.get(id).cloned().flatten()];
+
+            // A secret that is entered again gets other ciphertext. For other callers, a refusal would confirm a guess.
+            if ctx.require(view, Permission::SecretRead, Resource::Config(id), self.replica.now()).is_ok() {
+                for (_, content) in layers.iter_mut().flatten() {
+                    // The ciphertext of a dry run or of a lost key stays as it is.
+                    if let Ok(opened) = self.checks.secrets.opened(ctx, view, id, content).await {
+                        *content = opened;
+                    }
+                }
+            }
+
+            let bytes = layers.iter().flatten().map(|(_, content)| content.as_str().len()).sum();
+            match ctx.work(bytes, move || compare(&layers)).await? {
+                Repetition::Differs => return Ok(()),
+                Repetition::Repeats => first = first.or(Some(id)),
+                Repetition::HasNoValues => {}
+            }
         }
 
-        let bytes: u64 = stopped.iter().map(|request| request.body_bytes).sum();
-        let view = view.clone();
-        let compare =
-            move || stopped.iter().try_for_each(|request| refuse_repetition(&view, request, &written));
-        Box::pin(ctx.work(usize::try_from(bytes).unwrap_or(usize::MAX), compare)).await?
+        let refusal = |id: &ConfigId| ReviewRefusal::Repeated { number: request.id.number, id: id.clone() };
+        first.map_or(Ok(()), |id| Err(Error::Rejected(refusal(id).into())))
     }
+}
+
+/// How a new layer compares with a stopped change of it.
+enum Repetition {
+    Differs,
+    Repeats,
+    /// The stopped change had changed only the binding.
+    HasNoValues,
 }
 
 fn names_its_purpose(ctx: &RequestContext, state: &State) -> bool {
@@ -76,37 +118,19 @@ fn is_last_event(state: &State, request: &ChangeRequest) -> bool {
     state.layers_near(request.changed_layers()).iter().all(|layer| state.layer_changed(layer) <= stopped)
 }
 
-fn refuse_repetition(view: &View, request: &ChangeRequest, written: &WrittenLayers) -> Result<(), Error> {
-    let Some(body) = view.archive.change_body(&request.id.body())? else { return Ok(()) };
-    let stopped = written_layers(&body.command);
-
-    let mut first = None;
-    for id in request.changed_layers() {
-        let stored = view.state.config(id).map(|layer| view.archive.config_revision(id, layer.version));
-        let stable = stored
-            .transpose()?
-            .flatten()
-            .map(|stable| (stable.mode, stable.content.unwrap_or_else(Content::empty)));
-        let [stable, bad, new] = [stable.as_ref(), layer(&stopped, id), layer(written, id)];
-
-        let modes = [stable, bad, new].map(|layer| layer.map(|(mode, _)| *mode));
-        let trees = [stable, bad, new].map(|layer| exact_json::parse(layer?.1.as_str()));
-        let [stable, bad, new] = trees.each_ref().map(Option::as_ref);
-        if modes[1] != modes[2] || !sets_all(stable, bad, new) {
-            return Ok(());
-        }
-        // A change of only the binding has no values that could be repeated.
-        if modes[0] != modes[1] || !is_same(stable, bad) {
-            first.get_or_insert(id);
-        }
+/// Takes the stable layer, the stopped one and the new one.
+fn compare(layers: &[Option<(LayerMode, Content)>; 3]) -> Repetition {
+    let [stable_mode, bad_mode, new_mode] =
+        layers.each_ref().map(|layer| layer.as_ref().map(|(mode, _)| *mode));
+    let trees = layers.each_ref().map(|layer| exact_json::parse(layer.as_ref()?.1.as_str()));
+    let [stable, bad, new] = trees.each_ref().map(Option::as_ref);
+    if bad_mode != new_mode || !sets_all(stable, bad, new) {
+        Repetition::Differs
+    } else if stable_mode == bad_mode && is_same(stable, bad) {
+        Repetition::HasNoValues
+    } else {
+        Repetition::Repeats
     }
-
-    let refusal = |id: &ConfigId| ReviewRefusal::Repeated { number: request.id.number, id: id.clone() };
-    first.map_or(Ok(()), |id| Err(Error::Rejected(refusal(id).into())))
-}
-
-fn layer<'a>(layers: &'a WrittenLayers, id: &ConfigId) -> Option<&'a (LayerMode, Content)> {
-    layers.get(id)?.as_ref()
 }
 
 /// Whether `new` has every value in which `bad` differs from `stable`. Lists and texts count whole.

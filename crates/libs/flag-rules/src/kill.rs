@@ -70,6 +70,11 @@ pub fn with_kill_of(killed: &JsonNode<'_>, layer: &JsonNode<'_>, is_merged: bool
     Some(if flag.equals(killed) { killed.text() } else { flag.text() })
 }
 
+/// Whether a layer would take the place of a kill in its base.
+pub fn overrides_kill(layer: &JsonNode<'_>, is_merged: bool) -> bool {
+    !is_merged || member(layer, "state").or(member(layer, "targeting")).is_some()
+}
+
 /// The part of a JSON Pointer that leads to a member.
 fn step(name: &str) -> String {
     format!("/{}", name.replace('~', "~0").replace('/', "~1"))

@@ -211,9 +211,7 @@ fn of_code(code: Code) -> Option<&'static str> {
         }
         Code::ChangeNotFound => "see the change requests: guardian change list --state all",
         Code::DigestMismatch => "review the request again: guardian change show ID",
-        Code::ChangeRepeated => {
-            "correct or revert the value; if the application has been repaired: guardian change retry ID --wait"
-        }
+        Code::ChangeRepeated => "correct the value, or revert it",
         Code::ChangeStale => {
             "see what changed with `guardian change show ID`; the author can propose it again"
         }

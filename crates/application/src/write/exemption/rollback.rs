@@ -6,13 +6,18 @@ use crate::documents::history::{Instant, as_of, layer_at};
 use crate::error::Error;
 use crate::layers::content_bytes;
 use crate::request::yield_now;
-use crate::write::newer_secrets::with_secrets_of;
+use crate::write::newer_secrets::{is_rotation, with_secrets_of};
+use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{
     ChangeAction, ChangeKind, ChangeRequest, ConfigId, ConfigRevision, Ending, ReviewOutcome, Revision,
+    Version,
 };
 
 /// The rollback of an older change takes stages, because the applications may have come to depend on it.
 const CHANGE_AGE_MS_MAX: i64 = 24 * 60 * 60 * 1000;
+
+/// Maximum number of versions with only new secrets that a rollback without stages can look past.
+const ROTATIONS_MAX: usize = 4;
 
 /// A recent change that a command takes back. It was no rollback, no undo and no kill.
 #[derive(Clone, Copy, Debug)]
@@ -25,7 +30,7 @@ pub(super) struct RestoredChange {
 impl ExaminedChange<'_> {
     /// `None` unless every new version restores what one and the same change has replaced.
     pub(super) async fn restored_change(&self) -> Result<Option<RestoredChange>, Error> {
-        let last_change = self.layers.first().and_then(|layer| self.before.state.layer_changed(layer));
+        let last_change = self.last_change().await?;
         let Some((committed, revision)) = self.committed.zip(last_change) else { return Ok(None) };
         if self.requests().any(|request| is_way_back_or_kill(request, revision)) {
             return Ok(None);
@@ -45,6 +50,28 @@ impl ExaminedChange<'_> {
             count += 1;
         }
         Ok(self.configs_changed_by(revision)?.map(|all| RestoredChange { revision, is_whole: all == count }))
+    }
+
+    /// The revision that the command may take back. Later rotations of a single layer do not count, because a rollback
+    /// keeps their secrets.
+    async fn last_change(&self) -> Result<Option<Revision>, Error> {
+        let state = &self.before.state;
+        let last = self.layers.first().and_then(|layer| state.layer_changed(layer));
+        let ([id], Some(committed)) = (self.layers, self.committed) else { return Ok(last) };
+        let Some(current) = state.config(id).filter(|_| state.marks(id).is_some()) else { return Ok(last) };
+
+        let versions = self.before.archive.config_history(
+            id,
+            Some(Version(current.version.0 + 1)),
+            ROTATIONS_MAX + 1,
+        )?;
+        let written = committed.config_revisions().next().map(|new| new.digest);
+        let find = move || {
+            let change = versions.windows(2).find(|pair| !is_rotation(&pair[1], &pair[0]))?;
+            // With `--restore-secrets`, the rotation itself is what is taken back.
+            (versions.get(1).map(|earlier| earlier.digest) != written).then_some(change[0].revision)
+        };
+        Ok(self.ctx.work(DOCUMENT_BYTES_MAX, find).await?.or(last))
     }
 
     /// The warning about a command that restores only some configs of a change.
@@ -78,10 +105,12 @@ impl ExaminedChange<'_> {
             let is_relinked = state.environment(below).is_some_and(|environment| {
                 environment.revision < revision && environment.linked() > revision
             });
-            !is_relinked && state.layer_changed(&below.config(&layer.key)) <= Some(revision)
+            let below = below.config(&layer.key);
+            !is_relinked && (below == *layer || state.layer_changed(&below) <= Some(revision))
         };
 
-        state.layer_changed(layer) == Some(revision)
+        // `last_change` has looked at the later versions of a single layer.
+        (self.layers.len() == 1 || state.layer_changed(layer) == Some(revision))
             && self
                 .configs_of(layer)
                 .iter()
@@ -96,17 +125,22 @@ impl ExaminedChange<'_> {
         };
         let earlier = as_of(self.before, &new.id, at(Revision(revision.0.saturating_sub(1)))).await?;
 
+        let sealed = self.before.state.config(&new.id).filter(|_| self.before.state.marks(&new.id).is_some());
+        let present = sealed
+            .map(|layer| self.before.archive.config_revision(&new.id, layer.version))
+            .transpose()?
+            .flatten();
         let is_same = match &earlier {
             Some(earlier) => {
                 let with_newer_secrets = || {
-                    let (last, earlier) = last.content.as_ref().zip(earlier.content.as_ref())?;
-                    last.has_secrets()
-                        .then(|| with_secrets_of(last, earlier))?
-                        .map(|content| content.digest())
+                    let (present, earlier) =
+                        present.as_ref()?.content.as_ref().zip(earlier.content.as_ref())?;
+                    with_secrets_of(present, earlier).map(|content| content.digest())
                 };
+                let is_last = self.before.state.layer_changed(&new.id) == Some(revision);
                 new.kind != ChangeKind::Delete
                     && new.mode == earlier.mode
-                    && (new.digest == earlier.digest || Some(new.digest) == with_newer_secrets())
+                    && ((is_last && new.digest == earlier.digest) || Some(new.digest) == with_newer_secrets())
             }
             None => new.kind == ChangeKind::Delete,
         };

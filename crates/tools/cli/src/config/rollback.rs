@@ -287,7 +287,15 @@ impl ConfigRollback<'_> {
     /// Removes the layer, or empties it if its binding must stay.
     async fn inherit(&self, newest: &HistoryItem, keeps_binding: bool) -> Result {
         let Self { invocation, environment, key, args } = *self;
-        if exposure::layer(environment, key, newest.version).await.is_some_and(|layer| has_kill(&layer)) {
+        let layer = exposure::layer(environment, key, newest.version).await;
+        if layer.as_ref().is_some_and(|layer| !layer.secrets().is_empty()) && !args.secrets.restore_secrets {
+            let name = environment.name();
+            let message = format!(
+                "{name} would lose its own secret of {key}, and get that of its base; nothing was rolled back"
+            );
+            return Err(Failure::new(exit::CONFLICT, message).advise("to do that, add --restore-secrets"));
+        }
+        if layer.is_some_and(|layer| has_kill(&layer)) {
             let message = format!("this would end the kill of {key}; nothing was rolled back");
             let command = self.instead(&["flag", "on", key]);
             return Err(Failure::new(exit::CONFLICT, message).advise(format!("to end it: {command}")));

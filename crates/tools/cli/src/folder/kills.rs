@@ -14,10 +14,13 @@ pub(super) fn keep_kills(
     configs: &ServerConfigs,
 ) {
     for (key, file) in files {
-        let Some(stored) = configs.own.get(key).filter(|stored| has_kill(&stored.content)) else { continue };
-        let (killed, layer) = (compact(stored.content.as_str()), compact(file.content.as_str()));
-        let documents = exact_json::parse(&killed).zip(exact_json::parse(&layer));
+        let Some(effective) = configs.killed.get(key) else { continue };
+        let own = configs.own.get(key).map(|stored| &stored.content).filter(|layer| has_kill(layer));
+        let (killed, layer) = (compact(own.unwrap_or(effective).as_str()), compact(file.content.as_str()));
         let is_merged = file.mode == LayerModeBody::Merge;
+        let documents = exact_json::parse(&killed).zip(exact_json::parse(&layer));
+        let documents =
+            documents.filter(|(_, layer)| own.is_some() || flag_rules::overrides_kill(layer, is_merged));
         if let Some(text) =
             documents.and_then(|(killed, layer)| flag_rules::with_kill_of(&killed, &layer, is_merged))
         {

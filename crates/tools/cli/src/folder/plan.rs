@@ -133,7 +133,11 @@ impl Plan {
                 self.extra += 1;
                 continue;
             }
-            if file.is_none() && before.is_some_and(|stored| keeps_layer(environment, key, stored)) {
+            let stays = |stored| {
+                keeps_layer(environment, key, stored)
+                    || (configs.has_base && secrets.keeps_layer(&format!("{environment}/{key}"), stored))
+            };
+            if file.is_none() && before.is_some_and(stays) {
                 continue;
             }
             let schema = match file {

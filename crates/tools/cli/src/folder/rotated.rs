@@ -3,7 +3,7 @@
 use super::files::DocumentFile;
 use super::server::{ServerConfig, ServerConfigs};
 use crate::migration::ciphers::replaced;
-use crate::output::{compact, note};
+use crate::output::{compact, inert, note};
 use crate::secret::{exposure, is_within, mask, places};
 use clap::Args;
 use guardian_client::EnvironmentClient;
@@ -21,6 +21,19 @@ pub struct RotatedSecretArgs {
 }
 
 impl RotatedSecretArgs {
+    /// Whether `--prune` must leave a layer, and says so. Without it, the environment would get the secrets of its base.
+    pub fn keeps_layer(self, name: &str, stored: &ServerConfig) -> bool {
+        let secrets = stored.content.secrets();
+        let keeps = !self.restore_secrets && !secrets.is_empty();
+        if keeps {
+            note(&inert(&format!(
+                "note: {name} stays, because it has its own secret at {}. --restore-secrets deletes it",
+                places(secrets)
+            )));
+        }
+        keeps
+    }
+
     /// Puts the server's values in place of the outdated secrets of the files, and says so.
     pub async fn keep_present(
         self,

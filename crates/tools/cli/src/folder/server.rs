@@ -1,5 +1,6 @@
 //! The state of a project on the server: configs with their documents and bindings.
 
+use crate::flag::has_kill;
 use guardian_client::api::{
     BoundConfigBody, Code, ConfigItem, ConfigMeta, Document, EnvironmentBody, LayerModeBody, SchemaItem,
 };
@@ -30,6 +31,8 @@ pub struct ServerConfigs {
     pub own: BTreeMap<String, ServerConfig>,
     /// Whether the environment has a base.
     pub has_base: bool,
+    /// The effective documents of the killed flags, by key.
+    pub killed: BTreeMap<String, Document>,
     /// By key, including the inherited configs.
     pub traces: BTreeMap<String, KeyTrace>,
 }
@@ -77,6 +80,10 @@ pub async fn configs(
         schemas: bindings.get(&item.meta.key).into_iter().flatten().cloned().collect(),
     };
     let traces = configs.iter().map(|item| (item.meta.key.clone(), trace(item))).collect();
+    let killed = configs.iter().filter_map(|item| {
+        Some((item.meta.key.clone(), item.content.as_ref().filter(|flag| has_kill(flag))?.clone()))
+    });
+    let killed = killed.collect();
     let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
     for item in items {
@@ -87,7 +94,7 @@ pub async fn configs(
         let binding = bindings.remove(&key).flatten();
         own.insert(key, ServerConfig { version, content, mode, binding });
     }
-    Ok(Some(ServerConfigs { own, has_base, traces }))
+    Ok(Some(ServerConfigs { own, has_base, killed, traces }))
 }
 
 /// The keys of the configs that were deleted in an environment.
