@@ -263,14 +263,15 @@ struct AppliedRequest {
 }
 
 impl AppliedRequest {
-    /// `None` unless the change is `change.apply`, the only one with an author.
-    fn of(change: &Map<String, Value>, actor: &str) -> Option<Self> {
+    /// `None` unless the change has `applied_by`. Older entries lack it, and must be copied as their release did: the
+    /// audit log has a chain of its own, which an older copy of the database must reach again.
+    fn of(change: &Map<String, Value>) -> Option<Self> {
         let author = change.get("author")?.as_str()?.to_owned();
         let number: u64 = change.get("resource")?.as_str()?.rsplit('/').next()?.parse().ok()?;
         let details = [
             ("change_request", number.into()),
             ("approvers", change.get("approvers")?.clone()),
-            ("applied_by", actor.into()),
+            ("applied_by", change.get("applied_by")?.clone()),
         ];
         Some(Self {
             author,
@@ -283,7 +284,7 @@ impl AppliedRequest {
 pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
     let record: ChainRecord = serde_json::from_str(&entry.record)
         .map_err(|source| Error::Internal(Box::new(BadEntry::Form(entry.revision, source))))?;
-    let applied = record.changes.iter().rev().find_map(|change| AppliedRequest::of(change, &record.actor));
+    let applied = record.changes.iter().rev().find_map(AppliedRequest::of);
     let rows = record.changes.into_iter().zip(0..).map(|(mut change, index)| {
         let mut text = |name| match change.remove(name) {
             Some(Value::String(text)) => text,

@@ -13,6 +13,9 @@ pub(crate) struct AuditChange<'a> {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) r#abstract: bool,
     pub(crate) action: ChangeAction,
+    /// Who has applied a request. The other changes of such a record are those of its author.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) applied_by: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) approvers: Option<&'a [crate::UserId]>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -93,6 +96,7 @@ impl AuditChange<'_> {
         Self {
             r#abstract: false,
             action,
+            applied_by: None,
             approvers: None,
             author: None,
             base: None,

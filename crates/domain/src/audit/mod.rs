@@ -84,6 +84,9 @@ fn recorded_change<'a>(event: &'a Event, committed: &Commit, format_version: u32
         let names = request.layers().map(|id| format!("{}/{}", id.environment, id.key));
         change.configs = names.take(PROPOSED_CONFIGS_MAX).collect();
     }
+    if change.author.is_some() && Era::of_version(format_version).attributes_to_authors() {
+        change.applied_by = Some(committed.actor.to_string());
+    }
     Some(change)
 }
 

@@ -64,6 +64,8 @@ rules! { Era:
 
     /// No rollout selects its cohort by a threshold any more.
     names_all_cohorts since 7,
+    /// The audit gives the changes of a request to its author.
+    attributes_to_authors since 7,
     /// The audit record of a proposal names its configs.
     records_proposed_configs since 7,
 }
