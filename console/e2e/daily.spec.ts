@@ -80,7 +80,10 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await expect(page.getByRole('alert')).toContainText('cut off, so no file was saved');
   const exported = await downloaded(button(page, 'Download'));
   expect(exported).not.toContain('stored-one');
-  await demo.api('PUT', `${config('prod', 'db')}?overwrite=true`, { mode: 'merge', content: { pool: 7 } });
+  await demo.api('PUT', `${config('prod', 'db')}?overwrite=true`, {
+    mode: 'merge',
+    content: { pool: 7, password: null },
+  });
   await demo.api('PUT', `${config('prod', 'extra')}?overwrite=true`, { content: 1 });
   await link(page, 'Import').click();
   await drop(page, { 'all.ndjson': exported });

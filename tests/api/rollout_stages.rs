@@ -115,7 +115,10 @@ async fn a_rejection_aborts_and_says_who_and_why() {
     other.applies(&request).await;
     assert_eq!(farm.desk.get(&other.path()).await.is(200).json()["state"], "behind");
 
-    // The old reports neither abort nor pass the next attempt.
+    // The old reports neither abort nor pass the next attempt. The same change is refused until the config has changed.
+    for n in [7, 1] {
+        farm.write(&[put("prod", "own", n)], "").await.is(200);
+    }
     let again = farm.roll_own().await;
     farm.finish(&again, &canary, &other).await;
 }

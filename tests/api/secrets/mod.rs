@@ -62,7 +62,8 @@ impl Desk {
     }
 
     fn back_to(&self, config: &str, version: u64) -> Call {
-        self.post(&format!("{}/rollback", config_path(config))).json(&json!({ "to_version": version }))
+        self.post(&format!("{}/rollback?secrets=restore", config_path(config)))
+            .json(&json!({ "to_version": version }))
     }
 
     async fn new_schema(&self, name: &str, schema: Value) -> Value {

@@ -37,6 +37,10 @@ async fn the_health_function_rejects_what_the_application_has_accepted() {
     assert!(operator.sees_end(id, "aborted").await.contains("the health check failed: no pool"));
     operator.sees_health("ok").await;
 
+    // The aborted value is refused until the config has changed.
+    let revision = operator.set("web", json!(2)).await;
+    take(&mut instance, &running).await;
+    operator.sees_current(revision).await;
     operator.set("web", json!(0)).await;
     take(&mut instance, &running).await;
     assert_eq!(operator.sees_health("failing").await["rejected"][0]["key"], "web");

@@ -65,7 +65,7 @@ pub async fn check_directions(area: &ArchivedArea<'_>) {
     }
 }
 
-/// The stopped content is refused, and a later request resolves the alert.
+/// The stopped content is refused until its config changes, and a later request resolves the alert.
 pub async fn correct_stopped(area: &ArchivedArea<'_>) {
     for (name, kind, state) in
         [("aborted", "rollout_aborted", "open"), ("undone", "change_undone", "resolved")]
@@ -73,8 +73,13 @@ pub async fn correct_stopped(area: &ArchivedArea<'_>) {
         assert_eq!(area.get(&area.change(name)).await["rollout"]["reason_code"], "rejected", "{name}");
         let oldest_alert = async || area.alerts(kind).await.pop().expect("an alert");
         assert_eq!(oldest_alert().await["state"], state, "{name}");
-        propose(area, name, "web", &Value::Null).await.refused(409, "change_repeated");
-        let put = json!({ "op": "put", "environment": name, "key": "web", "content": 3, "expected_version": "any" });
+        let repeated = propose(area, name, "web", &Value::Null).await;
+        if state == "open" {
+            repeated.refused(409, "change_repeated");
+        } else {
+            assert_eq!(repeated.is(201).json()["impact"]["warning_details"][0]["code"], "harm_repeated");
+        }
+        let put = json!({ "op": "put", "environment": name, "key": "web", "content": 33, "expected_version": "any" });
         let call = area.project.client.post(&area.project.path("/changes"));
         let again = call.json(&json!({ "operations": [put] })).send().await.is(201).json();
         area.post(&format!("/changes/{}/apply", again["id"])).await.is(200);

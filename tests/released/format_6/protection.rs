@@ -17,7 +17,8 @@ pub async fn use_automatic_policy(area: &ArchivedArea<'_>) {
     roll_back("web", 1).await.is(200);
     assert_eq!(area.project.read("web").await["content"], 1);
     roll_back("back", 2).await.refused(409, "approval_required");
-    roll_back("cart", 1).await.refused(409, "approval_required");
+    // It would only end the kill.
+    roll_back("cart", 1).await.refused(422, "invalid_body");
 }
 
 pub async fn finish_requests(area: &ArchivedArea<'_>) {

@@ -134,6 +134,36 @@ async fn no_rollback_ends_a_kill() {
 }
 
 #[tokio::test]
+async fn a_rollback_keeps_a_kill_that_arrives_before_its_commit() {
+    let flag =
+        |rule| format!(r#"{{"state":"ENABLED","variants":{{"on":true,"off":false}},"targeting":{rule}}}"#);
+    let world = World::new().await;
+    for rule in [r#"{"var":"a"}"#, r#"{"var":"b"}"#] {
+        world.put_with("cart", &flag(rule), follow(FLAG_SCHEMA), Precondition::Any).await.expect("a flag");
+    }
+    let write = domain::ConfigWrite {
+        id: config("cart"),
+        content: content(&flag(r#"{"if":["killed","off",{"var":"b"}]}"#)),
+        binding: BindingChange::Keep,
+        checked: Some(domain::SchemaRef {
+            name: schema(FLAG_SCHEMA).name,
+            version: domain::SchemaVersion(0),
+        }),
+        expected: Precondition::Any,
+        kind: ChangeKind::Update,
+        keep_same: false,
+        mode: LayerMode::Replace,
+        digest: None,
+        sealing: domain::SealTerms::default(),
+    };
+    let kill = domain::Command::PutConfig { write, message: Message::default() };
+    world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, kill));
+
+    made(roll_back(&world, "cart", 1).await);
+    assert_eq!(world.show("default", "cart").await, Some(flag(r#"{"if":["killed","off",{"var":"a"}]}"#)));
+}
+
+#[tokio::test]
 async fn a_rollback_of_some_keys_takes_stages_and_names_the_undo() {
     let world = World::new().await;
     world.put("a", "1").await;

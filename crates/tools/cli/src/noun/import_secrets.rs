@@ -4,14 +4,14 @@ use crate::change::ReviewArgs;
 use crate::output::{json_text, note, unpermitted_line};
 use crate::secret::SuspectReport;
 use crate::secret::suspect;
-use guardian_client::api::{ExportLineBody, LayerModeBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::api::{Code, ConfigItem, ExportLineBody, LayerModeBody};
+use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The number of operations that every server accepts in a transaction.
+/// Maximum number of configs in one dry run.
 const TRIED_MAX: usize = 100;
 
 /// What an import writes as secrets.
@@ -48,9 +48,17 @@ impl ImportedSecrets {
     pub async fn report_unpermitted(&self, project: &ProjectClient, review: &ReviewArgs) {
         let by_environment = self.operations.chunk_by(|a, b| a["environment"] == b["environment"]);
         for operations in by_environment.flat_map(|all| all.chunks(TRIED_MAX)) {
-            let call =
-                project.call(Method::POST, &["transactions"]).body(&json!({ "operations": operations }));
-            if let Ok(tried) = warnings::silently(review.attach(call).query("dry_run", true).send()).await
+            let dry_run = async |operations: &[Value]| {
+                let call =
+                    project.call(Method::POST, &["transactions"]).body(&json!({ "operations": operations }));
+                warnings::silently(review.attach(call).query("dry_run", true).send()).await
+            };
+            let mut tried = dry_run(operations).await;
+            // An import replaces the whole document, which a transaction does only if it names the version.
+            if tried.as_ref().is_err_and(|error| error.code() == Some(Code::SecretOmitted)) {
+                tried = dry_run(&with_versions(project, operations).await).await;
+            }
+            if let Ok(tried) = tried
                 && let Ok(Some(impact)) = tried.impact()
                 && let Some(warning) = impact.readers.as_ref().and_then(unpermitted_line)
             {
@@ -87,4 +95,21 @@ impl ImportedSecrets {
         config.content = config.content.with_secrets(secrets);
         json_text(&ExportLineBody::Config(config)).map(Some)
     }
+}
+
+/// The operations of one environment, each with the version of its layer if that can be read.
+async fn with_versions(project: &ProjectClient, operations: &[Value]) -> Vec<Value> {
+    let environment = operations.first().and_then(|first| first["environment"].as_str()).unwrap_or_default();
+    let list = project.environment(environment).call(Method::GET, &["configs"]).query("layer", "own");
+    let layers = list.query("page_size", PAGE_SIZE_MAX).pages::<ConfigItem>().all().await.unwrap_or_default();
+    let versions: BTreeMap<_, _> =
+        layers.iter().map(|layer| (layer.meta.key.as_str(), layer.meta.version)).collect();
+
+    let mut operations = operations.to_vec();
+    for operation in &mut operations {
+        if let Some(version) = operation["key"].as_str().and_then(|key| versions.get(key)) {
+            operation["expected_version"] = json!(version);
+        }
+    }
+    operations
 }
