@@ -4,6 +4,7 @@
 
 mod compact;
 mod diff;
+mod edit;
 mod merge;
 mod node;
 mod number;
@@ -21,6 +22,7 @@ mod visit;
 
 pub use compact::{CompactError, compact, is_nested_deeper};
 pub use diff::{JsonChange, changes, replacement};
+pub use edit::{PlaceSet, parents};
 pub use merge::{compose, merge, merge_patch};
 pub use node::{JsonMember, JsonNode};
 pub use parse::{NESTING_MAX, parse};

@@ -1,8 +1,12 @@
 //! Compares a flag before and after a kill. The kill switch is the rule `{"if": ["killed", VARIANT, RULE]}`.
 
 use crate::branches::{has_kill_switch, is_killed, kept_by_kill, member, operands};
+use crate::segment::{segment_copies, with_segment_copies};
 use crate::walk::string;
 use exact_json::{JsonMember, JsonNode};
+
+/// Where the [compared form](compared_form) of a flag has its kill.
+pub const KILL_POINTER: &str = "/killed";
 
 /// Whether `after` is `before` with nothing but a kill: it serves the variant `off`, or without one a variant that is
 /// `false`, and it keeps the rule and all other members. A flag that is killed in this way is its own kill.
@@ -68,6 +72,51 @@ pub fn with_kill_of(killed: &JsonNode<'_>, layer: &JsonNode<'_>, is_merged: bool
     }
     flag.set_place("/targeting", rule);
     Some(if flag.equals(killed) { killed.text() } else { flag.text() })
+}
+
+/// The layer as it is once its kill has ended. `is_merged` says whether it is a merge patch of a base's flag.
+pub fn without_kill<'text>(layer: &JsonNode<'text>, is_merged: bool) -> JsonNode<'text> {
+    let mut flag = layer.clone();
+    let Ok(kill @ JsonNode::Object(_)) = layer.place("/targeting") else { return flag };
+    let (Ok(JsonNode::Array(operands)), true) = (kill.place("/if"), has_kill_switch(layer)) else {
+        return flag;
+    };
+
+    let is_inherited = !matches!(operands[0], JsonNode::Scalar(r#""killed""#));
+    let mut rule = operands[2].clone();
+    if (is_merged && is_inherited) || (!is_merged && rule.is_null()) {
+        flag.remove_place("/targeting");
+        return flag;
+    }
+    // A merge patch must still remove the operators of the base.
+    for operator in members(kill).iter().filter(|_| is_merged).map(|operator| step(&operator.name())) {
+        if rule.place(&operator).is_err() {
+            rule.set_place(&operator, JsonNode::null());
+        }
+    }
+    flag.set_place("/targeting", rule);
+    flag
+}
+
+/// The text by which two versions of a layer are compared. Its rule has no kill and no copies of segments, and the
+/// variant of the kill is a value of its own, at [`KILL_POINTER`].
+pub fn compared_form(layer: &str, is_merged: bool) -> Option<String> {
+    let blanks = segment_copies(layer).into_keys().map(|name| (name, "null".to_owned())).collect();
+    let text = with_segment_copies(layer, &blanks);
+    let layer = exact_json::parse(&text)?;
+
+    let mut flag = without_kill(&layer, is_merged);
+    if let Ok(rule) = flag.place("/targeting").map(without_removals) {
+        if rule.is_null() && !is_merged {
+            flag.remove_place("/targeting");
+        } else {
+            flag.set_place("/targeting", rule);
+        }
+    }
+    if let (Ok(JsonNode::Array(operands)), true) = (layer.place("/targeting/if"), has_kill_switch(&layer)) {
+        flag.set_place(KILL_POINTER, operands[1].clone());
+    }
+    Some(flag.text())
 }
 
 /// Whether a layer would take the place of a kill in its base.

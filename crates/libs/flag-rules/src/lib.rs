@@ -36,7 +36,9 @@ pub use context::FlagContext;
 pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
-pub use kill::{begins_kill, is_plain_kill, overrides_kill, with_kill_of};
+pub use kill::{
+    KILL_POINTER, begins_kill, compared_form, is_plain_kill, overrides_kill, with_kill_of, without_kill,
+};
 pub use segment::{
     SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, refreshed_segments, segment_condition,
     segment_copies, segment_copies_bytes, segment_faults, with_segment_copies,
