@@ -748,9 +748,10 @@ paths:
       - name: select
         in: query
         description: |-
-          `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and have no schedule.
+          `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and do not start by themselves.
+          `stopped`: the caller's own requests of the last week that were rejected or are stale, and were not repeated.
           `rolling`: the running rollouts that the caller may read. `to_confirm`: the proposals of the caller's assistants.
-        schema: {type: string, pattern: '^(to_approve|to_apply|rolling|to_confirm)$'}
+        schema: {type: string, pattern: '^(to_approve|to_apply|stopped|rolling|to_confirm)$'}
         example: to_apply
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
@@ -1423,6 +1424,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -1457,6 +1461,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -1723,6 +1730,9 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ApplyQuery'
+        description: '`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. `if_ready`: a new request does so only if that is true now.'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
         required: true
@@ -1802,7 +1812,8 @@ paths:
       summary: Apply a change request
       description: |-
         Its documents are validated again, and its approvals are counted against the present policies. If it has a plan,
-        its rollout starts instead, and the last stage applies it.
+        its rollout starts instead, and the last stage applies it. With `apply`, a request that cannot start now is not
+        refused: it starts by itself in its turn, once it is ready.
       operationId: apply_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1810,6 +1821,8 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ApplyQuery'
+        description: '`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. `if_ready`: a new request does so only if that is true now.'
       responses:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
@@ -1863,10 +1876,12 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ApplyQuery'
+        description: '`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. `if_ready`: a new request does so only if that is true now.'
       responses:
         '201':
           $ref: '#/components/responses/ChangeRequestResultCreated'
-          description: The new request, which has not started
+          description: The new request. Without `apply`, it has not started
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `secret_not_inherited`, `quota_exceeded`, `not_approver`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
@@ -1926,8 +1941,8 @@ paths:
       description: |-
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
         carry over only after an automatic abort, within the window of the first request.
-        `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
-        changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
+        `not_before` and `not_after` are kept if they are still ahead. Its values are merged with the present documents,
+        and its author's retry withdraws it if it is open. `ignore` and `ignore_route` may be
         repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
       operationId: retry_change
       parameters:
@@ -1947,10 +1962,12 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ApplyQuery'
+        description: '`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. `if_ready`: a new request does so only if that is true now.'
       responses:
         '201':
           $ref: '#/components/responses/ChangeRequestResultCreated'
-          description: The new request, which has not started
+          description: The new request. Without `apply`, it has not started
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`, `confirmation_required`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
@@ -1959,8 +1976,9 @@ paths:
       tags: [changes]
       summary: Undo a change request
       description: |-
-        Returns its configs to what they were, as new versions, unless they have changed since. During the guard, whoever could
-        have aborted the rollout may do so at once, also in a freeze. At other times it is an ordinary change.
+        Aborts its rollout, or ends it early if it is temporary. Otherwise returns its values to what they were, as new
+        versions, unless one has changed since. During the guard, whoever could have aborted the rollout may do so at once,
+        also in a freeze. At other times it is an ordinary change.
       operationId: undo_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1969,6 +1987,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2059,6 +2080,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2140,6 +2164,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2199,6 +2226,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2234,6 +2264,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2274,6 +2307,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2355,8 +2391,9 @@ paths:
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
       - $ref: '#/components/parameters/ScheduledAtQuery'
+      - $ref: '#/components/parameters/QueuedQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
-        description: 'With `scheduled_at`: leave out this request, and those that follow it.'
+        description: 'With `scheduled_at` or `queued`: leave out this request, and those that follow it.'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
@@ -2386,6 +2423,12 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
       - $ref: '#/components/parameters/KeyPath'
+      - name: sets
+        in: query
+        schema:
+          type: array
+          items: {type: string, examples: [/max_items], pattern: '^(/([^~]|~[01])*)?$'}
+          maxItems: 32
       - name: overwrite
         in: query
         description: '`true`: create or replace the config, without `If-Match` or `If-None-Match`.'
@@ -2397,6 +2440,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2426,6 +2472,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2465,6 +2514,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2527,8 +2579,9 @@ paths:
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
       - $ref: '#/components/parameters/ScheduledAtQuery'
+      - $ref: '#/components/parameters/QueuedQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
-        description: 'With `scheduled_at`: leave out this request, and those that follow it.'
+        description: 'With `scheduled_at` or `queued`: leave out this request, and those that follow it.'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
@@ -2714,6 +2767,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2793,6 +2849,25 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`
+  /api/v1/projects/{project}/environments/{environment}/file-marks:
+    get:
+      tags: [configs]
+      summary: List the marks of files
+      description: The live and deleted configs that a folder has written or is about to write, sorted by key.
+      operationId: list_file_marks
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of marks
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/FileMarkList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/projects/{project}/environments/{environment}/instances:
     get:
       tags: [fleet]
@@ -2934,6 +3009,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -2970,6 +3048,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3004,6 +3085,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3134,6 +3218,37 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`; 503 `secret_key_unavailable`
+  /api/v1/projects/{project}/folder:
+    post:
+      tags: [configs]
+      summary: Apply the files of a folder
+      description: |-
+        A transaction for `guardian apply`, which also marks each config with a digest of its file. A `put` sets every value of
+        its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders.
+      operationId: apply_folder
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/FolderChange'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/import:
     post:
       tags: [transfer]
@@ -3162,6 +3277,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3406,6 +3524,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3435,6 +3556,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3478,6 +3602,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3523,6 +3650,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3579,6 +3709,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3615,6 +3748,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -3833,6 +3969,9 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/ApplyQuery'
+      - $ref: '#/components/parameters/QueueQuery'
+      - $ref: '#/components/parameters/ForSecondsQuery'
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
@@ -5405,11 +5544,19 @@ components:
           description: |-
             The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
             otherwise those of the layers that it writes. A policy or a setting appears as a document.
+        ends:
+          $ref: '#/components/schemas/TemporaryChange'
+          description: 'For the request of the system that ends a temporary change at `not_before`: what it takes back.'
         expires_at: {type: string, format: date-time, description: When it expires if it is still open.}
         follows:
           type: array
           items: {type: integer, format: int64, minimum: 0}
           description: The scheduled requests that must still be applied before this one, in their order.
+        for_seconds:
+          type: integer
+          format: int64
+          description: 'For a temporary change: how long it lasts once it is applied.'
+          minimum: 0
         guard:
           $ref: '#/components/schemas/Guard'
           description: The guard, once a request whose plan has `guard_seconds` is applied.
@@ -5433,6 +5580,9 @@ components:
           type: string
           format: date-time
           description: The start of the window. From then on, the cluster applies the request by itself once it is approved.
+        overtaken_by:
+          $ref: '#/components/schemas/OvertakingChange'
+          description: The change that has made it stale, if the caller may read that config.
         plan: {$ref: '#/components/schemas/RolloutPlan', description: The plan of its rollout.}
         project: {type: string}
         ready: {type: boolean, description: 'Whether approvals, freezes and the window allow it to be applied now.'}
@@ -5449,8 +5599,11 @@ components:
         stale:
           type: boolean
           description: |-
-            Whether the request is open and what it changes has changed since the submission, or a request that it follows
-            cannot be applied. It can then never be applied.
+            Whether another change has overtaken it, or a request that it follows cannot be applied. It can then never be
+            applied. A stale request that starts by itself and needs no approval is also withdrawn.
+        starts_by_itself:
+          type: boolean
+          description: '`true` if the cluster applies it in its turn, once it is ready.'
         state:
           type: string
           description: '`open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.'
@@ -5459,6 +5612,11 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ChangeTarget'}
           description: The first 100 things that it changes.
+        waits_for:
+          type: integer
+          format: int64
+          description: 'While it is in the queue: the request that must start or end before it.'
+          minimum: 0
         waive: {type: array, items: {type: string}, description: The consumers whose contracts it may break.}
       example:
         approvals: []
@@ -6439,6 +6597,73 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/FeedItem'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    FileMark:
+      type: object
+      description: What a folder has last done to a live or deleted config.
+      required: [key, pending]
+      properties:
+        digest: {type: string, description: The digest of the file that was last applied.}
+        key: {type: string, description: The config key.}
+        pending: {type: boolean, description: Whether a change from a folder is rolling out or queued for it.}
+      example:
+        digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
+        key: checkout.limits
+        pending: false
+    FileMarkList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/FileMark'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    FolderChange:
+      type: object
+      description: A transaction that makes configs equal to their files.
+      required: [operations, files]
+      properties:
+        files:
+          type: array
+          items: {$ref: '#/components/schemas/FolderFile'}
+          description: The marks to set, each for a different config. With operations, only for their configs.
+          maxItems: 2000
+          minItems: 1
+        message:
+          type: [string, 'null']
+          description: The reason for the change, at most 1000 bytes.
+          maxLength: 1000
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
+        operations:
+          type: array
+          items: {$ref: '#/components/schemas/TransactionOperation'}
+          description: At most 2,000 operations, as in a transaction. Without any, only the marks change.
+          maxItems: 2000
+      additionalProperties: false
+      example:
+        files:
+        - digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
+          environment: default
+          key: checkout.limits
+        message: commit 4f2a9c1
+        operations:
+        - {content: {max_items: 20}, environment: default, expected_version: any, key: checkout.limits, op: put}
+    FolderFile:
+      type: object
+      description: The file of one config.
+      required: [environment, key]
+      properties:
+        digest:
+          type: [string, 'null']
+          description: A digest of the file, which the client chooses. Without one, the config loses its mark.
+          pattern: ^[0-9a-f]{64}$
+          x-omitempty: true
+        environment: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+        key:
+          type: string
+          description: The config key.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+      additionalProperties: false
     Freeze:
       type: object
       description: A time in which an environment accepts only emergency changes.
@@ -8619,6 +8844,27 @@ components:
         key: {type: string, description: The config key.}
         pointer: {type: string, description: The JSON Pointer of the value.}
         written_at: {type: string, format: date-time, description: When the value was first written.}
+    OvertakingChange:
+      type: object
+      description: The change that has made a change request stale.
+      required: [kind, environment, key, pointer, detail]
+      properties:
+        change_request: {type: integer, format: int64, description: 'Its change request, if it had one.', minimum: 0}
+        created_by: {type: string, description: 'The author of that change, if it is known.'}
+        detail:
+          type: string
+          description: All of this as a sentence, without its full stop. It has `created_by` as it is, not its name.
+        environment: {type: string, description: The environment of the config.}
+        key: {type: string, description: The config key.}
+        kind:
+          type: string
+          description: |-
+            `edit`, `kill`, `rollback` or `emergency`; `failed` for an earlier request that it was built on; `repeated` for
+            a stopped request with the same values. Later releases may add kinds.
+        pointer:
+          type: string
+          description: The JSON Pointer of the value that both concern; empty for the whole config.
+        version: {type: integer, format: int64, description: 'The version that it made, if any.', minimum: 0}
     OwnedProject:
       type: object
       description: A project of an organisation.
@@ -10732,6 +10978,27 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
       additionalProperties: false
       example: {reason: incident 4711}
+    TemporaryChange:
+      type: object
+      description: A temporary change that is in force.
+      required: [created_by, values]
+      properties:
+        change_request: {type: integer, format: int64, description: 'Its change request, if it had one.', minimum: 0}
+        created_by: {type: string, description: Its author.}
+        values:
+          type: array
+          items: {$ref: '#/components/schemas/TemporaryValue'}
+          description: Its values that nobody has written since.
+    TemporaryValue:
+      type: object
+      description: A value that returns to what it was.
+      required: [environment, key, pointer]
+      properties:
+        environment: {type: string, description: The environment whose own layer has it.}
+        key: {type: string, description: The config key.}
+        pointer:
+          type: string
+          description: Its JSON Pointer; empty for the whole config. The kill of a flag is `/killed`.
     TokenExchange:
       type: object
       description: The exchange of another system's token.
@@ -11398,7 +11665,7 @@ components:
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
       content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestList'}}}
     ChangeRequestResponse:
-      description: 'With `propose=true`: the change request. Nothing was changed yet. A generated client that has one type for success must read the raw response, or use `submit_change`'
+      description: 'With `propose=true` or `apply`: the change request. Follow it at `Location`. A generated client that has one type for success must read the raw response, or use `submit_change`'
       headers:
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
         Location: {schema: {type: string}, description: The URL of the change request}
@@ -11586,6 +11853,15 @@ components:
       description: The id of the API key, not its secret.
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+    ApplyQuery:
+      name: apply
+      in: query
+      description: |-
+        Make the change in the way that the policies demand: directly, or as a change request that starts by itself in its
+        turn. The response is the usual one, or 202 with that request. `when_ready` also waits for approvals and for the
+        end of a freeze. `if_ready` does not: it is refused as a plain change is, unless only rollouts or the stages of
+        automatic policies are in the way. With `propose=true`, the change is always a request.
+      schema: {type: string, pattern: '^(if_ready|when_ready)$'}
     AtQuery:
       name: at
       in: query
@@ -11674,6 +11950,11 @@ components:
       description: An environment of the project.
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: default
+    ForSecondsQuery:
+      name: for_seconds
+      in: query
+      description: 'Make the change temporary: its values return to what they were this many seconds after it is applied.'
+      schema: {type: integer, format: int64, maximum: 31536000, minimum: 1}
     FromQuery:
       name: from
       in: query
@@ -11787,12 +12068,14 @@ components:
     NotAfterQuery:
       name: not_after
       in: query
-      description: 'With `propose=true`: when the request expires. Default: after 7 days.'
+      description: 'With `propose=true` or `apply`: when the request expires. Default: after 7 days.'
       schema: {type: string, format: date-time}
     NotBeforeQuery:
       name: not_before
       in: query
-      description: 'With `propose=true`: from this time on, the cluster applies the request by itself once it is approved.'
+      description: |-
+        With `propose=true`: from this time on, the cluster applies the request by itself once it is approved. At most five
+        minutes in the past.
       schema: {type: string, format: date-time}
     OrganisationPath:
       name: organisation
@@ -11869,10 +12152,26 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: corporate
+    QueueQuery:
+      name: queue
+      in: query
+      description: |-
+        With `apply`: whether to wait for the rollouts of the same keys. Default: `true` with `when_ready`. With
+        `if_ready`, it waits for those of automatic policies.
+      schema: {type: boolean}
+    QueuedQuery:
+      name: queued
+      in: query
+      description: |-
+        `true`: the config as a write with `apply` will find it, after the requests that are rolling out or queued. Not
+        with `scheduled_at`, nor with what that excludes.
+      schema: {type: boolean}
     ReplacesQuery:
       name: replaces
       in: query
-      description: 'With `propose=true`: an earlier request of the same author, which is withdrawn.'
+      description: |-
+        With `propose=true`: an earlier request of the same author, which is withdrawn. The new one keeps its times, its
+        plan and its duration, unless it has its own.
       schema: {type: integer, format: int64, minimum: 1}
     RequiredIfMatchHeader:
       name: If-Match
@@ -11917,8 +12216,8 @@ components:
       name: schedule_revision
       in: query
       description: |-
-        With `not_before`: the `Guardian-Revision` of the read with `scheduled_at` that the change was made from. If the
-        config or its schedule has changed since, the response is `version_conflict`.
+        With `not_before` or `apply`: the `Guardian-Revision` of the read with `scheduled_at` or `queued` that the change was
+        made from. If the config or the requests before it have changed since, the response is `version_conflict`.
       schema: {type: integer, format: int64, minimum: 1}
     ScheduledAtQuery:
       name: scheduled_at

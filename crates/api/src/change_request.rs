@@ -80,9 +80,27 @@ pub struct ChangeRequestBody {
     pub project: String,
     /// `open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.
     pub state: String,
-    /// Whether the request is open and what it changes has changed since the submission, or a request that it follows
-    /// cannot be applied. It can then never be applied.
+    /// Whether another change has overtaken it, or a request that it follows cannot be applied. It can then never be
+    /// applied. A stale request that starts by itself and needs no approval is also withdrawn.
     pub stale: bool,
+    /// The change that has made it stale, if the caller may read that config.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub overtaken_by: Option<Box<OvertakingChangeBody>>,
+    /// `true` if the cluster applies it in its turn, once it is ready.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub starts_by_itself: bool,
+    /// While it is in the queue: the request that must start or end before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waits_for: Option<u64>,
+    /// For a temporary change: how long it lasts once it is applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub for_seconds: Option<u64>,
+    /// For the request of the system that ends a temporary change at `not_before`: what it takes back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub ends: Option<Box<TemporaryChangeBody>>,
     /// Whether approvals, freezes and the window allow it to be applied now.
     pub ready: bool,
     /// The request whose rollout locks one of its configs. Until that ends, it cannot be applied even if it is `ready`.
@@ -178,6 +196,57 @@ pub struct ChangeRequestBody {
     /// `abort`, `undo`, `retry`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<String>>,
+}
+
+/// The change that has made a change request stale.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct OvertakingChangeBody {
+    /// `edit`, `kill`, `rollback` or `emergency`; `failed` for an earlier request that it was built on; `repeated` for
+    /// a stopped request with the same values. Later releases may add kinds.
+    pub kind: String,
+    /// The environment of the config.
+    pub environment: String,
+    /// The config key.
+    pub key: String,
+    /// The JSON Pointer of the value that both concern; empty for the whole config.
+    pub pointer: String,
+    /// The author of that change, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<String>,
+    /// Its change request, if it had one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
+    /// The version that it made, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u64>,
+    /// All of this as a sentence, without its full stop. It has `created_by` as it is, not its name.
+    pub detail: String,
+}
+
+/// A temporary change that is in force.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct TemporaryChangeBody {
+    /// Its author.
+    pub created_by: String,
+    /// Its change request, if it had one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
+    /// Its values that nobody has written since.
+    pub values: Vec<TemporaryValueBody>,
+}
+
+/// A value that returns to what it was.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct TemporaryValueBody {
+    /// The environment whose own layer has it.
+    pub environment: String,
+    /// The config key.
+    pub key: String,
+    /// Its JSON Pointer; empty for the whole config. The kill of a flag is `/killed`.
+    pub pointer: String,
 }
 
 /// One thing that a change request changes.

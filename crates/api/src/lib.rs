@@ -27,6 +27,7 @@ mod copy;
 mod document;
 mod dry_run;
 mod environment;
+mod folder;
 mod group;
 mod health;
 mod history;
@@ -93,7 +94,8 @@ pub use auth::{
 };
 pub use change_request::{
     ApprovalBody, AssistantBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody,
-    NewApprovalBody, NewChangeRequestBody, NewCommentBody, ReviewBody,
+    NewApprovalBody, NewChangeRequestBody, NewCommentBody, OvertakingChangeBody, ReviewBody,
+    TemporaryChangeBody, TemporaryValueBody,
 };
 pub use cluster::{
     ActiveVersionBody, ClusterBody, DiagnosticsBody, LeaderBody, LogFilterBody, LogFilterChange, MemberBody,
@@ -112,6 +114,7 @@ pub use environment::{
     BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, LayerBody, LayerModeBody,
     NewEnvironment,
 };
+pub use folder::{FileMarkBody, FolderChangeBody, FolderFileBody};
 pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, OrganisationPut, OwnedProjectBody};
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};

@@ -43,6 +43,7 @@ mod cluster;
 mod configs;
 mod contracts;
 pub mod drop_in;
+mod edits;
 pub mod enrolment;
 mod housekeeping;
 pub mod key_rotation;
@@ -70,8 +71,8 @@ pub use cluster::{AddedMember, Cluster, UpdateMember};
 pub use cohorts::{RolloutPhase, RolloutProgress};
 pub use commit::{ChangeResult, ChangeWarning, CommitMode, Effect, WarningCode};
 pub use configs::{
-    CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, PATCH_OPERATIONS_MAX,
-    Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
+    CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, FileMark,
+    PATCH_OPERATIONS_MAX, Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
 };
 pub use contracts::Contracts;
 pub use documents::{
@@ -79,6 +80,7 @@ pub use documents::{
     difference_between,
 };
 pub use domain::{EffectAction, KeyFilter, ResourceKind};
+pub use edits::NamedValue;
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
     FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal, StepFailure,
@@ -100,6 +102,7 @@ pub use request::{
     AtRevision, BlockingThreads, ChangeRoute, DetachedWork, EnrolledCaller, Env, INLINE_BYTES_MAX, Origin,
     Page, PageRequest, RequestContext,
 };
+pub use request::{QueueManner, WriteOptions, WriteTurn};
 pub use review::{
     Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, InboxSelection,
     IntendedEffects, Policies, RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm,

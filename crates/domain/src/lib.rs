@@ -63,10 +63,18 @@ pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind
 pub use entities::api_key::{
     ApiKey, AssistantGrant, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret,
 };
+pub use entities::change::consequences::WriteConsequences;
+pub use entities::change::edit::{
+    EditTerms, EditedValue, FileMarkChange, LayerEdit, OvertakeKind, OvertakingChange, RebaseMark,
+    RequestEdit, RequestStart, TemporaryValue, TemporaryValues,
+};
 pub use entities::change::exemption::StageExemption;
 pub use entities::change::outcome::{ExemptionKind, ProposingAssistant, ReviewOutcome};
+pub use entities::change::queue::{QueueSelection, QueueWait};
+pub use entities::change::rebase::RequestRebase;
 pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget, EarlierStep, ScheduledVersion};
+pub use entities::change::temporary::TemporaryEnd;
 pub use entities::change::{
     Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeDirection, ChangeEnd, ChangeEvent, ChangeLabel,
     ChangeRequest, ChangeWindow, Ending, RequestTerms, Submission,
@@ -146,7 +154,10 @@ pub use name::{
 pub use networks::Networks;
 pub use number::{Epoch, Revision, RightsVersion, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
-pub use planted::{is_cohort_ignored, is_receipt_missed, is_silence_success};
+pub use planted::{
+    is_cohort_ignored, is_edit_ignored, is_queue_left_to_clients, is_receipt_missed, is_silence_success,
+    is_value_slipped_in,
+};
 pub use proposal::{Proposal, Provenance};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};

@@ -175,6 +175,8 @@ pub const FREEZES_MAX: usize = 50;
 pub const WEEKLY_FREEZES_MAX: usize = 14;
 /// Maximum number of open change requests in one project.
 pub const OPEN_CHANGES_PER_PROJECT_MAX: usize = 100;
+/// Maximum number of change requests of a project that wait only for their turn.
+pub const QUEUED_CHANGES_PER_PROJECT_MAX: usize = 32;
 /// Maximum number of retained change requests in one project. Beyond it, the oldest ended ones are removed.
 pub const CHANGES_PER_PROJECT_MAX: usize = 1000;
 /// Maximum size of the change requests of one project with their comments, in bytes.

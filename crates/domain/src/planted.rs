@@ -29,3 +29,21 @@ pub fn is_receipt_missed() -> bool {
 pub fn is_silence_success() -> bool {
     planted!(SilencePasses)
 }
+
+/// Whether the simulation has planted the fault that writes the whole document of a request in place of its edit.
+#[doc(hidden)]
+pub fn is_edit_ignored() -> bool {
+    planted!(WholeDocumentWritten)
+}
+
+/// Whether the simulation has planted the fault that slips a value into the merge of a request.
+#[doc(hidden)]
+pub fn is_value_slipped_in() -> bool {
+    planted!(UnapprovedValue)
+}
+
+/// Whether the simulation has planted the fault that keeps the leader from starting the requests of the queue.
+#[doc(hidden)]
+pub fn is_queue_left_to_clients() -> bool {
+    planted!(QueueLeftToClients)
+}

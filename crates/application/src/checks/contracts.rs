@@ -193,8 +193,9 @@ fn may_break(ctx: &RequestContext, state: &State, consumer: &ConsumerName) -> bo
         ChangeRoute::Direct | ChangeRoute::Undo(_) => false,
         ChangeRoute::Emergency(_) => true,
         ChangeRoute::Propose(terms) => terms.waive.contains(consumer),
-        ChangeRoute::Apply(id) | ChangeRoute::Finish(id, ..) | ChangeRoute::Review(id) => {
-            state.change(id).is_some_and(|request| request.waive.contains(consumer))
-        }
+        ChangeRoute::Apply(id)
+        | ChangeRoute::Finish(id, ..)
+        | ChangeRoute::Review(id)
+        | ChangeRoute::Rebase(id) => state.change(id).is_some_and(|request| request.waive.contains(consumer)),
     }
 }

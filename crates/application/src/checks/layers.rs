@@ -64,7 +64,7 @@ impl DocumentChecks {
         let has_effects = concerns_layers(&view.state, &command) || concerns_segments(&view.state, &command);
         if !has_effects || self.is_answered(ctx, view) {
             // By this revision, `decide` knows which earlier steps the change was made from.
-            let command = if ctx.route.schedule().is_some() && command.writes_documents() {
+            let command = if ctx.route.after_others().is_some() && command.writes_documents() {
                 Command::Layered {
                     checked: view.state.revision(),
                     command: Box::new(command),

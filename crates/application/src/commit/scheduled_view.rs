@@ -1,23 +1,26 @@
-//! The state that a scheduled change will meet: the present one, after the earlier steps on its configs.
+//! The state that a scheduled or queued change will meet: the present one, after the earlier requests on its configs.
 
-use super::planned_archive::{PlannedArchive, PlannedConfigs};
+use super::planned_archive::PlannedArchive;
+use crate::edits::{EditBasis, LayerDocument, merged_document, record_edit, records_edit};
 use crate::error::Error;
 use crate::ports::View;
-use crate::request::{ChangeRoute, RequestContext};
+use crate::request::{ChangeRoute, QueueManner, RequestContext};
 use domain::{
-    ChangeRequest, ConfigId, ConfigKey, EnvironmentId, Precondition, ReviewRefusal, State, Timestamp,
+    ChangeKind, ChangeRequest, ChangeRequestId, ConfigId, ConfigKey, ConfigWrite, EnvironmentId,
+    Precondition, QueueSelection, ReviewRefusal, State, Timestamp,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub(crate) struct ScheduledView {
     pub(crate) view: View,
-    /// The present state, if there are earlier steps.
-    present: Option<Arc<State>>,
+    /// The present view, if there are earlier requests.
+    present: Option<View>,
 }
 
 impl ScheduledView {
-    /// The view for a change to these layers. It differs from `view` only for the proposal or the review of a later step.
+    /// The view for a change to these layers. It differs from `view` only for a proposal or a review that comes after
+    /// other requests.
     pub(crate) async fn of(
         ctx: &RequestContext,
         view: View,
@@ -27,26 +30,27 @@ impl ScheduledView {
         let state = view.state.clone();
         let near = || state.layers_near(layers.iter().copied().chain(state.segment_inputs(layers)));
 
-        let mut steps = Vec::new();
-        if let ChangeRoute::Review(id) = &ctx.route {
-            steps = state.steps_on(&near(), None);
-            steps.retain(|step| {
-                state.change(id).is_some_and(|own| own.awaited().any(|number| number == step.id.number))
-            });
-        } else if let Some(terms) = ctx.route.schedule() {
-            let near = near();
-            // A caller without a right in the project learns nothing of its requests.
-            if let Some(first) = layers.first() {
-                state.may_list_changes(ctx.principal(), &first.project, now).map_err(Error::Rejected)?;
-            }
-            if terms.schedule_revision.is_some_and(|read| state.is_rescheduled(&near, read)) {
+        let turn = ctx.write_options().turn.as_ref().map(|turn| &turn.terms);
+        if let Some(read) = ctx.route.after_others().or(turn).and_then(|terms| terms.schedule_revision) {
+            require_listing(ctx, &state, layers, now)?;
+            if read > state.revision() || state.is_rescheduled(&near(), read) {
                 return Err(Error::Rejected(ReviewRefusal::Rescheduled.into()));
             }
-            steps = state.steps_on(&near, terms.replaces);
-            steps.retain(|step| step.window.not_before <= terms.window.not_before);
         }
+        if ctx.route.schedule().is_some() {
+            require_listing(ctx, &state, layers, now)?;
+        }
+
+        let is_ahead = ctx.route.after_others().is_some() || matches!(ctx.route, ChangeRoute::Review(_));
+        let steps = if is_ahead { earlier_requests(ctx, &state, layers, &near(), now) } else { Vec::new() };
         if steps.is_empty() {
             return Ok(Self { view, present: None });
+        }
+        if ctx.write_options().passed_turn == Some(QueueManner::IfAutomatic)
+            && let Some(manual) =
+                steps.iter().find(|step| step.is_rolling() && !state.is_automatic(step, now))
+        {
+            return Err(Error::Rejected(ReviewRefusal::RolloutInProgress(manual.id.number).into()));
         }
 
         // The view would show the caller the documents of that step.
@@ -57,47 +61,123 @@ impl ScheduledView {
         let bytes =
             usize::try_from(steps.iter().map(|step| step.body_bytes).sum::<u64>()).unwrap_or(usize::MAX);
         let steps: Vec<_> = steps.into_iter().cloned().collect();
-        let near = near();
+        let (near, present) = (near(), view.clone());
         let view = Box::pin(ctx.work(bytes, move || after_steps(view, &steps, &near))).await??;
-        Ok(Self { view, present: Some(state) })
+        Ok(Self { view, present: Some(present) })
     }
 
-    /// Whether an earlier step changes this layer. A write that repeats that step still becomes a request, because the
+    /// Whether an earlier request changes this layer. A write that repeats it still becomes a request, because the
     /// caller would take "unchanged" for the present document.
     pub(crate) fn changes(&self, id: &ConfigId) -> bool {
         self.present
             .as_ref()
-            .is_some_and(|present| present.layer_changed(id) != self.view.state.layer_changed(id))
+            .is_some_and(|present| present.state.layer_changed(id) != self.view.state.layer_changed(id))
     }
 
-    /// The precondition to store. If there are earlier steps, the caller may name the present version or the one that
-    /// they leave. Either becomes `Any`: the request is protected by becoming stale if its config changes otherwise.
+    /// The precondition to store. If there are earlier requests, the caller may name the present version or the one
+    /// that they leave. Either becomes `Any`: the request is protected by becoming stale.
     pub(crate) fn expected(&self, id: &ConfigId, given: Precondition) -> Precondition {
-        let is_met = |present: &Arc<State>| present.meets(id, given) || self.view.state.meets(id, given);
+        let is_met = |present: &View| present.state.meets(id, given) || self.view.state.meets(id, given);
         if self.present.as_ref().is_some_and(is_met) { Precondition::Any } else { given }
+    }
+
+    /// Gives a sealed write its edit, if it needs one. `given` is the precondition of the caller.
+    pub(crate) async fn add_edit(
+        &self,
+        ctx: &RequestContext,
+        write: &mut ConfigWrite,
+        given: Precondition,
+        may_be_skipped: bool,
+    ) -> Result<(), Error> {
+        if !records_edit(ctx, &self.view.state, &write.id, &write.content) {
+            return Ok(());
+        }
+        // The server applies a patch to the document after the earlier requests. Any other write shows by its
+        // precondition which document its author has read.
+        let has_read_ahead = write.kind == ChangeKind::Patch
+            || matches!(given, Precondition::Any | Precondition::Present)
+            || ctx.route.after_others().is_some_and(|terms| terms.schedule_revision.is_some());
+        let present =
+            self.present.as_ref().filter(|present| !has_read_ahead && present.state.meets(&write.id, given));
+        Box::pin(record_edit(ctx, EditBasis { ahead: &self.view, present, given }, write, may_be_skipped))
+            .await
     }
 }
 
-fn after_steps(view: View, steps: &[ChangeRequest], near: &BTreeSet<ConfigId>) -> Result<View, Error> {
-    let mut state = State::clone(&view.state);
-    let mut versions = PlannedConfigs::new();
+/// A caller without a right in the project learns nothing of its requests.
+fn require_listing(
+    ctx: &RequestContext,
+    state: &State,
+    layers: &[&ConfigId],
+    now: Timestamp,
+) -> Result<(), Error> {
+    let Some(first) = layers.first() else { return Ok(()) };
+    state.may_list_changes(ctx.principal(), &first.project, now).map_err(Error::Rejected)
+}
+
+/// The requests that will be applied before the change on this route, in their order. `near` includes the segments of
+/// its flags.
+fn earlier_requests<'a>(
+    ctx: &RequestContext,
+    state: &'a State,
+    layers: &[&ConfigId],
+    near: &BTreeSet<ConfigId>,
+    now: Timestamp,
+) -> Vec<&'a ChangeRequest> {
+    if let ChangeRoute::Review(id) = &ctx.route {
+        let Some(own) = state.change(id).filter(|own| !own.is_rolling()) else { return Vec::new() };
+        let mut earlier = state.steps_on(near, None);
+        earlier.retain(|step| own.awaited().any(|number| number == step.id.number));
+        let is_built_on = |other: &&ChangeRequest| {
+            own.edit.iter().flat_map(|edit| &edit.builds_on).any(|step| step.number == other.id.number)
+                && state.may_read_change(ctx.principal(), other, now)
+        };
+        earlier.extend(state.pending_on(near, now).into_iter().filter(is_built_on));
+        return earlier;
+    }
+
+    let Some(terms) = ctx.route.after_others() else { return Vec::new() };
+    if terms.window.not_before.is_some() {
+        let mut steps = state.steps_on(near, terms.replaces);
+        steps.retain(|step| step.window.not_before <= terms.window.not_before);
+        return steps;
+    }
+
+    let retried = layers.first().zip(terms.retries);
+    let retried = retried
+        .and_then(|(id, number)| state.change(&ChangeRequestId { project: id.project.clone(), number }));
+    if !state.has_edits() || retried.is_some_and(|old| !old.has_edits()) {
+        return Vec::new();
+    }
+    // The queue is the one that `decide` finds. A flag gets the copies of its segments when it starts.
+    let selection = QueueSelection {
+        who: ctx.principal(),
+        near: &state.layers_near(layers.iter().copied()),
+        replaces: terms.replaces,
+        is_from_folder: !ctx.write_options().files.is_empty(),
+    };
+    state.queue_before(selection, now)
+}
+
+fn after_steps(mut view: View, steps: &[ChangeRequest], near: &BTreeSet<ConfigId>) -> Result<View, Error> {
     for step in steps {
         let mut command = view.archive.change_body(&step.id.body())?.ok_or(Error::Contended)?.command;
-        // Its document may be shown only once it is applied.
-        if command
-            .writes_mut()
-            .iter()
-            .any(|write| near.contains(&write.id) && !write.sealing.unsealed.is_empty())
-        {
-            return Err(Error::Rejected(ReviewRefusal::UnsealingStep(step.id.number).into()));
+        let mut documents = BTreeMap::new();
+        for write in command.writes_mut().into_iter().filter(|write| near.contains(&write.id)) {
+            // Its document may be shown only once it is applied.
+            if !write.sealing.unsealed.is_empty() {
+                return Err(Error::Rejected(ReviewRefusal::UnsealingStep(step.id.number).into()));
+            }
+            let layer = LayerDocument::present(&view, &write.id)?;
+            documents.insert(write.id.clone(), merged_document(&layer, write)?);
         }
-        let documents =
-            command.writes_mut().into_iter().map(|write| (write.id.clone(), write.content.clone())).collect();
+
+        let mut state = State::clone(&view.state);
         let commit = state.anticipate(step, near, &documents);
-        versions.extend(commit.config_revisions().map(|made| ((made.id.clone(), made.version), made)));
+        view.archive = Arc::new(PlannedArchive::with_configs(view.archive, &commit));
+        view.state = Arc::new(state);
     }
-    let archive = Arc::new(PlannedArchive::with_planned(view.archive, Arc::new(versions)));
-    Ok(View { state: Arc::new(state), archive, stale_for_ms: view.stale_for_ms })
+    Ok(view)
 }
 
 /// For an operation that is worked out from the present documents of the selected keys: fails if it is scheduled, and an

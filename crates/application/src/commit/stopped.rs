@@ -17,7 +17,11 @@ impl WatchedSchedule {
     pub(crate) fn before(ctx: &RequestContext, state: &State, command: &Command) -> Self {
         let scheduled: Vec<_> = match (command, command.properties().project) {
             _ if ctx.actor == Actor::System => Vec::new(),
-            (Command::Contract(ContractCommand::Checked { command, .. }), _) => {
+            (
+                Command::Contract(ContractCommand::Checked { command, .. })
+                | Command::Change(domain::ChangeCommand::WithConsequences { command, .. }),
+                _,
+            ) => {
                 return Self::before(ctx, state, command);
             }
             (_, Some(project)) => state.scheduled(project).collect(),
@@ -34,6 +38,7 @@ impl WatchedSchedule {
         let replaced = if let ChangeRoute::Propose(terms) = &ctx.route { terms.replaces } else { None };
         let is_watched = |request: &&ChangeRequest| {
             !request.is_rolling()
+                && request.ends().is_none()
                 && command.ended_request().or(replaced) != Some(request.id.number)
                 && !state.is_stale(request)
                 && !is_overtaken(state, request)
@@ -92,5 +97,6 @@ fn shares_key(command: &Command, scheduled: &[&ChangeRequest]) -> bool {
 
 /// Whether the end of a rollout will make the request stale.
 fn is_overtaken(state: &State, request: &ChangeRequest) -> bool {
-    state.locking_rollout(request).is_some_and(|rolling| request.awaited().all(|step| step != rolling))
+    !request.has_edits()
+        && state.locking_rollout(request).is_some_and(|rolling| request.awaited().all(|step| step != rolling))
 }

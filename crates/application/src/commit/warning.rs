@@ -20,6 +20,7 @@ pub struct ChangeWarning {
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum WarningCode {
     RolloutAborted,
+    Overtaken,
     EmptyDefault,
     Kept,
     KillEnded,
@@ -110,6 +111,7 @@ impl WarningCode {
     pub fn as_str(self) -> &'static str {
         match self {
             Self::RolloutAborted => "rollout_aborted",
+            Self::Overtaken => "overtaken",
             Self::EmptyDefault => "empty_default",
             Self::Kept => "kept",
             Self::KillEnded => "kill_ended",

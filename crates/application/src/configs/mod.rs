@@ -2,6 +2,7 @@
 
 mod compare;
 mod diff;
+mod file_marks;
 mod patch;
 mod read;
 mod refreshes;
@@ -10,6 +11,7 @@ mod rollback;
 mod write;
 
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
+pub use file_marks::FileMark;
 pub use patch::{PATCH_OPERATIONS_MAX, Patch, PatchConfig};
 pub(crate) use refreshes::is_only_refreshed;
 pub use rollback::Rollback;

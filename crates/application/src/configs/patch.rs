@@ -4,6 +4,7 @@ use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
 use crate::commit::{ChangeResult, CommitMode};
 use crate::documents::compact;
+use crate::edits::{named_by_patch, records_edit};
 use crate::error::{DocumentFault, Error};
 use crate::layers::is_based;
 use crate::ports::{Freshness, View};
@@ -192,8 +193,16 @@ impl Configs {
         let (Patch::Merge(patch) | Patch::Operations(patch)) = &request.patch;
         put.content = put.content.with_secrets(patch.secrets().to_vec());
 
+        let mut named = None;
+        if records_edit(ctx, &view.state, id, &put.content) {
+            let (patch, is_merge) = (patch.clone(), matches!(request.patch, Patch::Merge(_)));
+            let values = ctx.work(patch.as_str().len(), move || named_by_patch(&patch, is_merge)).await?;
+            named = Some(Box::new(ctx.with_write_options(|options| options.named.extend(values))));
+        }
+
         // Use the same view for the check as for the patch, so that the commit detects any later change.
-        let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Patch).await?;
+        let prepared =
+            self.prepare(named.as_deref().unwrap_or(ctx), &ahead, &put, &ChangeKind::Patch).await?;
         Ok(prepared.map(|prepared| (put, prepared)))
     }
 }

@@ -74,8 +74,9 @@ impl Configs {
         if is_layer {
             return own_now(&view, id);
         }
-        let resolved =
-            present(&view, id, self.replica.merger(ctx)).await.map_err(|error| read_error(&view, error))?;
+        // These versions are not committed, so they must stay out of the cache of the node.
+        let merger = crate::layers::Merger { cache: &std::sync::Arc::default(), ctx };
+        let resolved = present(&view, id, merger).await.map_err(|error| read_error(&view, error))?;
         Ok(AtRevision::new(resolved.ok_or_else(|| Error::no_config(id))?, &view))
     }
 

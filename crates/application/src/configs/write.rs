@@ -89,6 +89,7 @@ impl Configs {
     ) -> Result<Preparation<PreparedPut>, Error> {
         let view = &ahead.view;
         let id = &request.id;
+        let may_be_skipped = keeps_same(ctx, view, id, kind, self.replica.now());
         let mut write = ConfigWrite {
             id: id.clone(),
             content: request.content.clone(),
@@ -96,17 +97,19 @@ impl Configs {
             checked: None,
             expected: ahead.expected(id, request.expected),
             kind: kind.clone(),
-            keep_same: !ahead.changes(id) && keeps_same(ctx, view, id, kind, self.replica.now()),
+            keep_same: !ahead.changes(id) && may_be_skipped,
             mode: layer_mode(view, id, request.mode)?,
             digest: None,
             sealing: SealTerms::default(),
+            edit: None,
         };
 
         // Sealing comes first, so that the command which is checked is the one that enters the log.
         if self.writer.sealer(ctx, view).seal(&mut write, &[]).await? == SealOutcome::NeedsSeed {
             self.writer.create_seed(ctx, &id.project).await?;
-            return Ok(Preparation::SeedCreated);
+            return Ok(Preparation::Again);
         }
+        ahead.add_edit(ctx, &mut write, request.expected, may_be_skipped).await?;
         self.check(ctx, view, request, write).await.map(Preparation::Ready)
     }
 
@@ -134,7 +137,7 @@ impl Configs {
         let is_new =
             if is_layered { !view.state.stack(id).exists() } else { view.state.config(id).is_none() };
         let has_effects =
-            is_layered || ctx.route.schedule().is_some() || concerns_segments(&view.state, &command);
+            is_layered || ctx.route.after_others().is_some() || concerns_segments(&view.state, &command);
         let CheckedChange { mut command, after, effects } = if has_effects {
             Box::pin(self.writer.checks.check_layers(ctx, view, command, None)).await?
         } else {

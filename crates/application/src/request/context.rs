@@ -56,6 +56,8 @@ pub struct RequestContext {
     pub route: ChangeRoute,
     /// `Back` if the caller has asked for a rollback or an undo. The use case sets it.
     pub direction: domain::ChangeDirection,
+    /// `None` for a write without any of these; see [`Self::write_options`].
+    pub options: Option<Arc<super::WriteOptions>>,
     /// The resolved rights of a user; `None` for other actors.
     pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
@@ -94,6 +96,7 @@ impl RequestContext {
             dry_run: false,
             route: ChangeRoute::Direct,
             direction: domain::ChangeDirection::Forward,
+            options: None,
             user_rights: None,
             session: None,
             origin: Origin::default(),

@@ -10,6 +10,7 @@ mod paging;
 mod permitted_projects;
 mod route;
 mod threads;
+mod write_options;
 mod yield_now;
 
 pub use address_book::AddressBook;
@@ -22,4 +23,5 @@ pub use paging::{Page, PageRequest};
 pub(crate) use permitted_projects::permitted_projects;
 pub use route::ChangeRoute;
 pub use threads::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};
+pub use write_options::{QueueManner, WriteOptions, WriteTurn};
 pub(crate) use yield_now::yield_now;

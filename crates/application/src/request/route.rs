@@ -17,6 +17,8 @@ pub enum ChangeRoute {
     Finish(ChangeRequestId, Revision, Box<domain::StageFindings>),
     /// The dry run of a request's command, for its reviewers.
     Review(ChangeRequestId),
+    /// The check of a request's command after its merge with the present documents.
+    Rebase(ChangeRequestId),
     /// The change undoes a request during its guard.
     Undo(Box<GuardUndo>),
 }
@@ -26,7 +28,9 @@ impl ChangeRoute {
         match self {
             Self::Direct | Self::Emergency(_) => Authority::Own,
             Self::Propose(_) => Authority::Proposer,
-            Self::Apply(_) | Self::Finish(..) | Self::Review(_) | Self::Undo(_) => Authority::Granted,
+            Self::Apply(_) | Self::Finish(..) | Self::Review(_) | Self::Rebase(_) | Self::Undo(_) => {
+                Authority::Granted
+            }
         }
     }
 
@@ -34,6 +38,16 @@ impl ChangeRoute {
     pub(crate) fn schedule(&self) -> Option<&RequestTerms> {
         match self {
             Self::Propose(terms) if terms.window.not_before.is_some() => Some(terms),
+            _ => None,
+        }
+    }
+
+    /// The terms of a proposal that is built on the documents of earlier requests.
+    pub(crate) fn after_others(&self) -> Option<&RequestTerms> {
+        match self {
+            Self::Propose(terms) if terms.window.not_before.is_some() || terms.builds_on_queue() => {
+                Some(terms)
+            }
             _ => None,
         }
     }

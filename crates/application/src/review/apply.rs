@@ -3,13 +3,14 @@
 use super::ChangeRequests;
 use crate::checks::CheckedChange;
 use crate::commit::{ChangeResult, ScheduledView};
+use crate::edits::stored_command;
 use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
 use crate::write::{Attempts, ChangeSummary, Preparation};
 use domain::{
-    ChangeEnd, ChangeRequestId, Command, ConfigWrite, Ending, Message, Operation, Receipt, Rejection,
-    ResourceKind, ReviewRefusal, SchemaCreation, SchemaMode,
+    ChangeEnd, ChangeRequestId, Command, ConfigWrite, Ending, Message, Operation, QueueWait, Receipt,
+    Rejection, ReviewRefusal, SchemaCreation, SchemaMode,
 };
 
 /// How long the start of a rollout waits for its first cohort, beside the time limit of one read.
@@ -22,8 +23,15 @@ impl ChangeRequests {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let ctx = RequestContext { route: ChangeRoute::Apply(id.clone()), ..ctx.clone() };
+        let mut ctx = RequestContext { route: ChangeRoute::Apply(id.clone()), options: None, ..ctx.clone() };
         let before = self.get(&ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+
+        // A dry run cannot store the merge, so it shows what the review does.
+        let view = self.replica.view(Freshness::STALE).await?;
+        if ctx.dry_run && view.state.needs_rebase(&before) {
+            self.admissible(&ctx, &view, id).map_err(Error::Rejected)?;
+            ctx.route = ChangeRoute::Review(id.clone());
+        }
 
         let change = || self.check_and_commit(&ctx, id);
         let changed = self.writer.unless_replayed(&ctx, change, async |earlier| earlier.changed()).await?;
@@ -48,7 +56,7 @@ impl ChangeRequests {
     }
 
     /// Waits briefly until the leader has placed the first cohort of a rollout, so that the caller can read its size.
-    async fn placed(&self, mut view: View, id: &ChangeRequestId) -> View {
+    pub(super) async fn placed(&self, mut view: View, id: &ChangeRequestId) -> View {
         let is_unplaced = |request: &domain::ChangeRequest| {
             request.is_rolling() && request.rollout.as_ref().is_some_and(|rollout| rollout.stages.is_empty())
         };
@@ -67,8 +75,7 @@ impl ChangeRequests {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<Receipt>, Error> {
-        let prepare =
-            |freshness| async move { self.prepare(ctx, id, freshness).await.map(Preparation::Ready) };
+        let prepare = |freshness| self.prepare(ctx, id, freshness);
         let is_outdated = |rejection: &Rejection| matches!(rejection, Rejection::BoundDocumentsChanged(_));
         let attempts = Attempts::linearizable(&self.writer, ctx);
         let (checked, outcome) = attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
@@ -80,16 +87,27 @@ impl ChangeRequests {
         ctx: &RequestContext,
         id: &ChangeRequestId,
         freshness: Freshness,
-    ) -> Result<CheckedChange, Error> {
+    ) -> Result<Preparation<CheckedChange>, Error> {
         let view = self.replica.view(freshness).await?;
         if let Err(rejection) = self.admissible(ctx, &view, id) {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
 
-        let command = stored_command(&view, id)?;
-        let view = ScheduledView::of(ctx, view, &command.layers(), self.replica.now()).await?.view;
-        let command = Box::pin(self.unseal_if_due(ctx, &view, id, command)).await?;
-        self.check_again(ctx, view, id, command).await
+        let mut command = stored_command(&view, id)?;
+        let ahead = ScheduledView::of(ctx, view.clone(), &command.layers(), self.replica.now()).await?.view;
+        if let Some(request) =
+            view.state.change(id).filter(|request| request.has_edits() && !request.is_rolling())
+        {
+            let merged = Box::pin(self.merge(ctx, [&view, &ahead], request, &command)).await?;
+            if matches!(ctx.route, ChangeRoute::Review(_)) {
+                command = merged.command;
+            } else if Box::pin(self.rebase(ctx, &view, request, &command, merged)).await? {
+                return Ok(Preparation::Again);
+            }
+        }
+
+        let command = Box::pin(self.unseal_if_due(ctx, &ahead, id, command)).await?;
+        self.check_again(ctx, ahead, id, command).await.map(Preparation::Ready)
     }
 
     /// Repeats the checks of the command of a request in this view.
@@ -162,7 +180,16 @@ impl ChangeRequests {
         if request.is_rolling() && matches!(ctx.route, ChangeRoute::Apply(_)) {
             return Err(ReviewRefusal::RolloutInProgress(id.number).into());
         }
-        state.impact_of_change(request, now).refusal(true).map_or(Ok(()), |refusal| Err(refusal.into()))
+        if let Some(refusal) = state.impact_of_change(request, now).refusal(true) {
+            return Err(refusal.into());
+        }
+
+        // A request is merged only in its turn, when the requests that it builds on have ended.
+        match state.queue_wait(request, now).filter(|_| request.has_edits()) {
+            Some(QueueWait::Lock(number)) => Err(ReviewRefusal::RolloutInProgress(number).into()),
+            Some(QueueWait::Turn(number)) => Err(ReviewRefusal::Queued(number).into()),
+            Some(QueueWait::Place(_)) | None => Ok(()),
+        }
     }
 
     /// Validates a document against the present schema. The check of layers does so for layered environments.
@@ -191,11 +218,6 @@ impl ChangeRequests {
         }
         Ok(())
     }
-}
-
-pub(super) fn stored_command(view: &View, id: &ChangeRequestId) -> Result<Command, Error> {
-    let body = view.archive.change_body(&id.body())?;
-    Ok(body.ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?.command)
 }
 
 /// A reference of a proposed schema now resolves to another version than the approvers saw, or a

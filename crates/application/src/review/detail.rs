@@ -1,19 +1,20 @@
 //! Everything that a reviewer needs about one change request.
 
 use super::ChangeRequests;
-use super::apply::{is_about_change, stored_command};
+use super::apply::is_about_change;
 use super::retry::require_retryable;
-use super::undo::require_undoable;
+use super::undo::{pending_end, require_undoable};
 use super::unsealing::label_effects;
 use crate::commit::{CommitMode, Effect, add_differences};
+use crate::edits::{overtaking_change, stored_command};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{AtRevision, ChangeRoute, RequestContext};
 use crate::write::ChangeSummary;
 use domain::{
     Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, ConfigId, Content,
-    EffectAction, LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State,
-    Timestamp, Version,
+    EffectAction, LayerMode, Operation, Permission, Resource, ResourceKind, SchemaCreation, SchemaUpdate,
+    SchemaVersion, State, Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -72,6 +73,23 @@ impl ChangeRequests {
 
         let mut summary = self.with_progress(ctx, &view, request).await?;
         let mut command = stored_command(&view, id)?;
+        // A write records which requests it overtakes, but it may not have known of this one.
+        if request.has_edits()
+            && request.ends().is_none()
+            && request.rollout.is_none()
+            && summary.ending.is_none()
+            && !summary.is_stale
+            && let Some(by) = Box::pin(overtaking_change(ctx, &view, request, &command)).await?
+        {
+            let is_readable =
+                ctx.require(&view, Permission::DocumentRead, Resource::Config(&by.layer), now).is_ok();
+            summary = ChangeSummary {
+                is_stale: true,
+                is_ready: false,
+                overtaken_by: is_readable.then_some(by),
+                ..summary
+            };
+        }
         let is_hidden = self.hide_plaintext(ctx, &view, &mut command)?;
 
         // The dry run would quote the documents of the earlier steps.
@@ -150,18 +168,22 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
         && request.rollout.as_ref().is_some_and(|rollout| !rollout.returns_at_once)
         && (summary.ending == Some(domain::Ending::Aborted) || request.is_undone());
     let may_undo = if request.is_guarded() { may_stop } else { state.may_apply(who, request, now).is_ok() };
+    let is_end = request.ends().is_some();
     let is_paused = request.rollout.as_ref().is_some_and(|rollout| rollout.is_paused);
 
     let all = [
         (
             ChangeOffer::Approve,
-            is_open && !summary.is_stale && state.approval_by(who, request, now).is_ok_and(adds_something),
+            is_open
+                && !is_end
+                && !summary.is_stale
+                && state.approval_by(who, request, now).is_ok_and(adds_something),
         ),
         (ChangeOffer::Apply, summary.is_ready && state.may_apply(who, request, now).is_ok()),
         (ChangeOffer::Comment, state.may_comment(who, request, now).is_ok()),
         (
             ChangeOffer::Reject,
-            is_open && !steers && !is_author && state.may_reject(who, request, now).is_ok(),
+            is_open && !steers && !is_author && !is_end && state.may_reject(who, request, now).is_ok(),
         ),
         (ChangeOffer::Withdraw, is_open && !steers && is_author),
         (ChangeOffer::Pause, steers && !is_paused),
@@ -171,7 +193,10 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
             steers && request.is_releasable(now) && state.may_advance(who, request, now).is_ok(),
         ),
         (ChangeOffer::Abort, steers || (may_stop && returns_slowly)),
-        (ChangeOffer::Undo, may_undo && require_undoable(view, request).is_ok()),
+        (
+            ChangeOffer::Undo,
+            may_undo && (pending_end(state, request).is_some() || require_undoable(view, request).is_ok()),
+        ),
         (
             ChangeOffer::Retry,
             !request.needs_confirmation() && require_retryable(ctx, view, request, now).is_ok(),

@@ -5,7 +5,8 @@ use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{AtRevision, RequestContext};
 use crate::write::{ChangeSummary, summary};
-use domain::{Actor, ChangeRequest, PolicyDemand, State, Timestamp};
+use domain::limits::CHANGE_LIFETIME_MS;
+use domain::{Actor, ChangeRequest, Ending, PolicyDemand, State, Timestamp};
 
 /// Maximum number of requests in an inbox.
 const INBOX_MAX: usize = 200;
@@ -18,6 +19,8 @@ pub enum InboxSelection {
     ToApprove,
     /// The caller's own that can be applied now, and that no schedule will apply.
     ToApply,
+    /// The caller's own that were rejected or are stale, for a week, unless they were retried or replaced.
+    Stopped,
     /// The running rollouts that the caller may read.
     Rolling,
     /// The proposals of the caller's own assistants, or of nobody's, that the caller can confirm.
@@ -41,6 +44,7 @@ impl ChangeRequests {
         let is_candidate = |request: &&ChangeRequest| match selection {
             InboxSelection::ToApprove => needs_approval(ctx, state, request, now),
             InboxSelection::ToApply => is_own_without_schedule(ctx, request) && may_read(request),
+            InboxSelection::Stopped => is_stopped(ctx, state, request, now),
             InboxSelection::Rolling => request.is_rolling() && may_read(request),
             InboxSelection::ToConfirm => {
                 // A key that stems from the administrator key has no user behind it.
@@ -50,8 +54,13 @@ impl ChangeRequests {
                     && state.may_confirm(ctx.principal(), request, now).is_ok()
             }
         };
-        let summaries =
-            state.open_changes().filter(is_candidate).map(|request| summary(ctx, state, request, now));
+        let ended = state.projects_with_changes().filter(|_| selection == InboxSelection::Stopped);
+        let ended = ended.flat_map(|project| state.changes(project)).filter(|request| request.end.is_some());
+        let summaries = state
+            .open_changes()
+            .chain(ended)
+            .filter(is_candidate)
+            .map(|request| summary(ctx, state, request, now));
         let selected = summaries.filter(|summary| {
             selection != InboxSelection::ToApply
                 || (summary.is_ready && !summary.is_stale && summary.locked_by.is_none())
@@ -60,8 +69,24 @@ impl ChangeRequests {
     }
 }
 
+fn is_stopped(ctx: &RequestContext, state: &State, request: &ChangeRequest, now: Timestamp) -> bool {
+    if request.author != ctx.actor || state.visible_change(ctx.principal(), &request.id, now).is_err() {
+        return false;
+    }
+    let is_stopped = match &request.end {
+        None => request.ending_at(now).is_none() && state.is_stale(request),
+        Some(end) => {
+            (end.ending == Ending::Rejected || (request.overtaken().is_some() && end.by != ctx.actor))
+                && now.0.saturating_sub(end.at.0) < CHANGE_LIFETIME_MS
+        }
+    };
+    let follows_up =
+        |other: &ChangeRequest| [other.retries, other.replaces].contains(&Some(request.id.number));
+    is_stopped && !state.changes(&request.id.project).any(follows_up)
+}
+
 fn is_own_without_schedule(ctx: &RequestContext, request: &ChangeRequest) -> bool {
-    request.author == ctx.actor && request.window.not_before.is_none()
+    request.author == ctx.actor && !request.starts_by_itself()
 }
 
 /// Whether the request lacks an approval that the caller can give.

@@ -5,7 +5,9 @@ mod alerts;
 mod apply;
 mod detail;
 mod inbox;
+mod make;
 mod policies;
+mod rebase;
 mod retry;
 mod schedule;
 mod undo;
@@ -93,9 +95,13 @@ impl ChangeRequests {
         transaction: Transact,
         terms: RequestTerms,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
+        let mut ctx = ctx.with_write_options(|options| options.turn = None);
+        ctx.route = ChangeRoute::Propose(Box::new(terms));
+        if let Some(first) = transaction.steps.first() {
+            self.writer.settle_terms(&mut ctx, &first.id().project).await?;
+        }
         let tried = match self.transactions.transact(&ctx, transaction).await? {
-            WriteOutcome::Proposed(request) => return Ok(*request),
+            WriteOutcome::Proposed(request) => return Ok(self.started(&ctx, *request).await),
             // A dry run, or a transaction that changes nothing.
             WriteOutcome::Changed(tried) => tried,
         };

@@ -2,20 +2,23 @@
 //! approvals carry over.
 
 use super::ChangeRequests;
-use super::apply::{stale, stored_command};
+use super::apply::stale;
 use super::undo::require_undoable;
 use crate::checks::CheckedChange;
 use crate::commit::{ChangeResult, ScheduledView};
 use crate::configs::is_only_refreshed;
+use crate::edits::stored_command;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, ChangeSummary, Preparation, WriteOutcome, summary};
 use domain::{
     ChangeRequest, ChangeRequestId, ChangeTarget, Command, ConfigId, ConfigWrite, Ending, Measure, Operation,
-    Precondition, Rejection, RequestTerms, ReviewRefusal, RolloutPlan, RouteName, State, Timestamp, Version,
+    OvertakeKind, Precondition, Rejection, RequestTerms, ReviewRefusal, RolloutPlan, RouteName, State,
+    Timestamp, Version,
 };
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// What a retry ignores beside what its plan does.
 #[derive(Clone, Debug, Default)]
@@ -49,7 +52,7 @@ impl ChangeRequests {
     /// Makes a new request of the caller, with the content, the plan and the waivers of one that was not applied, or was
     /// undone. It keeps the times that are still ahead. Without a time, the new request does not start by itself.
     ///
-    /// A request that is stale only because a segment has changed gets the new copies. The retry of its author replaces it.
+    /// Its edit is merged with the present documents. The retry of an open request by its author replaces it.
     pub async fn retry(
         &self,
         ctx: &RequestContext,
@@ -94,10 +97,16 @@ impl ChangeRequests {
             replaces: is_replaced.then_some(id.number),
             retries: Some(id.number),
             plan: intended.added_to(old.terms().plan)?,
+            start: ctx.asked_start(),
             ..old.terms()
         };
-        let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
-        ctx.origin.message.get_or_insert(old.message);
+        let mut ctx = ctx.with_write_options(|options| {
+            options.turn = None;
+            options.duration_ms = old.duration_ms();
+            options.files = old.edit.iter().flat_map(|edit| edit.terms.files.clone()).collect();
+        });
+        ctx.route = ChangeRoute::Propose(Box::new(terms));
+        ctx.origin.message.get_or_insert(old.message.clone());
 
         let change = || async {
             let prepare = |freshness| self.prepare_retry(&ctx, id, freshness);
@@ -111,7 +120,7 @@ impl ChangeRequests {
         let outcome = self.writer.unless_replayed(&ctx, change, async |earlier| Ok(earlier)).await?;
 
         let tried = match outcome {
-            WriteOutcome::Proposed(request) => return Ok(*request),
+            WriteOutcome::Proposed(request) => return Ok(self.started(&ctx, *request).await),
             // A dry run, or a command that changes nothing.
             WriteOutcome::Changed(tried) => tried,
         };
@@ -136,6 +145,22 @@ impl ChangeRequests {
         }
 
         let mut command = stored_command(&view, id)?;
+        if old.has_edits() {
+            let ahead = ScheduledView::of(ctx, view.clone(), &command.layers(), now).await?.view;
+            let merged = Box::pin(self.merge(ctx, [&view, &ahead], old, &command)).await?;
+            // The approvals carry over only with the very command that they have allowed.
+            let is_behind = !Arc::ptr_eq(&view.state, &ahead.state);
+            if merged.differs || is_behind || view.state.needs_rebase(old) {
+                command = merged.command;
+                expect_present(&ahead.state, &mut command);
+                for write in command.writes_mut() {
+                    write.keep_same &=
+                        view.state.layer_changed(&write.id) == ahead.state.layer_changed(&write.id);
+                }
+            }
+            return Box::pin(self.check_again(ctx, ahead, id, command)).await.map(Preparation::Ready);
+        }
+
         // A later step has no preconditions, because the earlier ones have no versions yet.
         let is_refreshed = view.state.stale_cause(old).is_some() && old.awaited().next().is_none();
         if is_refreshed || old.ending_at(now) == Some(Ending::Applied) {
@@ -157,6 +182,7 @@ pub(super) fn require_retryable(
     view.state.may_apply(ctx.principal(), old, now).map_err(Error::Rejected)?;
     let in_force = || Error::Rejected(ReviewRefusal::NotRetryable(old.id.number).into());
     let is_current = match old.ending_at(now) {
+        _ if old.ends().is_some() => return Err(in_force()),
         None if !view.state.is_stale(old) => return Err(in_force()),
         Some(Ending::Applied)
             if old.changed_layers().next().is_none() || require_undoable(view, old).is_ok() =>
@@ -164,6 +190,13 @@ pub(super) fn require_retryable(
             return Err(in_force());
         }
         Some(Ending::Applied) => is_as_before(view, old)?,
+        // The merge judges it by its values. A kill, a rollback or an emergency change may not have changed them.
+        _ if old.has_edits() => {
+            has_same_steps(&view.state, old, now)
+                && old
+                    .overtaken()
+                    .is_none_or(|by| !matches!(by.kind, OvertakeKind::Edit | OvertakeKind::Failed))
+        }
         None | Some(Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired) => {
             has_same_steps(&view.state, old, now)
                 && (view.state.stale_cause(old).is_none() || has_only_outdated_copies(view, old, now)?)

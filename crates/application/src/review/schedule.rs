@@ -1,4 +1,4 @@
-//! The leader's job that applies scheduled change requests, records expiries, reports missed schedules and forgotten
+//! The leader's job that starts the requests of the queue, records expiries, reports missed schedules and forgotten
 //! pauses, and removes old requests. Every step is a command that `decide` checks, so a repetition by the next leader does
 //! no harm.
 
@@ -9,22 +9,26 @@ use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Message, ProjectName,
-    Rejection, ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
+    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Message, OvertakeKind,
+    OvertakingChange, ProjectName, Rejection, ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-const INTERVAL: Duration = Duration::from_secs(1);
+const INTERVAL: Duration = Duration::from_millis(250);
 /// The pause after a request was refused. A schema or a quota may change again.
 const RETRY_PAUSE: Duration = Duration::from_secs(30);
+/// The pause after a request has met a lock.
+const LOCK_PAUSE: Duration = Duration::from_secs(1);
+/// How long the end of a temporary change waits for a rollout of its keys before it aborts that, in milliseconds.
+const END_WAIT_MS: i64 = 10 * 60 * 1000;
 /// The interval of the search for requests that ended long ago.
 const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 
 struct ScheduleJob {
     own: ChangeRequests,
-    /// The uptime at which each open request was last refused.
-    refused: BTreeMap<ChangeRequestId, Duration>,
+    /// The uptime at which each open request was last refused, and how long it then rests.
+    refused: BTreeMap<ChangeRequestId, (Duration, Duration)>,
     swept: Duration,
 }
 
@@ -47,10 +51,20 @@ impl ChangeRequests {
         }
     }
 
-    /// Says in the discussion why a scheduled request was not applied, unless the system said the same last time.
+    /// Says why a request was not applied. A scheduled one stays, and gets a comment unless the system said the same last
+    /// time. Any other is withdrawn, because it would hold up the queue.
     async fn explain(&self, request: &ChangeRequest, error: &Error) -> Result<(), Error> {
         // Whoever reads the request reads the comment, so it quotes neither a schema nor a stored value.
         let cause = match error {
+            Error::Rejected(Rejection::Review(refusal))
+                if let ReviewRefusal::Repeated { number, id } = &**refusal
+                    && request.has_edits() =>
+            {
+                let (kind, layer, number) = (OvertakeKind::Repeated, id.clone(), Some(*number));
+                let by =
+                    OvertakingChange { kind, layer, pointer: String::new(), by: None, number, version: None };
+                return self.stop(&request.id, Some(by), Message::default()).await;
+            }
             Error::Rejected(Rejection::Review(refusal)) if matches!(**refusal, ReviewRefusal::Stale(_)) => {
                 "the request is stale"
             }
@@ -66,6 +80,10 @@ impl ChangeRequests {
             _ => "a document or a schema no longer passes validation",
         };
 
+        if request.window.not_before.is_none() {
+            let reason = Message::parse(&format!("it was refused in its turn: {cause}")).unwrap_or_default();
+            return self.stop(&request.id, None, reason).await;
+        }
         self.report_missed(request, cause).await?;
         let text = format!("Not applied on schedule: {cause}. The checks of the request have the details.");
         let last = request.comments.iter().rfind(|comment| comment.by == Actor::System);
@@ -78,20 +96,28 @@ impl ChangeRequests {
 }
 
 impl ScheduleJob {
-    /// The requests whose window has begun and whose policies are met, with one request of each project first.
+    /// The requests whose turn has come, with one request of each project first.
     fn due_requests<'a>(&self, state: &'a State, time: JobTime) -> Vec<&'a ChangeRequest> {
         let is_due = |request: &&ChangeRequest| {
-            request.window.not_before.is_some_and(|start| start <= time.now)
+            request.starts_by_itself()
+                && request
+                    .window
+                    .not_before
+                    .map_or(!domain::is_queue_left_to_clients() && !state.is_stale(request), |start| {
+                        start <= time.now
+                    })
                 && request.ending_at(time.now).is_none()
                 && !request.is_rolling()
-                && self.refused.get(&request.id).is_none_or(|at| time.left(*at, RETRY_PAUSE).is_zero())
+                && self.refused.get(&request.id).is_none_or(|(at, pause)| time.left(*at, *pause).is_zero())
                 && !request.lacks_writer()
                 && (request.awaited().next().is_none() || state.is_stale(request))
                 && state.impact_of_change(request, time.now).refusal(true).is_none()
+                && (request.edit.is_none()
+                    || state.is_stale(request)
+                    || state.queue_wait(request, time.now).is_none())
         };
 
         let mut due: Vec<_> = state.open_changes().filter(is_due).collect();
-        due.sort_by_key(|request| request.window.not_before);
 
         // The projects take turns, so that many requests of one project do not delay the others.
         let mut turns: BTreeMap<&ProjectName, usize> = BTreeMap::new();
@@ -113,6 +139,29 @@ impl ScheduleJob {
         }
         projects
     }
+}
+
+/// The request whose rollout keeps this error from passing. The domain does not see every lock, such as that of a segment.
+fn locking_request(error: &Error) -> Option<u64> {
+    let Error::Rejected(Rejection::Review(refusal)) = error else { return None };
+    match **refusal {
+        ReviewRefusal::RolloutInProgress(number) | ReviewRefusal::Queued(number) => Some(number),
+        _ => None,
+    }
+}
+
+/// The rollouts that have kept the end of a temporary change waiting for too long, each with the number of that end.
+fn overdue_rollouts(state: &State, now: Timestamp) -> impl Iterator<Item = (ChangeRequestId, u64)> {
+    let is_overdue = move |end: &&ChangeRequest| {
+        end.ends().is_some()
+            && !end.is_rolling()
+            && end.window.not_before.is_some_and(|start| start.0.saturating_add(END_WAIT_MS) <= now.0)
+    };
+    state.open_changes().filter(is_overdue).filter_map(|end| {
+        let id = ChangeRequestId { number: state.locking_rollout(end)?, ..end.id.clone() };
+        (state.change(&id)?.ends().is_none() && state.missed_alert(&end.id).is_none())
+            .then_some((id, end.id.number))
+    })
 }
 
 fn is_unreported(state: &State, request: &ChangeRequest) -> bool {
@@ -141,6 +190,7 @@ impl Job for ScheduleJob {
         let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
         let has_work = state.rollouts().any(|request| request.is_forgotten(time.now))
             || expired(&state, time.now).next().is_some()
+            || overdue_rollouts(&state, time.now).next().is_some()
             || newly_stale(&state).next().is_some()
             || !self.due_requests(&state, time).is_empty();
 
@@ -174,12 +224,25 @@ impl Job for ScheduleJob {
                 // One request that fails must not hold up the others.
                 match self.own.apply(&self.own.replica.system_context(), &request.id).await {
                     Ok(_) => applied += 1,
+                    Err(error) if request.edit.is_some() && locking_request(&error).is_some() => {
+                        self.refused.insert(request.id.clone(), (time.uptime, LOCK_PAUSE));
+                    }
                     Err(error) if is_about_change(&error) => {
-                        self.refused.insert(request.id.clone(), time.uptime);
+                        self.refused.insert(request.id.clone(), (time.uptime, RETRY_PAUSE));
                         failure = self.own.explain(request, &error).await.err().or(failure);
                     }
                     Err(error) => failure = Some(error),
                 }
+            }
+
+            for (id, end) in overdue_rollouts(&state, time.now).collect::<Vec<_>>() {
+                let reason =
+                    format!("change request {end} has waited for ten minutes to end a temporary change");
+                let reason = Message::parse(&reason).unwrap_or_default();
+                let action = RolloutAction::Abort { reason, findings: domain::StageFindings::default() };
+                let (ctx, abort) =
+                    (self.own.replica.system_context(), Command::Rollout(RolloutCommand { id, action }));
+                failure = self.own.committer.commit(&ctx, abort).await.err().or(failure);
             }
 
             for request in state.rollouts() {

@@ -1,7 +1,9 @@
-//! Undoes an applied change request: writes its layers as they were at its submission, as new versions.
+//! Takes a change request back: aborts its rollout, ends it if it is temporary, or writes the values from before it as new
+//! versions.
 
 use super::ChangeRequests;
 use crate::configs::is_only_refreshed;
+use crate::edits::LayerDocument;
 use crate::error::{DocumentFault, Error};
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
@@ -9,12 +11,16 @@ use crate::transactions::{Step, Transact};
 use crate::write::{ChangeSummary, WriteOutcome};
 use domain::limits::{COMMAND_CONTENT_BYTES_MAX, MESSAGE_BYTES_MAX};
 use domain::{
-    Binding, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, ChangeTarget, ConfigId, Content,
-    GuardUndo, Message, Permission, Precondition, Resource, ReviewRefusal, StageFindings, Version,
+    Binding, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, ChangeTarget, ConfigId,
+    ConfigRevision, Content, GuardUndo, Message, Permission, Precondition, Resource, ReviewRefusal,
+    StageFindings, State, Version,
 };
 
+/// A request can be undone until one of its layers has this many later versions.
+const LATER_VERSIONS_MAX: usize = 32;
+
 impl ChangeRequests {
-    /// Returns the configs of an applied request to what they were, unless they have changed since. During its guard,
+    /// Returns the values of an applied request to what they were, unless one has changed since. During its guard,
     /// no policy refuses a caller who could have aborted the rollout. Otherwise this is an ordinary change.
     pub async fn undo(
         &self,
@@ -26,7 +32,15 @@ impl ChangeRequests {
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
 
-        let mut routed = ctx.on_way_back();
+        if let Some(end) = pending_end(&view.state, request).filter(|_| !ctx.route.is_proposal()) {
+            let ended = Box::pin(self.enqueue(ctx, &end.id)).await?;
+            if ended.item.ending.is_none() && !ctx.dry_run {
+                return Ok(WriteOutcome::Proposed(Box::new(ended)));
+            }
+            return self.request_after(ctx, id, ended.map(|_| Ok(()))?).await.map(WriteOutcome::Changed);
+        }
+
+        let mut routed = ctx.on_way_back().with_write_options(|options| options.is_undo = true);
         if request.is_guarded()
             && !ctx.route.is_proposal()
             && view.state.may_stop(ctx.principal(), request, now).is_ok()
@@ -73,7 +87,7 @@ impl ChangeRequests {
         let mut bytes = 0;
         for target in &request.targets {
             let Some(layer) = target.layer().filter(|_| target.is_guarded) else { continue };
-            let step = earlier_step(view, layer, target, request.knows_pins())?;
+            let Some(step) = inverse_step(view, request, layer, target)? else { continue };
             if let Step::Put { content, .. } = &step {
                 bytes += content.as_str().len();
             }
@@ -89,6 +103,10 @@ impl ChangeRequests {
             yield_now().await;
         }
 
+        if steps.is_empty() {
+            return Err(Error::Rejected(ReviewRefusal::NotUndoable(id.number).into()));
+        }
+
         let reason = ctx.origin.message.as_ref().filter(|reason| !reason.is_empty());
         let reason = reason.map(|reason| format!(": {}", reason.as_str())).unwrap_or_default();
         let text = format!("undo change request {}{reason}", id.number);
@@ -98,22 +116,91 @@ impl ChangeRequests {
     }
 }
 
-/// Checks that the configs are as the request left them. A flag may have newer copies of its segments.
+/// The end that is still to come, if the request is a temporary change or such an end itself.
+pub(super) fn pending_end<'a>(state: &'a State, request: &ChangeRequest) -> Option<&'a ChangeRequest> {
+    let is_its_end = |end: &&ChangeRequest| {
+        end.id == request.id || end.ends().is_some_and(|ends| ends.number == Some(request.id.number))
+    };
+    state.temporary_ends(&request.id.project).find(is_its_end)
+}
+
+/// Checks that the request is applied, and that a value of it is still in force and none has another value since.
 pub(super) fn require_undoable(view: &View, request: &ChangeRequest) -> Result<(), Error> {
     let checked = view.state.require_undoable(request);
-    let (Err(ReviewRefusal::ChangedSince { number, .. }), Some(end)) = (&checked, &request.end) else {
+    if !matches!(checked, Err(ReviewRefusal::ChangedSince { .. })) {
         return checked.map_err(|refusal| Error::Rejected(refusal.into()));
-    };
-
-    let is_known = |revision| revision <= end.revision;
-    for id in request.changed_layers() {
-        if !view.state.layer_changed(id).is_none_or(is_known) && !is_only_refreshed(view, id, is_known)? {
-            return Err(Error::Rejected(
-                ReviewRefusal::ChangedSince { number: *number, id: id.clone() }.into(),
-            ));
-        }
     }
-    Ok(())
+
+    let mut is_in_force = false;
+    for target in request.targets.iter().filter(|target| target.is_guarded) {
+        let Some(layer) = target.layer() else { continue };
+        is_in_force |= inverse_step(view, request, layer, target)?.is_some();
+    }
+    if is_in_force {
+        Ok(())
+    } else {
+        Err(Error::Rejected(ReviewRefusal::NotUndoable(request.id.number).into()))
+    }
+}
+
+/// The operation that takes back what the request did to a layer, and leaves later changes to its other values. `None` if
+/// the layer has the earlier values again.
+fn inverse_step(
+    view: &View,
+    request: &ChangeRequest,
+    id: &ConfigId,
+    target: &ChangeTarget,
+) -> Result<Option<Step>, Error> {
+    let mut step = earlier_step(view, id, target, request.knows_pins())?;
+    let is_known = |revision| request.end.as_ref().is_some_and(|end| revision <= end.revision);
+    if view.state.layer_changed(id).is_none_or(is_known) || is_only_refreshed(view, id, is_known)? {
+        return Ok(Some(step));
+    }
+
+    let changed =
+        || Error::Rejected(ReviewRefusal::ChangedSince { number: request.id.number, id: id.clone() }.into());
+    let mut own = view
+        .archive
+        .config_history(id, None, LATER_VERSIONS_MAX)?
+        .into_iter()
+        .skip_while(|version| !is_known(version.revision));
+    let (applied, before) = (own.next().ok_or_else(changed)?, own.next());
+    if target.version > 0 && before.as_ref().is_none_or(|before| before.version != Version(target.version)) {
+        return Err(changed());
+    }
+    let before = before.filter(|_| target.version > 0);
+    let [earlier, later] =
+        [before.as_ref(), Some(&applied)].map(|version| LayerDocument::of_version(view, id, version));
+    let present = LayerDocument::present(view, id)?;
+
+    // A new binding concerns the whole config.
+    let form = |version: &ConfigRevision| {
+        (
+            version.inherits_binding,
+            version.schema.clone().filter(|_| !version.inherits_binding).map(|schema| schema.name),
+        )
+    };
+    let is_rebound = before.as_ref().map_or((true, None), form) != form(&applied);
+    let places = if is_rebound { [""].into_iter().collect() } else { earlier.changes_to(&later) };
+    let (since, remaining) = (later.changes_to(&present), present.changes_to(&earlier));
+    if places.iter().any(|place| since.overlaps(place) && remaining.overlaps(place)) {
+        return Err(changed());
+    }
+    let is_in_force =
+        places.iter().any(|place| remaining.overlaps(place)) || (is_rebound && since.is_empty());
+    if !is_in_force {
+        return Ok(None);
+    }
+    if since.is_empty() {
+        return Ok(Some(step));
+    }
+
+    let content = present.with_values_of(&earlier, &places, &[])?.content;
+    if let Step::Put { expected, .. } | Step::Delete { expected, .. } = step {
+        let (mode, binding) = (Some(present.mode), BindingChange::Keep);
+        step = Step::Put { id: id.clone(), content, mode, binding, expected, kind: ChangeKind::Update };
+    }
+    Ok(Some(step))
 }
 
 /// The operation that gives a layer its earlier document, mode and binding. Older requests have not recorded pins, so

@@ -17,8 +17,7 @@ impl ChangeRequests {
         id: &ChangeRequestId,
         mut command: Command,
     ) -> Result<Command, Error> {
-        let starts_rollout =
-            view.state.change(id).is_some_and(|request| request.plan.is_some() && !request.is_rolling());
+        let starts_rollout = view.state.change(id).is_some_and(domain::ChangeRequest::starts_rollout);
         if ctx.dry_run
             || starts_rollout
             || command.writes_mut().iter().all(|write| write.sealing.deferred.is_none())

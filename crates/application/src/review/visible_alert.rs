@@ -120,11 +120,7 @@ fn may_know_route(alert: &Alert, ctx: &RequestContext, state: &State, now: Times
 
 impl SuspectRequest {
     pub fn command(&self) -> Option<String> {
-        let action = match self.remedy? {
-            RequestRemedy::Abort => "rollout abort",
-            RequestRemedy::Undo => "change undo",
-        };
-        Some(format!("guardian {action} {} --project {}", self.id.number, self.id.project))
+        self.remedy.map(|_| format!("guardian change undo {} --project {}", self.id.number, self.id.project))
     }
 }
 

@@ -3,12 +3,14 @@
 use crate::cohorts::Cohorts;
 use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
+use crate::edits::LayerDocument;
 use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, MetricSource};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::review::{ChangeRequests, is_about_change};
 use crate::write::ChangeSummary;
+use crate::write::newer_secrets;
 use domain::limits::MESSAGE_BYTES_MAX;
 use domain::{
     ChangeRequestId, Command, GuardUndo, Message, Rejection, ReviewRefusal, RolloutAction, RolloutCommand,
@@ -90,8 +92,14 @@ impl Rollouts {
         let ctx =
             RequestContext { route: ChangeRoute::Undo(Box::new(undo)), ..self.replica.system_context() };
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        let Err(error) = self.requests.write_earlier(&ctx, &view, id).await else { return Ok(()) };
-        let refusal = format!("; the undo was refused, because {}", lasting_cause(&error).ok_or(error)?);
+        let cause = if view.state.change(id).map_or(Ok(false), |request| replaces_secret(&view, request))? {
+            // No process uses the earlier secret any more, so nothing shows that it is still valid.
+            "it would restore a secret that may have been revoked"
+        } else {
+            let Err(error) = self.requests.write_earlier(&ctx, &view, id).await else { return Ok(()) };
+            lasting_cause(&error).ok_or(error)?
+        };
+        let refusal = format!("; the undo was refused, because {cause}");
         let failure =
             &reason.as_str()[..reason.as_str().floor_char_boundary(MESSAGE_BYTES_MAX - refusal.len())];
         let reason = Message::parse(&format!("{failure}{refusal}")).unwrap_or_default();
@@ -143,6 +151,22 @@ impl Rollouts {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.requests.commit_about(ctx, id, Command::Rollout(RolloutCommand { id: id.clone(), action })).await
     }
+}
+
+/// Whether an applied request has given another value to a secret of one of its layers.
+fn replaces_secret(view: &crate::ports::View, request: &domain::ChangeRequest) -> Result<bool, Error> {
+    for target in request.targets.iter().filter(|target| target.is_guarded) {
+        let Some(id) = target.layer().filter(|id| view.state.marks(id).is_some()) else { continue };
+        let earlier = view.archive.config_revision(id, domain::Version(target.version))?;
+        let Some(earlier) = earlier.and_then(|earlier| earlier.content) else { continue };
+
+        let is_in_earlier =
+            |new: &domain::SecretPlace| earlier.secrets().iter().any(|old| old.pointer == new.pointer);
+        if newer_secrets(&earlier, &LayerDocument::present(view, id)?.content).iter().any(is_in_earlier) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Why an undo cannot succeed; `None` for temporary trouble. Whoever reads the alert reads this, so it quotes nothing.

@@ -84,6 +84,7 @@ fn put(id: &ConfigId, content: &str, expected: Precondition) -> Command {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     }

@@ -141,8 +141,9 @@ impl Transactions {
     ) -> Result<WriteOutcome<TransactionResult>, Error> {
         shape(&request.steps)?;
 
-        let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }));
-        // A transaction that has only checks changes nothing, so it is not committed.
+        let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }))
+            || !ctx.write_options().files.is_empty();
+        // A transaction that has only checks, and marks no files, changes nothing, so it is not committed.
         let asked = ctx;
         let ctx = RequestContext { dry_run: asked.dry_run || !writes, ..asked.clone() };
         let prepare = |freshness| self.prepare(&ctx, request, source, freshness);
@@ -226,14 +227,19 @@ impl Transactions {
                 Step::Check { id, expected } => {
                     Operation::Check { expected: own_version(&view, &id, ahead.expected(&id, expected)), id }
                 }
+                // An earlier request deletes it already.
+                Step::Delete { id, expected } if ahead.changes(&id) && view.state.config(&id).is_none() => {
+                    Operation::Check { expected: ahead.expected(&id, expected), id }
+                }
                 Step::Delete { id, expected } => {
                     Operation::Delete { expected: ahead.expected(&id, expected), id }
                 }
                 Step::Put { id, content, mode, binding, expected, kind } => {
                     let marked = source.map(|key| copy::copied_marks(&view.state, key, &id, &content));
+                    let may_be_skipped = keeps_same(ctx, &view, &id, &kind, now);
                     let mut write = ConfigWrite {
                         mode: layer_mode(&view, &id, mode).map_err(failed)?,
-                        keep_same: !ahead.changes(&id) && keeps_same(ctx, &view, &id, &kind, now),
+                        keep_same: !ahead.changes(&id) && may_be_skipped,
                         expected: own_version(&view, &id, ahead.expected(&id, expected)),
                         id,
                         content,
@@ -242,10 +248,17 @@ impl Transactions {
                         kind,
                         digest: None,
                         sealing: SealTerms { marked: marked.unwrap_or_default(), ..SealTerms::default() },
+                        edit: None,
                     };
-                    match self.seal_and_check(ctx, &view, &mut write, &request.steps).await {
-                        Ok(Preparation::Ready(())) => Operation::Put(write),
-                        Ok(Preparation::SeedCreated) => return Ok(Preparation::SeedCreated),
+                    if self.seal(ctx, &view, &mut write, &request.steps).await.map_err(failed)?
+                        == SealOutcome::NeedsSeed
+                    {
+                        self.writer.create_seed(ctx, &write.id.project).await.map_err(failed)?;
+                        return Ok(Preparation::Again);
+                    }
+                    ahead.add_edit(ctx, &mut write, expected, may_be_skipped).await.map_err(failed)?;
+                    match self.check(ctx, &view, &mut write).await {
+                        Ok(()) => Operation::Put(write),
                         // Go on, so that the refusal names every invalid document.
                         Err(Error::ValidationFailed { mut violations, .. }) => {
                             // This bounds the size of the refusal.
@@ -268,25 +281,25 @@ impl Transactions {
         self.writer.checks.check_layers(ctx, &view, command, None).await.map(Preparation::Ready)
     }
 
-    /// Seals one document, and checks it against its schema. In layered environments, the documents of the whole
-    /// transaction are later checked at once.
-    async fn seal_and_check(
+    async fn seal(
         &self,
         ctx: &RequestContext,
         view: &View,
         write: &mut ConfigWrite,
         steps: &[Step],
-    ) -> Result<Preparation<()>, Error> {
+    ) -> Result<SealOutcome, Error> {
         let is_layered = view.state.is_layered(&write.id.environment_id());
         let others = if is_layered { bindings_near(&view.state, write, steps) } else { Vec::new() };
-        if self.writer.sealer(ctx, view).seal(write, &others).await? == SealOutcome::NeedsSeed {
-            self.writer.create_seed(ctx, &write.id.project).await?;
-            return Ok(Preparation::SeedCreated);
-        }
-        if !is_layered {
+        self.writer.sealer(ctx, view).seal(write, &others).await
+    }
+
+    /// Checks one document against its schema. In layered environments, the documents of the whole transaction are later
+    /// checked at once.
+    async fn check(&self, ctx: &RequestContext, view: &View, write: &mut ConfigWrite) -> Result<(), Error> {
+        if !view.state.is_layered(&write.id.environment_id()) {
             write.checked = self.writer.checks.check_document(ctx, view, write).await?;
         }
-        Ok(Preparation::Ready(()))
+        Ok(())
     }
 }
 

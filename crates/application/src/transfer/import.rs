@@ -121,11 +121,14 @@ impl Transfer {
         let ImportRequest { project, mode, change_bases, message: given, source } = request;
         let view = self.import_view(ctx, &project).await?;
 
+        let mut ctx = ctx.clone();
+        self.writer.settle_terms(&mut ctx, &project).await?;
+
         let message = format!("import of {} at revision {}", source.project, source.revision);
         Ok(Import {
             tools: self.clone(),
             // An import commits many commands, and an idempotency key stands for only one.
-            ctx: RequestContext { idempotency: None, ..ctx.clone() },
+            ctx: RequestContext { idempotency: None, ..ctx },
             has_modes: source.environment.is_none() || source.own,
             scope: source.environment,
             project,
@@ -300,6 +303,7 @@ impl Import {
 
         let planned = self.plan(&view, window).await;
         self.meet_policies(&view, &planned, is_last).await;
+        Box::pin(self.take_turn(&view, &planned, is_last)).await;
         if self.ctx.dry_run || self.report.has_failures() {
             if self.ctx.dry_run {
                 for planned in &planned {

@@ -387,6 +387,7 @@ impl Import {
             mode: record.mode,
             digest: None,
             sealing: SealTerms::default(),
+            edit: None,
         };
 
         let ctx = &RequestContext { dry_run: true, ..self.ctx.clone() };

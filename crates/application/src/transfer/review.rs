@@ -10,7 +10,7 @@ use crate::projects::{BaseChange, UpdateEnvironment};
 use crate::request::ChangeRoute;
 use crate::transactions::Transact;
 use crate::write::{WriteOutcome, visible_impact};
-use domain::{BindingChange, ChangeSubject, ConfigKey, EnvironmentId};
+use domain::{BindingChange, ChangeSubject, ConfigKey, EnvironmentId, ReviewRefusal};
 
 fn not_one_transaction(why: &str) -> Error {
     let message = format!(
@@ -71,6 +71,35 @@ impl Import {
         self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
         if self.ctx.dry_run {
             Box::pin(self.preview_warnings(view, planned)).await;
+        }
+    }
+
+    /// Makes the import a proposal if it has a turn, and a policy or the queue is in its way. Only an import that is one
+    /// transaction of documents can become one, so the first window decides.
+    pub(super) async fn take_turn(&mut self, view: &View, planned: &[PlannedRecord], is_last: bool) {
+        if self.ctx.write_options().turn.is_none() {
+            return;
+        }
+        let asked = self.ctx.clone();
+        self.ctx = asked.with_write_options(|options| options.turn = None);
+
+        let layer = |record: &PlannedRecord| match &record.action {
+            ImportAction::Config { record, .. } => Some(self.config_id(record)),
+            _ => None,
+        };
+        let Some(layers) =
+            planned.iter().map(layer).collect::<Option<Vec<_>>>().filter(|_| is_last && !asked.dry_run)
+        else {
+            return;
+        };
+        let pending = view.state.pending_on(&view.state.layers_near(&layers), self.tools.replica.now());
+        let queued = pending.last().map(|last| Error::Rejected(ReviewRefusal::Queued(last.id.number).into()));
+        let Some(obstacle) = self.report.stopped.as_ref().or(queued.as_ref()) else { return };
+
+        match self.tools.writer.next_route(&asked, &self.project, obstacle).await {
+            Ok(Some(next)) if next.route.is_proposal() => (self.ctx, self.report.stopped) = (next, None),
+            Ok(_) => {}
+            Err(error) => self.report.stopped = Some(error),
         }
     }
 

@@ -45,15 +45,16 @@ enum HoldScope {
 /// What the preparation of an attempt gives.
 pub(crate) enum Preparation<T> {
     Ready(T),
-    /// The project has just got the seed for its first secret, so the change must be prepared in a newer view.
-    SeedCreated,
+    /// The preparation has itself changed the state, so it must be repeated in a newer view. It has given the project the
+    /// seed for its first secret, or has rebased a request.
+    Again,
 }
 
 impl<T> Preparation<T> {
     pub(crate) fn map<U>(self, form: impl FnOnce(T) -> U) -> Preparation<U> {
         match self {
             Self::Ready(prepared) => Preparation::Ready(form(prepared)),
-            Self::SeedCreated => Preparation::SeedCreated,
+            Self::Again => Preparation::Again,
         }
     }
 }
@@ -204,7 +205,9 @@ impl Attempts {
             Rejection::Review(refusal)
                 if matches!(
                     **refusal,
-                    ReviewRefusal::ContractsOutdated | ReviewRefusal::ExemptionOutdated
+                    ReviewRefusal::ContractsOutdated
+                        | ReviewRefusal::ExemptionOutdated
+                        | ReviewRefusal::RebaseOutdated
                 ) =>
             {
                 None

@@ -40,7 +40,7 @@ impl Writer {
         let view = &preview.before;
         let mut request = if let ChangeRoute::Review(id) = &ctx.route { view.state.change(id) } else { None };
         let meets_no_lock = |own: &ChangeRequest| {
-            own.is_rolling() || own.awaited().next().is_some() || own.exemption.is_some()
+            own.is_rolling() || own.has_edits() || own.awaited().next().is_some() || own.exemption.is_some()
         };
         if !ctx.route.is_proposal() && !request.is_some_and(meets_no_lock) {
             view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;

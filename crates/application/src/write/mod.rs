@@ -29,6 +29,7 @@
 
 mod access;
 mod attempts;
+mod consequences;
 mod dry_run;
 mod duplicate;
 mod exceptions;
@@ -48,12 +49,14 @@ mod routes;
 mod seals;
 mod stopped;
 mod summary;
+mod turn;
 mod warnings;
 mod writer;
 
 pub(crate) use attempts::{Attempts, Preparation};
 pub(crate) use exceptions::{unmatched_exceptions, unreachable_exceptions};
 pub(crate) use new_keys::{buckets_depend_on_key, is_flag_layer};
+pub(crate) use newer_secrets::newer_secrets;
 pub use outcome::WriteOutcome;
 pub(crate) use planned_state::PlannedState;
 pub use restored::RollbackSecrets;

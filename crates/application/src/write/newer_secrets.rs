@@ -14,7 +14,7 @@ pub(super) fn tree(content: &Content) -> Option<JsonNode<'_>> {
 }
 
 /// The secrets of `new` whose ciphertext `old` does not have.
-pub(super) fn newer_secrets(old: &Content, new: &Content) -> Vec<SecretPlace> {
+pub(crate) fn newer_secrets(old: &Content, new: &Content) -> Vec<SecretPlace> {
     let Some((before, after)) = tree(old).zip(tree(new)) else { return Vec::new() };
     let differs = |place: &&SecretPlace| {
         let values = before.place(&place.pointer).ok().zip(after.place(&place.pointer).ok());

@@ -5,7 +5,17 @@ use crate::request::{ChangeRoute, RequestContext};
 use domain::{ChangeCommand, Command, RequestTerms, StageExemption, Submission};
 
 /// The command as its route proposes it. One that cannot be reviewed stays as it is.
-pub(super) fn routed(ctx: &RequestContext, command: Command, exemption: Option<StageExemption>) -> Command {
+pub(super) fn routed(
+    ctx: &RequestContext,
+    mut command: Command,
+    exemption: Option<StageExemption>,
+) -> Command {
+    // Only a request needs the edits in the log.
+    if matches!(ctx.route, ChangeRoute::Direct | ChangeRoute::Emergency(_) | ChangeRoute::Undo(_)) {
+        for write in command.writes_mut() {
+            write.edit = None;
+        }
+    }
     if ctx.route == ChangeRoute::Direct {
         return exempted(command, exemption);
     }
@@ -14,7 +24,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command, exemption: Option<S
     }
 
     Command::Change(match &ctx.route {
-        ChangeRoute::Direct | ChangeRoute::Review(_) => return command,
+        ChangeRoute::Direct | ChangeRoute::Review(_) | ChangeRoute::Rebase(_) => return command,
         ChangeRoute::Propose(terms) => {
             let own_message = match command.unlayered() {
                 Command::PutConfig { message, .. } | Command::Transact { message, .. } => Some(message),

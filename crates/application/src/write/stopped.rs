@@ -102,7 +102,7 @@ fn names_its_purpose(ctx: &RequestContext, state: &State) -> bool {
     let terms = match &ctx.route {
         ChangeRoute::Direct => None,
         ChangeRoute::Propose(terms) => Some((terms.retries, terms.direction)),
-        ChangeRoute::Apply(id) | ChangeRoute::Review(id) => {
+        ChangeRoute::Apply(id) | ChangeRoute::Review(id) | ChangeRoute::Rebase(id) => {
             state.change(id).map(|request| (request.retries, request.direction.unwrap_or_default()))
         }
         ChangeRoute::Emergency(_) | ChangeRoute::Undo(_) | ChangeRoute::Finish(..) => return true,

@@ -5,8 +5,8 @@ use crate::commit::ChangeWarning;
 use crate::request::RequestContext;
 use domain::access::authorize;
 use domain::{
-    Actor, ChangeRequest, Ending, EnvironmentId, Impact, KeyLabel, Permission, ProjectName, Resource, State,
-    Timestamp,
+    Actor, ChangeRequest, Ending, EnvironmentId, Impact, KeyLabel, OvertakingChange, Permission, ProjectName,
+    QueueWait, Resource, State, Timestamp,
 };
 
 #[derive(Clone, Debug)]
@@ -21,6 +21,10 @@ pub struct ChangeSummary {
     pub is_ready: bool,
     /// The request whose rollout locks one of its configs.
     pub locked_by: Option<u64>,
+    /// For a request in the queue: the request that must end before it starts.
+    pub waits_for: Option<u64>,
+    /// The change that has made it stale, if the caller may read its config.
+    pub overtaken_by: Option<OvertakingChange>,
     pub impact: Impact,
     /// Empty unless the request was just submitted, or is read with its diffs.
     pub warnings: Vec<ChangeWarning>,
@@ -45,7 +49,7 @@ pub(crate) fn summary(
     };
     // A scheduled request meets the freezes of its own time.
     let start = request.window.ahead_of(now).not_before.unwrap_or(now);
-    for demand in &mut impact.demands {
+    for demand in impact.demands.iter_mut().filter(|_| request.ends().is_none()) {
         demand.freeze =
             state.policy(&demand.environment).and_then(|policy| policy.rules.unbroken_freeze_at(start));
     }
@@ -55,9 +59,18 @@ pub(crate) fn summary(
         let owner = key.key.project.as_ref().map_or(Resource::Platform, Resource::Project);
         authorize(state, ctx.principal(), Permission::KeyRead, owner, now).is_ok()
     });
+    let may_read = |by: &&OvertakingChange| {
+        authorize(state, ctx.principal(), Permission::DocumentRead, Resource::Config(&by.layer), now).is_ok()
+    };
     ChangeSummary {
         ending,
-        is_stale: ending.is_none() && state.is_stale(request),
+        is_stale: request.overtaken().is_some() || (ending.is_none() && state.is_stale(request)),
+        overtaken_by: request.overtaken().filter(may_read).cloned(),
+        waits_for: state
+            .is_queued(request, now)
+            .then(|| state.queue_wait(request, now))
+            .flatten()
+            .map(QueueWait::number),
         locked_by: (ending.is_none() && !request.is_rolling() && request.exemption.is_none())
             .then(|| state.locking_rollout(request))
             .flatten(),

@@ -24,7 +24,7 @@ impl Writer {
         let mut occasion = WarningOccasion::Preview;
         if self.is_planning {
             warnings = self.freezes_ahead(ctx, &view, command);
-        } else if ctx.route.schedule().is_some() {
+        } else if ctx.route.after_others().is_some() {
             view = Box::pin(ScheduledView::of(ctx, view, &command.layers(), now)).await?.view;
         } else if self.becomes_request(ctx, command) {
             warnings = Box::pin(self.stopped_when_applied(ctx, &view, command)).await?;

@@ -1,5 +1,6 @@
 //! The steps that all writes share.
 
+use super::consequences::ExaminedWrite;
 use super::exemption::{AbortScope, ExemptionVerdict};
 use super::outcome::WriteOutcome;
 use super::planned_state::PlannedState;
@@ -21,8 +22,9 @@ use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
 use domain::{
-    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, MetricCheck, ProjectName, Proposal,
-    Receipt, ResourceKind, RolloutPlan, SeedCommand, StageExemption, WrappedSeed,
+    Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
+    ProjectName, Proposal, Receipt, ResourceKind, ReviewRefusal, RolloutPlan, SeedCommand, StageExemption,
+    WrappedSeed,
 };
 use std::sync::Arc;
 
@@ -135,7 +137,14 @@ impl Writer {
             let direct =
                 only_aborts.then(|| Box::new(RequestContext { route: ChangeRoute::Direct, ..ctx.clone() }));
             let ctx = direct.as_deref().unwrap_or(ctx);
+            let proposing = self.with_edit_terms(ctx, &command).await?;
+            let ctx = proposing.as_deref().unwrap_or(ctx);
+            let ExaminedWrite { consequences, warnings } = self.examine_write(ctx, &command).await?;
+            about_intent.extend(warnings);
             if ctx.dry_run {
+                if consequences.is_some_and(|consequences| consequences.takes_turn) {
+                    self.require_turn(&command).await?;
+                }
                 let mut preview = Box::pin(self.dry_run(ctx, command, exemption)).await?;
                 add_warnings(&mut preview.warnings, about_intent);
                 return Ok(WriteOutcome::Changed(preview));
@@ -159,6 +168,13 @@ impl Writer {
 
             let aborts = AbortScope::of(ctx, &command, exemption);
             let mut command = self.routed(ctx, command, exemption);
+            if let Some(consequences) = consequences {
+                command = Command::Change(ChangeCommand::WithConsequences {
+                    consequences,
+                    command: Box::new(command),
+                });
+                checked_size(&command)?;
+            }
             // A change request meets the contracts again when it is applied.
             if let Some(verdicts) = verdicts.filter(|_| !self.is_planning && !ctx.route.is_proposal()) {
                 command =
@@ -185,6 +201,15 @@ impl Writer {
             add_warnings(&mut changed.warnings, about_intent);
             self.outcome(ctx, changed).await
         })
+    }
+
+    /// Fails if a request on the keys of the command rolls or is queued, as its commit would.
+    async fn require_turn(&self, command: &Command) -> Result<(), Error> {
+        let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
+        let pending = state.pending_on(&state.layers_near(command.layers()), self.replica.now());
+        pending
+            .last()
+            .map_or(Ok(()), |last| Err(Error::Rejected(ReviewRefusal::Queued(last.id.number).into())))
     }
 
     pub(super) fn becomes_request(&self, ctx: &RequestContext, command: &Command) -> bool {

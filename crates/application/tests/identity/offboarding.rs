@@ -137,6 +137,7 @@ impl Firm {
             EnvironmentId { project: project("a"), name: EnvironmentName::parse("default").expect("a name") };
         let policy = PolicyCommand { id, rules: Some(PolicyRules::default()), expected: None };
         let submission = Submission {
+            edit: None,
             command: Box::new(Command::Policy(policy)),
             message: Message::default(),
             window: ChangeWindow::default(),

@@ -112,6 +112,7 @@ impl World {
             mode: LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         };
         self.rival_checked(Command::PutConfig { write, message: Message::default() })
     }

@@ -39,6 +39,7 @@ impl World {
                 mode: domain::LayerMode::Replace,
                 digest: None,
                 sealing: domain::SealTerms::default(),
+                edit: None,
             },
             message: Message::default(),
         };

@@ -100,7 +100,7 @@ async fn paced_restarts_are_explained_until_somebody_skips_the_pace() {
     assert_eq!(
         shown(&campus).await.detail,
         "The rollout was stopped. 2 instances still run the change. To keep the service available, 1 instance \
-         waits to restart; `guardian rollout abort --now 1` restarts all at once."
+         waits to restart; `guardian change abort --now 1` restarts all at once."
     );
 
     let test = &campus.world.test;

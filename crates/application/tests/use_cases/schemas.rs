@@ -72,6 +72,7 @@ async fn documents_bound_during_the_check_are_checked_too() {
                 mode: domain::LayerMode::Replace,
                 digest: None,
                 sealing: domain::SealTerms::default(),
+                edit: None,
             },
             message: Message::default(),
         };

@@ -56,6 +56,7 @@ fn rival(world: &World) {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     };

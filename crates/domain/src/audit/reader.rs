@@ -116,6 +116,7 @@ impl ChangeAction {
             | A::ProjectBound
             | A::ProjectCreate
             | A::ProjectDelete
+            | A::ProjectMark
             | A::ProjectPurgePolicy
             | A::ProjectResume
             | A::ProjectSecretPolicy
@@ -167,7 +168,10 @@ impl ChangeAction {
             | A::ChangeApprove
             | A::ChangeComment
             | A::ChangeExpire
+            | A::ChangeOvertake
             | A::ChangePropose
+            | A::ChangeQueue
+            | A::ChangeRebase
             | A::ChangeReject
             | A::ChangeUnapprove
             | A::ChangeWithdraw

@@ -90,6 +90,8 @@ pub enum Limit {
     ProjectProposals,
     /// Bytes of the open proposals of all assistants of a project.
     ProposalBytes,
+    /// Change requests of a project that wait only for their turn.
+    QueuedChanges,
 }
 
 impl Limit {
@@ -128,6 +130,7 @@ impl Limit {
             Self::AssistantProposals => "assistant_proposals",
             Self::ProjectProposals => "project_proposals",
             Self::ProposalBytes => "proposal_bytes",
+            Self::QueuedChanges => "queued_changes",
             Self::ChangeBytes => "change_bytes",
             Self::Comments => "comments",
             Self::Webhooks => "webhooks",
@@ -176,6 +179,7 @@ impl std::fmt::Display for Limit {
             Self::AssistantKeys => "API keys for assistants per creator and project",
             Self::AssistantProposals => "open proposals per assistant",
             Self::ProjectProposals => "open proposals of assistants per project",
+            Self::QueuedChanges => "queued change requests per project",
             Self::ProposalBytes => "bytes of open proposals of assistants per project",
             Self::ChangeBytes => "bytes of change requests",
             Self::Comments => "comments per change request",

@@ -122,6 +122,12 @@ impl State {
         if case.is_exempt && rules.is_automatic() {
             minima.clear();
         }
+        // What allowed a temporary change covers its end. The rebase gives it a plan if it needs one.
+        let is_end = case.request.is_some_and(|request| request.ends().is_some());
+        if is_end {
+            required = 0;
+            minima.clear();
+        }
         // A new base changes documents, and cannot be staged. An approval stands in for the plan.
         let is_of_base = case.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Environment(_)));
         if is_of_base && !case.is_outline && case.era.needs_approval_for_base() && !minima.is_empty() {
@@ -147,7 +153,9 @@ impl State {
             required,
             given: u32::try_from(given).unwrap_or(u32::MAX),
             approvers: rules.approvers.clone(),
-            freeze: if self.era().joins_freezes() {
+            freeze: if is_end {
+                None
+            } else if self.era().joins_freezes() {
                 rules.unbroken_freeze_at(at)
             } else {
                 rules.freeze_at(at)

@@ -72,6 +72,8 @@ state_tables! {
         rollout_marks: 18 RolloutMark(EnvironmentId => Revision);
         /// The secret pointers of live and deleted layers.
         secret_marks: 22 SecretMarks(ConfigId => crate::SecretMarks);
+        /// The digests of the files from which live and deleted layers were last applied.
+        file_marks: 23 FileMark(ConfigId => Digest);
         /// The version of the newest change to the rights of each user.
         rights_versions: 40 RightsVersion(UserId => RightsVersion);
         /// Erased users, with the revisions that recorded it.

@@ -68,11 +68,16 @@ rules! { Era:
     attributes_to_authors since 7,
     /// The audit record of a proposal names its configs.
     records_proposed_configs since 7,
+    /// A new request has edits, and can wait in the queue. A change can be temporary.
+    has_edits since 7,
 }
 
 impl Era {
     /// The format version that a recovery activates, because older releases cannot decode its command.
     pub(crate) const RECOVERY_VERSION: u32 = 2;
+
+    /// The format version of the commands that edits, the queue and temporary changes need.
+    pub(crate) const EDITS_VERSION: u32 = 7;
 
     pub(crate) fn of_version(version: u32) -> Self {
         Self(version)

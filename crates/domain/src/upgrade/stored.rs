@@ -30,6 +30,11 @@ impl State {
         self.header().era()
     }
 
+    /// Whether all members know of edits, the queue, temporary changes and the marks of files.
+    pub fn has_edits(&self) -> bool {
+        self.era().has_edits()
+    }
+
     /// Whether an older release wrote this state. A node does not serve it before [`Self::upgrade_command`] is applied.
     pub fn needs_upgrade(&self) -> bool {
         self.header().cluster_id.is_some() && self.era().0 < FORMAT_VERSION_MIN
@@ -37,6 +42,11 @@ impl State {
 }
 
 impl Submission {
+    /// The oldest format version whose members judge it correctly.
+    pub(crate) fn format_version(&self) -> u32 {
+        if self.edit.is_some() { Era::EDITS_VERSION } else { self.era().version() }
+    }
+
     pub(crate) fn era(&self) -> RequestEra {
         RequestEra::of(self.has_cohort_rules, self.direction.is_some(), self.rules_version)
     }

@@ -145,6 +145,18 @@ faults! {
     SilencePasses = "silence-passes",
     /// A write is applied even if a pointer was sealed after the document was prepared.
     SealForgotten = "seal-forgotten",
+    /// A request writes its whole document over a newer one, in place of its own values.
+    WholeDocumentWritten = "whole-document-written",
+    /// A ready request starts before an earlier one on the same key.
+    QueueJumped = "queue-jumped",
+    /// A kill, a rollback and an emergency change leave the open requests on their keys as they are.
+    KillForgotten = "kill-forgotten",
+    /// The end of a temporary change is never due.
+    TemporaryForever = "temporary-forever",
+    /// The leader does not start the requests of the queue.
+    QueueLeftToClients = "queue-left-to-clients",
+    /// The merge of a request with a newer document adds a value that nobody has asked for.
+    UnapprovedValue = "unapproved-value",
 }
 
 /// Whether the fault is active in this process.

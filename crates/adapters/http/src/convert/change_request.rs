@@ -6,9 +6,12 @@ use super::settings_effect::settings_effect;
 use super::warning::impact_with_warnings;
 use crate::problem::Problem;
 use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
-use domain::{ChangeSubject, ChangeTarget, Ending, ReviewOutcome};
+use domain::{
+    ChangeSubject, ChangeTarget, Ending, OvertakeKind, OvertakingChange, ReviewOutcome, TemporaryValues,
+};
 use guardian_api::{
-    ApprovalBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody, ReviewBody,
+    ApprovalBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody, OvertakingChangeBody,
+    ReviewBody, TemporaryChangeBody, TemporaryValueBody,
 };
 
 /// Maximum number of targets in a body.
@@ -39,6 +42,11 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
             .map_or(if request.is_rolling() { "rolling" } else { "open" }, Ending::name)
             .to_owned(),
         stale: summary.is_stale,
+        overtaken_by: summary.overtaken_by.as_ref().map(overtaking_body).map(Box::new),
+        starts_by_itself: request.starts_by_itself(),
+        waits_for: summary.waits_for,
+        for_seconds: request.duration_ms().map(|duration| duration / 1000),
+        ends: request.ends().map(temporary_body).map(Box::new),
         ready: summary.is_ready,
         locked_by: summary.locked_by,
         follows: request.awaited().collect(),
@@ -76,6 +84,51 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         checks: None,
         actions: None,
     }
+}
+
+fn overtaking_body(by: &OvertakingChange) -> OvertakingChangeBody {
+    let OvertakingChange { kind, layer, pointer, number, version, .. } = by;
+    let config = format!("{} in {}", layer.key, layer.environment);
+    let value = if pointer.is_empty() { config.clone() } else { format!("{pointer} of {config}") };
+    let change = match (number, version) {
+        (Some(number), _) => format!("change request {number}"),
+        (None, Some(version)) => format!("version {version}"),
+        (None, None) => "a change".to_owned(),
+    };
+    let change = by.by.as_ref().map_or_else(|| change.clone(), |author| format!("{change} by {author}"));
+    let (kind, detail) = match kind {
+        OvertakeKind::Edit => ("edit", format!("{change} has changed {value} meanwhile")),
+        OvertakeKind::Kill => ("kill", format!("{change} has killed {config} meanwhile")),
+        OvertakeKind::Rollback => ("rollback", format!("{change} has rolled back {config} meanwhile")),
+        OvertakeKind::Emergency => {
+            ("emergency", format!("{change} has changed {config} meanwhile, in an emergency"))
+        }
+        OvertakeKind::Failed => ("failed", format!("it builds {value} on {change}, which was not applied")),
+        OvertakeKind::Repeated => (
+            "repeated",
+            format!("it repeats the values that {change} set in {config}, and Guardian has stopped that"),
+        ),
+    };
+    OvertakingChangeBody {
+        kind: kind.to_owned(),
+        environment: layer.environment.to_string(),
+        key: layer.key.to_string(),
+        pointer: pointer.clone(),
+        created_by: by.by.as_ref().map(ToString::to_string),
+        change_request: *number,
+        version: version.map(|version| version.0),
+        detail,
+    }
+}
+
+fn temporary_body(ends: &TemporaryValues) -> TemporaryChangeBody {
+    let value = |value: &domain::TemporaryValue| TemporaryValueBody {
+        environment: value.layer.environment.to_string(),
+        key: value.layer.key.to_string(),
+        pointer: value.pointer.clone(),
+    };
+    let values = ends.values.iter().map(value).collect();
+    TemporaryChangeBody { created_by: ends.author.to_string(), change_request: ends.number, values }
 }
 
 /// Why the request ended. The words of an instance are only for callers who may read its documents.
@@ -155,9 +208,16 @@ fn checks(
         Some(ChangeSubject::Project(_)) => "The project".to_owned(),
         None => "Something that it depends on".to_owned(),
     };
-    let stale = summary.is_stale.then(|| match summary.lost_step {
-        Some(step) => format!("It follows change request {step}, which cannot be applied. Submit it again."),
-        None => format!("{changed} was changed after the submission. The author must submit it again."),
+    let stale = summary.is_stale.then(|| match (summary.lost_step, &summary.overtaken_by) {
+        (_, Some(by)) => {
+            format!("It is stale: {}. The author must submit it again.", overtaking_body(by).detail)
+        }
+        (Some(step), None) => {
+            format!("It follows change request {step}, which cannot be applied. Submit it again.")
+        }
+        (None, None) => {
+            format!("{changed} was changed after the submission. The author must submit it again.")
+        }
     });
 
     let valid = validation.map(|result| {
@@ -189,7 +249,13 @@ fn checks(
         .not_before
         .filter(|start| now < *start)
         .map(|start| format!("It is scheduled for {start}."))
-        .or_else(|| request.awaited().next().map(|step| format!("It waits for change request {step}.")));
+        .or_else(|| {
+            request
+                .awaited()
+                .next()
+                .or(summary.waits_for)
+                .map(|step| format!("It waits for change request {step}."))
+        });
 
     let loose = impact.demands.iter().find(|demand| demand.lacks_plan).map(|demand| {
         format!(

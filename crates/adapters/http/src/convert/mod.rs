@@ -52,7 +52,7 @@ pub(crate) fn document(content: &Content) -> Document {
 }
 
 /// The refusal of an invalid field.
-fn invalid(field: impl Into<String>, rule: &str) -> Problem {
+pub(crate) fn invalid(field: impl Into<String>, rule: &str) -> Problem {
     let field = field.into();
     Problem::new(Code::InvalidBody, format!("{field} {rule}")).with("field", field)
 }

@@ -6,7 +6,7 @@ use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::resource_path::canonical;
 use crate::state::Api;
-use application::{ChangeRoute, Origin, RequestContext};
+use application::{Origin, RequestContext};
 use axum::extract::FromRequestParts;
 use domain::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use domain::{Digest, Idempotency, Message};
@@ -71,11 +71,10 @@ impl FromRequestParts<Api> for ChangeContext {
         let key = idempotency_key(&parts.headers)?;
 
         let origin = Origin { message: message.clone(), ..ctx.origin };
-        let route = match parts.uri.query() {
-            Some(_) => Query::<RouteQuery>::from_request_parts(parts, api).await?.0.route()?,
-            None => ChangeRoute::Direct,
-        };
-        let ctx = RequestContext { dry_run: dry_run_query.dry_run, route, origin, ..ctx };
+        let mut ctx = RequestContext { dry_run: dry_run_query.dry_run, origin, ..ctx };
+        if parts.uri.query().is_some() {
+            ctx = Query::<RouteQuery>::from_request_parts(parts, api).await?.0.added_to(ctx)?;
+        }
 
         // A digest of the head and the body tells a retry from another request with the same idempotency key. The head
         // is stored now, so that a large body can be hashed on the thread that parses it.

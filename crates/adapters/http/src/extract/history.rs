@@ -51,7 +51,12 @@ pub(crate) struct StateQuery {
     #[param(value_type = Option<String>, format = DateTime)]
     #[serde(deserialize_with = "time")]
     pub(crate) scheduled_at: Option<Timestamp>,
-    /// With `scheduled_at`: leave out this request, and those that follow it.
+    /// `true`: the config as a write with `apply` will find it, after the requests that are rolling out or queued. Not
+    /// with `scheduled_at`, nor with what that excludes.
+    #[param(value_type = Option<bool>)]
+    #[serde(deserialize_with = "super::query::flag")]
+    pub(crate) queued: bool,
+    /// With `scheduled_at` or `queued`: leave out this request, and those that follow it.
     #[param(value_type = Option<u64>, minimum = 1)]
     #[serde(deserialize_with = "super::review::request_id")]
     replaces: Option<u64>,
@@ -66,8 +71,8 @@ pub(crate) enum StateSelector {
     Moment(Moment),
     /// The layer of the environment at a moment.
     Layer(Moment),
-    /// The config or the layer after the scheduled requests.
-    Scheduled { at: Timestamp, replaces: Option<u64>, is_layer: bool },
+    /// The config or the layer after the requests that are scheduled up to a time; without one, after the queue.
+    Scheduled { at: Option<Timestamp>, replaces: Option<u64>, is_layer: bool },
 }
 
 /// Which changes a history lists.
@@ -124,15 +129,20 @@ impl MomentQuery {
 impl StateQuery {
     pub(crate) fn selector(&self) -> Result<StateSelector, Problem> {
         let moment = MomentQuery { revision: self.revision, at: self.at }.moment()?;
-        match self.scheduled_at {
-            Some(at) if self.version.is_none() && moment == Moment::Now => {
-                return Ok(StateSelector::Scheduled { at, replaces: self.replaces, is_layer: self.layer });
+        let at = self.scheduled_at;
+        if at.is_some() || self.queued {
+            if self.version.is_some() || moment != Moment::Now || (at.is_some() && self.queued) {
+                let (name, other) =
+                    if at.is_some() { ("scheduled_at", "queued") } else { ("queued", "scheduled_at") };
+                return Err(invalid(
+                    name,
+                    &format!("cannot be combined with version, revision or at, nor with {other}"),
+                ));
             }
-            Some(_) => {
-                return Err(invalid("scheduled_at", "cannot be combined with version, revision or at"));
-            }
-            None if self.replaces.is_some() => return Err(invalid("replaces", "needs scheduled_at")),
-            None => {}
+            return Ok(StateSelector::Scheduled { at, replaces: self.replaces, is_layer: self.layer });
+        }
+        if self.replaces.is_some() {
+            return Err(invalid("replaces", "needs scheduled_at or queued"));
         }
         Ok(match (self.version, moment) {
             (None, moment) if self.layer => StateSelector::Layer(moment),

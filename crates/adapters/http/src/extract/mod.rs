@@ -25,6 +25,7 @@ mod precondition;
 mod query;
 mod ready;
 mod review;
+mod route;
 mod secrets;
 mod user_ids;
 mod watch;
@@ -72,8 +73,9 @@ pub(crate) use query::{
 pub(crate) use ready::ReadyQuery;
 pub(crate) use review::{
     AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, InboxQuery, RetryQuery,
-    RouteQuery, WebhookPath,
+    WebhookPath,
 };
+pub(crate) use route::{RouteQuery, SetsQuery};
 pub(crate) use secrets::{RevealQuery, SealQuery};
 pub(crate) use user_ids::UserIdQuery;
 pub(crate) use watch::{LastEventId, LastStateMark, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

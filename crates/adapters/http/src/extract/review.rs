@@ -1,16 +1,13 @@
-//! The parameters of change requests, alerts and webhooks, and those with which a change meets the policies.
+//! The parameters of change requests, alerts and webhooks.
 
-use super::history::time;
 use super::path::{ProjectNameParam, names, params, text};
-use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
-use crate::convert::rollout::{rollout_plan, waived};
+use super::query::{NUMBER_MAX, flag, number, one_of, parsed, whole_number};
 use crate::problem::{Code, Problem};
-use application::{ChangeFilter, ChangeRoute, ChangeStates, InboxSelection, IntendedEffects};
+use application::{ChangeFilter, ChangeStates, InboxSelection, IntendedEffects};
 use axum::extract::FromRequestParts;
 use domain::limits::{IGNORED_ROUTES_MAX, ROUTE_NAME_BYTES_MAX};
 use domain::{
-    AlertId, AlertState, ChangeRequestId, ChangeWindow, ConsumerName, Ending, EnvironmentName, Measure,
-    ProjectName, Reason, RequestTerms, RolloutPlan, RouteName, Timestamp, WebhookId,
+    AlertId, AlertState, ChangeRequestId, Ending, EnvironmentName, Measure, ProjectName, RouteName, WebhookId,
 };
 use http::request::Parts;
 use serde::de::Error as _;
@@ -58,78 +55,6 @@ fn id(field: &'static str, text: &str) -> Result<u64, Problem> {
     })
 }
 
-/// How a change meets the policies.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default)]
-pub(crate) struct RouteQuery {
-    /// `true`: submit the change as a change request, and respond with 202. A change that would change nothing gets its
-    /// usual response.
-    #[param(value_type = Option<bool>, example = false)]
-    #[serde(deserialize_with = "flag")]
-    propose: bool,
-    /// With `propose=true`: from this time on, the cluster applies the request by itself once it is approved.
-    #[param(value_type = Option<String>, format = DateTime)]
-    #[serde(deserialize_with = "time")]
-    not_before: Option<Timestamp>,
-    /// With `propose=true`: when the request expires. Default: after 7 days.
-    #[param(value_type = Option<String>, format = DateTime)]
-    #[serde(deserialize_with = "time")]
-    not_after: Option<Timestamp>,
-    /// With `propose=true`: an earlier request of the same author, which is withdrawn.
-    #[param(value_type = Option<u64>, minimum = 1)]
-    #[serde(deserialize_with = "request_id")]
-    replaces: Option<u64>,
-    /// With `not_before`: the `Guardian-Revision` of the read with `scheduled_at` that the change was made from. If the
-    /// config or its schedule has changed since, the response is `version_conflict`.
-    #[param(value_type = Option<u64>, minimum = 1)]
-    #[serde(deserialize_with = "request_id")]
-    schedule_revision: Option<u64>,
-    /// With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.
-    #[param(value_type = Option<String>, pattern = r#"^\{.*\}$"#)]
-    #[serde(deserialize_with = "plan")]
-    plan: Option<RolloutPlan>,
-    /// With `propose=true`: the consumers whose contracts the change may break, separated by commas.
-    #[param(value_type = Option<String>, max_length = 3200, pattern = "^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?(,[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?)*$")]
-    #[serde(deserialize_with = "consumers")]
-    waive: BTreeSet<ConsumerName>,
-    /// The reason for making the change in spite of approvals, freezes, plans and contracts. Opens an alert.
-    #[param(value_type = Option<String>, min_length = 1, max_length = 1000, pattern = "text")]
-    #[serde(deserialize_with = "reason")]
-    emergency: Option<Reason>,
-}
-
-impl RouteQuery {
-    pub(crate) fn route(self) -> Result<ChangeRoute, Problem> {
-        let Self { propose, not_before, not_after, replaces, schedule_revision, plan, waive, emergency } =
-            self;
-        if schedule_revision.is_some() && not_before.is_none() {
-            return Err(invalid("schedule_revision", "needs not_before"));
-        }
-        let options = [
-            ("not_before", not_before.is_some()),
-            ("not_after", not_after.is_some()),
-            ("replaces", replaces.is_some()),
-            ("plan", plan.is_some()),
-            ("waive", !waive.is_empty()),
-        ];
-        match (propose, emergency, options.into_iter().find(|(_, is_given)| *is_given)) {
-            (true, Some(_), _) => Err(invalid("emergency", "cannot be combined with propose=true")),
-            (true, None, _) => Ok(ChangeRoute::Propose(Box::new(RequestTerms {
-                window: ChangeWindow { not_before, not_after },
-                replaces,
-                plan,
-                waive,
-                retries: None,
-                direction: domain::ChangeDirection::Forward,
-                schedule_revision: schedule_revision.map(domain::Revision),
-            }))),
-            (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),
-            (false, reason, None) => Ok(reason.map_or(ChangeRoute::Direct, ChangeRoute::Emergency)),
-        }
-    }
-}
-
 /// The filter of a list of change requests.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -156,9 +81,10 @@ impl ChangeListQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct InboxQuery {
-    /// `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and have no schedule.
+    /// `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and do not start by themselves.
+    /// `stopped`: the caller's own requests of the last week that were rejected or are stale, and were not repeated.
     /// `rolling`: the running rollouts that the caller may read. `to_confirm`: the proposals of the caller's assistants.
-    #[param(value_type = Option<String>, pattern = "^(to_approve|to_apply|rolling|to_confirm)$", example = "to_apply")]
+    #[param(value_type = Option<String>, pattern = "^(to_approve|to_apply|stopped|rolling|to_confirm)$", example = "to_apply")]
     #[serde(deserialize_with = "inbox_selection")]
     pub(crate) select: InboxSelection,
 }
@@ -248,25 +174,6 @@ pub(super) fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<O
     whole_number(deserializer, 1, NUMBER_MAX).map(Some)
 }
 
-fn plan<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<RolloutPlan>, D::Error> {
-    parsed(deserializer, |text| {
-        let body = crate::strict::from_slice(text.as_bytes())
-            .map_err(|error| format!("is no rollout plan: {error}"))?;
-        rollout_plan("", &body).map(Some).map_err(|problem| problem.detail().trim_start().to_owned())
-    })
-}
-
-fn consumers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<ConsumerName>, D::Error> {
-    parsed(deserializer, |text| waived(text.split(',')).map_err(|error| format!("is refused: {error}")))
-}
-
-fn reason<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Reason>, D::Error> {
-    parsed(deserializer, |text| match Reason::parse(text) {
-        Ok(_) if text.trim().is_empty() => Err("needs a reason".to_owned()),
-        parsed => parsed.map(Some).map_err(|error| format!("needs a reason: {error}")),
-    })
-}
-
 fn environment<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<EnvironmentName>, D::Error> {
     parsed(deserializer, |text| {
         EnvironmentName::parse(text).map(Some).map_err(|error| format!("is no name: {error}"))
@@ -294,6 +201,7 @@ fn inbox_selection<'de, D: Deserializer<'de>>(deserializer: D) -> Result<InboxSe
     let selections = [
         ("to_approve", InboxSelection::ToApprove),
         ("to_apply", InboxSelection::ToApply),
+        ("stopped", InboxSelection::Stopped),
         ("rolling", InboxSelection::Rolling),
         ("to_confirm", InboxSelection::ToConfirm),
     ];

@@ -13,9 +13,17 @@ use utoipa::openapi::{Ref, RefOr};
 
 /// The operations that can be proposed. A policy binds all others too; they only lack a way to ask for approval.
 const REVIEWABLE: &str = "\
-    bind_configs copy_config create_environment create_schema delete_config delete_environment delete_policy delete_project \
+    apply_folder bind_configs copy_config create_environment create_schema delete_config delete_environment delete_policy delete_project \
     delete_schema import_project patch_config promote purge_deleted put_config put_policy put_purge_policy \
     rollback_config rollback_environment transact undo_change update_environment update_project update_schema";
+
+/// The operations that start or make a request themselves, with the parameters that they share with the others.
+const OF_REQUESTS: [(&str, &[&str]); 4] = [
+    ("apply_change", &["apply"]),
+    ("confirm_change", &["apply"]),
+    ("retry_change", &["apply"]),
+    ("submit_change", &["apply", "for_seconds"]),
+];
 
 const REFUSALS: &[Code] = &[
     Code::ApprovalRequired,
@@ -37,6 +45,13 @@ pub(super) fn complete(operation: &mut Operation) {
     if id == "check_plan" {
         parameters.truncate(1);
         parameters[0].description = Some("`true`: check the steps with the rights of a proposer.".to_owned());
+    } else if let Some((_, names)) = OF_REQUESTS.iter().find(|(known, _)| *known == id) {
+        parameters.retain(|parameter| names.contains(&parameter.name.as_str()));
+        parameters[0].description = Some(
+            "`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. \
+             `if_ready`: a new request does so only if that is true now."
+                .to_owned(),
+        );
     } else if REVIEWABLE.split(' ').any(|known| known == id) {
         add_responses(operation);
     } else {
@@ -49,7 +64,7 @@ fn add_responses(operation: &mut Operation) {
     let content = ContentBuilder::new().schema(Some(Ref::from_schema_name("ChangeRequestBody"))).build();
     let accepted = ResponseBuilder::new()
         .description(
-            "With `propose=true`: the change request. Nothing was changed yet. A generated client that has one type \
+            "With `propose=true` or `apply`: the change request. Follow it at `Location`. A generated client that has one type \
              for success must read the raw response, or use `submit_change`",
         )
         .content("application/json", content);

@@ -62,7 +62,7 @@ impl From<ReviewRefusal> for Problem {
             }
             R::InvalidPlan(_) | R::NotOfDocuments => problem(Code::InvalidBody).with("field", "plan"),
             R::InvalidException(_) => problem(Code::InvalidBody).with("field", "exceptions"),
-            R::RolloutInProgress(number) | R::RollbackOfCandidate(number) => {
+            R::RolloutInProgress(number) | R::Queued(number) | R::RollbackOfCandidate(number) => {
                 problem(Code::RolloutInProgress).with("change_request", *number)
             }
             R::NotRolling(_)
@@ -71,22 +71,26 @@ impl From<ReviewRefusal> for Problem {
             | R::NotUndoable(_)
             | R::NotRetryable(_)
             | R::NotOfAssistant(_)
+            | R::TemporaryEnd(_)
             | R::NotManual
             | R::EmptyCohort
             | R::Baking(_)
             | R::StageHeld
             | R::StepOutdated => problem(Code::RolloutState),
             R::NoContract(_) => problem(Code::ContractNotFound),
-            R::ContractsOutdated | R::ExemptionOutdated => problem(Code::Contended),
+            R::ContractsOutdated | R::ExemptionOutdated | R::RebaseOutdated => problem(Code::Contended),
         }
     }
 }
 
 /// A direct write stays refused under an automatic policy, so that no client takes a candidate for a written value.
 fn automatic_rollout(cause: &str) -> Problem {
-    Problem::new(Code::ApprovalRequired, format!("{cause}; {PROPOSE_ROLLOUT}, which needs no approval"))
-        .with("approvals_needed", 0)
-        .with("automatic", true)
+    Problem::new(
+        Code::ApprovalRequired,
+        format!("{cause}; repeat the request with apply=when_ready to roll it out, which needs no approval"),
+    )
+    .with("approvals_needed", 0)
+    .with("automatic", true)
 }
 
 /// The refusal by a policy, for a caller who may not read the environment.

@@ -1,6 +1,6 @@
 //! Binds many configs to a schema.
 
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::convert::config::bindings;
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{BatchQuery, ChangeContext, EnvironmentPath, JsonBody, Query};
@@ -41,11 +41,14 @@ async fn bind_configs(
     Query(batch): Query<BatchQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: BindingsBody = bytes.parse().await?;
     let message = change.message(body.message.as_deref())?;
     let (filter, binding) = bindings(body)?;
     let request = BindConfigs { environment: path.id(), filter, binding, portion: batch.portion()?, message };
-    respond(api.app.transactions.bind(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.bind(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
     })

@@ -144,18 +144,17 @@ async fn submit_change(
         let terms = RequestTerms {
             window,
             replaces: body.replaces,
-            retries: None,
-            direction: domain::ChangeDirection::Forward,
-            schedule_revision: None,
             plan,
             waive: waived(body.waive.iter().map(String::as_str))?,
+            ..RequestTerms::default()
         };
         Ok((steps(body.operations, &path.project)?, body.message, terms))
     });
-    let (steps, message, terms) = converted.await?;
+    let (steps, message, mut terms) = converted.await?;
 
     let transaction = Transact { steps, message: change.message(message.as_deref())? };
     let ctx = change.with(&bytes);
+    terms.start = ctx.asked_start();
     let changed = api.app.changes.submit(&ctx, transaction, terms).await?;
     let location = change_location(&changed.item);
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
@@ -228,7 +227,8 @@ async fn comment_change(
 /// Apply a change request
 ///
 /// Its documents are validated again, and its approvals are counted against the present policies. If it has a plan,
-/// its rollout starts instead, and the last stage applies it.
+/// its rollout starts instead, and the last stage applies it. With `apply`, a request that cannot start now is not
+/// refused: it starts by itself in its turn, once it is ready.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/apply", tag = "changes", params(ChangePath),
     responses((status = 200, description = "The request", body = ChangeRequestBody), ApplyRefusals))]
 async fn apply_change(
@@ -237,7 +237,11 @@ async fn apply_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.apply(&ctx, &path.id()).await?;
+    let changed = if ctx.write_options().turn.is_some() {
+        api.app.changes.apply_when_ready(&ctx, &path.id()).await?
+    } else {
+        api.app.changes.apply(&ctx, &path.id()).await?
+    };
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 

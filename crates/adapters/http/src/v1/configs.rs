@@ -1,11 +1,11 @@
 //! Reading, writing and deleting configs.
 
-use super::outcome::{gone, respond};
+use super::outcome::{gone, make, respond};
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
     ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
-    ReadQuery, ReadingCaller, RevealQuery, StateQuery, StateSelector, WaitQuery,
+    ReadQuery, ReadingCaller, RevealQuery, SetsQuery, StateQuery, StateSelector, WaitQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
@@ -134,9 +134,14 @@ async fn read_selected(
             return Err(Problem::new(Code::InvalidParameter, detail).with("parameter", "reveal"));
         }
         StateSelector::Scheduled { at, replaces, is_layer } => {
-            let window = ChangeWindow { not_before: Some(at), not_after: None };
-            let route =
-                ChangeRoute::Propose(Box::new(RequestTerms { window, replaces, ..RequestTerms::default() }));
+            let window = ChangeWindow { not_before: at, not_after: None };
+            let start = domain::RequestStart::WhenReady;
+            let route = ChangeRoute::Propose(Box::new(RequestTerms {
+                window,
+                replaces,
+                start,
+                ..RequestTerms::default()
+            }));
             Box::pin(async move {
                 let ctx = RequestContext { route, ..ctx.clone() };
                 api.app.configs.scheduled(&ctx, id, is_layer, read.freshness()).await
@@ -164,7 +169,7 @@ fn unchanged(
     state: &StateQuery,
     if_none_match: &IfNoneMatch,
 ) -> Option<Reply> {
-    (state.scheduled_at.is_none() && if_none_match.has_config(document.item.tag()))
+    (state.scheduled_at.is_none() && !state.queued && if_none_match.has_config(document.item.tag()))
         .then(|| Reply::empty(StatusCode::NOT_MODIFIED))
 }
 
@@ -188,7 +193,7 @@ fn tagged(
 /// `overwrite=true` does either. If document and binding are unchanged, no version is created and the response has
 /// `"unchanged": true`.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath, OverwriteQuery,
+    tag = "configs", params(ConfigPath, SetsQuery, OverwriteQuery,
         ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version"),
         ("If-None-Match" = Option<String>, Header, pattern = "^[*]$", example = "*", description = "`*`: the config must not exist")),
@@ -203,8 +208,10 @@ async fn put_config(
     change: ChangeContext,
     path: ConfigPath,
     PutPrecondition(expected): PutPrecondition,
+    Query(sets): Query<SetsQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     // Compacting the document is part of the conversion, so that a large one is compacted off the runtime's threads.
     let converted = bytes.convert(|body: ConfigPut| {
         let mode = body.mode.map(layer_mode);
@@ -215,7 +222,11 @@ async fn put_config(
     let message = change.message(message.as_deref())?;
 
     let request = PutConfig { id: path.id(), content, mode, binding, expected, message };
-    respond(api.app.configs.put(&change.with(&bytes), request).await?, written)
+    let outcome = make!(api, project, sets.added_to(change.with(&bytes)), |ctx| api
+        .app
+        .configs
+        .put(&ctx, request.clone()));
+    respond(outcome, written)
 }
 
 /// Delete a config
@@ -232,8 +243,10 @@ async fn delete_config(
     path: ConfigPath,
     IfMatch(expected): IfMatch,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let request = DeleteConfig { id: path.id(), expected, message: change.message(None)? };
-    respond(api.app.configs.delete(&change.alone(), request).await?, gone)
+    let outcome = make!(api, project, change.alone(), |ctx| api.app.configs.delete(&ctx, request.clone()));
+    respond(outcome, gone)
 }
 
 /// The response to a config change.

@@ -1,6 +1,6 @@
 //! Copies and moves of a config to another key.
 
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{ChangeContext, JsonBody, ProjectPath};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
@@ -40,6 +40,7 @@ async fn copy_config(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: CopyBody = bytes.parse().await?;
     let request = CopyConfig {
         project: path.project,
@@ -51,7 +52,9 @@ async fn copy_config(
         message: change.message(body.message.as_deref())?,
     };
 
-    respond(api.app.transactions.copy(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.copy(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
     })

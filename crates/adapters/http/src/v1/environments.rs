@@ -1,6 +1,6 @@
 //! Environments of a project.
 
-use super::outcome::{gone, respond};
+use super::outcome::{gone, make, respond};
 use crate::convert::environment::{environment_body, environment_update, new_environment};
 use crate::extract::{
     Caller, ChangeContext, EnvironmentPath, EnvironmentPrecondition, InheritedQuery, JsonBody, PageQuery,
@@ -87,8 +87,13 @@ async fn create_environment(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let new = new_environment(&bytes.parse::<NewEnvironment>().await?, path.project)?;
-    respond(api.app.projects.create_environment(&change.with(&bytes), new).await?, |changed| {
+    let outcome = make!(api, project, change.with(&bytes), |ctx| api
+        .app
+        .projects
+        .create_environment(&ctx, new.clone()));
+    respond(outcome, |changed| {
         let EnvironmentId { project, name } = &changed.item.id;
         Ok(Reply::changed(StatusCode::CREATED, &environment_body(&changed.item), changed)?
             .etag(changed.item.version)
@@ -136,8 +141,13 @@ async fn update_environment(
     EnvironmentPrecondition(expected): EnvironmentPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let request = environment_update(&bytes.parse::<EnvironmentChange>().await?, path.id(), expected)?;
-    respond(api.app.projects.update_environment(&change.with(&bytes), request).await?, |changed| {
+    let outcome = make!(api, project, change.with(&bytes), |ctx| api
+        .app
+        .projects
+        .update_environment(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let reply = Reply::changed(StatusCode::OK, &environment_body(&changed.item), changed)?;
         Ok(reply.etag(changed.item.version).done())
     })
@@ -156,5 +166,11 @@ async fn delete_environment(
     path: EnvironmentPath,
     Query(query): Query<InheritedQuery>,
 ) -> Result<Response, Problem> {
-    respond(api.app.projects.delete_environment(&change.alone(), path.id(), query.inherited).await?, gone)
+    let id = path.id();
+    let outcome = make!(api, id.project, change.alone(), |ctx| api.app.projects.delete_environment(
+        &ctx,
+        id.clone(),
+        query.inherited
+    ));
+    respond(outcome, gone)
 }

@@ -64,7 +64,7 @@ async fn import_project(
     (Query(tried), Query(route)): (Query<DryRunQuery>, Query<RouteQuery>),
     mut lines: Lines,
 ) -> Result<Response, Problem> {
-    let ctx = RequestContext { dry_run: tried.dry_run, route: route.route()?, ..ctx };
+    let ctx = route.added_to(RequestContext { dry_run: tried.dry_run, ..ctx })?;
     let asked = ImportTarget {
         project: path.project.clone(),
         mode: query.mode,
@@ -81,7 +81,10 @@ async fn import_project(
         }
     };
 
-    let (report, refused, broken) = Box::pin(take(import, &mut lines)).await;
+    let (mut report, refused, broken) = Box::pin(take(import, &mut lines)).await;
+    if let Some(request) = report.proposed.take() {
+        report.proposed = Some(Box::new(Box::pin(api.app.changes.started(&ctx, *request)).await));
+    }
     if broken.is_some() || report.stopped.is_some() {
         lines.drain().await;
     }

@@ -17,6 +17,7 @@ mod diff;
 mod environments;
 mod events;
 mod export;
+mod folders;
 mod history;
 mod identity;
 mod import;
@@ -81,6 +82,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(policies::routes())
         .merge(instances::routes())
         .merge(contracts::routes())
+        .merge(folders::routes())
         .merge(webhooks::routes())
         .merge(export::routes())
         .merge(import::routes())

@@ -33,6 +33,8 @@ impl HasNames for ChangeRequestBody {
             .into_iter()
             .chain(&self.closed_by)
             .chain(self.rollout.iter().map(|rollout| &rollout.started_by))
+            .chain(self.overtaken_by.iter().flat_map(|by| &by.created_by))
+            .chain(self.ends.iter().map(|ends| &ends.created_by))
             .chain(approvers)
             .chain(commenters);
         (

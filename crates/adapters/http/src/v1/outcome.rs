@@ -7,6 +7,20 @@ use application::{ChangeResult, ChangeSummary, WriteOutcome};
 use axum::http::StatusCode;
 use axum::response::Response;
 
+/// Runs a write in the way that its parameters and the policies demand. It may run twice, each time with another context.
+macro_rules! make {
+    ($api:ident, $project:expr, $first:expr, |$ctx:ident| $write:expr) => {
+        $api.app
+            .changes
+            .make($first, &$project, |$ctx| async {
+                let $ctx = $ctx;
+                $write.await
+            })
+            .await?
+    };
+}
+pub(super) use make;
+
 /// 202 for a change request; otherwise the response that `changed` builds.
 pub(super) fn respond<T>(
     outcome: WriteOutcome<T>,

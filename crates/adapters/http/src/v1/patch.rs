@@ -1,7 +1,7 @@
 //! Partial updates of configs.
 
 use super::configs::written;
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::convert::config::secret_places;
 use crate::extract::{ChangeContext, ConfigPath, IfMatch, PatchBody, Query, SealQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
@@ -48,8 +48,13 @@ async fn patch_config(
     Query(seal): Query<SealQuery>,
     body: PatchBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let message = change.message(None)?;
     let parsed = body.parse().await?.with_secrets(secret_places(&seal.secret, &seal.unseal)?);
     let request = PatchConfig { id: path.id(), patch: parsed, expected, message };
-    respond(api.app.configs.patch(&change.with_received(&body.received), request).await?, written)
+    let outcome = make!(api, project, change.with_received(&body.received), |ctx| api
+        .app
+        .configs
+        .patch(&ctx, request.clone()));
+    respond(outcome, written)
 }

@@ -2,7 +2,7 @@
 
 use super::names::add_names;
 use super::optional::optional;
-use super::outcome::{gone, proposed, respond};
+use super::outcome::{gone, make, proposed, respond};
 use crate::convert::alert::alert_body;
 use crate::convert::policy::{policy_body, policy_rules};
 use crate::extract::{
@@ -111,7 +111,13 @@ async fn put_policy(
 ) -> Result<Response, Problem> {
     let rules = policy_rules(&bytes.parse().await?)?;
     let ctx = change.with(&bytes);
-    let changed = match api.app.policies.set(&ctx, path.id(), rules, expected).await? {
+    let id = path.id();
+    let changed = match make!(api, id.project, ctx.clone(), |ctx| api.app.policies.set(
+        &ctx,
+        id.clone(),
+        rules.clone(),
+        expected
+    )) {
         WriteOutcome::Changed(changed) => changed,
         WriteOutcome::Proposed(request) => return proposed(&request),
     };
@@ -133,7 +139,10 @@ async fn delete_policy(
     path: EnvironmentPath,
     PolicyPrecondition(expected): PolicyPrecondition,
 ) -> Result<Response, Problem> {
-    respond(api.app.policies.delete(&change.alone(), path.id(), expected).await?, gone)
+    let id = path.id();
+    let outcome =
+        make!(api, id.project, change.alone(), |ctx| api.app.policies.delete(&ctx, id.clone(), expected));
+    respond(outcome, gone)
 }
 
 /// List alerts

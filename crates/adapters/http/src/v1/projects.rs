@@ -1,6 +1,6 @@
 //! Projects.
 
-use super::outcome::{gone, respond};
+use super::outcome::{gone, make, respond};
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
 use crate::convert::reduced::reduced_project;
 use crate::extract::{Caller, ChangeContext, JsonBody, KeepHeader, PageQuery, ProjectPath, Query, ReadQuery};
@@ -131,10 +131,12 @@ async fn update_project(
     keep: KeepHeader,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let ctx = keep.add_to(change.with(&bytes), BOUNDS)?;
     let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
-    respond(api.app.projects.change(&ctx, request).await?, |changed| {
+    let outcome = make!(api, project, ctx, |ctx| api.app.projects.change(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let project = project_body(&changed.item.project, api.watchers.default_quota());
         if !changed.item.is_readable {
             return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), changed)?.done());
@@ -153,7 +155,9 @@ async fn delete_project(
     change: ChangeContext,
     path: ProjectPath,
 ) -> Result<Response, Problem> {
-    respond(api.app.delete_project(&change.alone(), path.project).await?, gone)
+    let project = path.project.clone();
+    let outcome = make!(api, project, change.alone(), |ctx| api.app.delete_project(&ctx, project.clone()));
+    respond(outcome, gone)
 }
 
 /// Suspend a project

@@ -1,6 +1,6 @@
 //! Comparison of two environments, and promotion from one to the other.
 
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::convert::promotion::{difference_body, promotion};
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{
@@ -99,10 +99,13 @@ async fn promote(
     Query(batch): Query<BatchQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: PromotionBody = bytes.parse().await?;
     let message = change.message(body.message.as_deref())?;
     let request = promotion(body, &path.project, batch.portion()?, message)?;
-    respond(api.app.transactions.promote(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.promote(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let place = |(key, pointer): &(ConfigKey, String)| SecretPlaceBody {
             key: key.to_string(),
             pointer: pointer.clone(),

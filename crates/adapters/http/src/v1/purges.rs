@@ -1,6 +1,6 @@
 //! Purges of deleted configs.
 
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::convert::purge::{policy_body, policy_ms, purge_selection};
 use crate::extract::{Caller, ChangeContext, JsonBody, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, refusals};
@@ -39,8 +39,10 @@ async fn purge_deleted(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let selection = purge_selection(bytes.parse().await?, path.project)?;
-    respond(api.app.purges.purge(&change.with(&bytes), &selection).await?, |changed| {
+    let outcome = make!(api, project, change.with(&bytes), |ctx| api.app.purges.purge(&ctx, &selection));
+    respond(outcome, |changed| {
         let PurgeReport { purged, kept, more } = changed.item;
         Ok(Reply::changed(StatusCode::OK, &PurgeReportBody { purged, kept, more }, changed)?.done())
     })
@@ -74,9 +76,13 @@ async fn put_purge_policy(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: PurgePolicyChange = bytes.parse().await?;
     let after_ms = policy_ms(&body)?;
-    respond(api.app.purges.set_policy(&change.with(&bytes), path.project, after_ms).await?, |changed| {
-        Ok(Reply::changed(StatusCode::OK, &body, changed)?.done())
-    })
+    let outcome = make!(api, project, change.with(&bytes), |ctx| api.app.purges.set_policy(
+        &ctx,
+        project.clone(),
+        after_ms
+    ));
+    respond(outcome, |changed| Ok(Reply::changed(StatusCode::OK, &body, changed)?.done()))
 }

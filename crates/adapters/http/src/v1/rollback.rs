@@ -1,7 +1,7 @@
 //! Rollback of a config to an earlier version.
 
 use super::configs::written;
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use crate::extract::{ChangeContext, ConfigPath, JsonBody, Query, RollbackPrecondition};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
@@ -77,6 +77,7 @@ async fn rollback_config(
     RollbackPrecondition(expected): RollbackPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: RollbackBody = bytes.parse().await?;
     let request = Rollback {
         id: path.id(),
@@ -85,5 +86,7 @@ async fn rollback_config(
         secrets: query.secrets(),
         message: change.message(body.message.as_deref())?,
     };
-    respond(api.app.configs.rollback(&change.with(&bytes), request).await?, written)
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.configs.rollback(&ctx, request.clone()));
+    respond(outcome, written)
 }

@@ -1,7 +1,7 @@
 //! What users do to a rollout, during and after it. Its start and its progress are those of its change request.
 
 use super::changes::{OF_CHANGE, reply};
-use super::outcome::proposed;
+use super::outcome::{make, proposed};
 use crate::convert::change_request::change_location;
 use crate::extract::{AbortQuery, ChangeContext, ChangePath, Query, RetryQuery};
 use crate::openapi::{CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
@@ -129,8 +129,9 @@ async fn abort_change(
 
 /// Undo a change request
 ///
-/// Returns its configs to what they were, as new versions, unless they have changed since. During the guard, whoever could
-/// have aborted the rollout may do so at once, also in a freeze. At other times it is an ordinary change.
+/// Aborts its rollout, or ends it early if it is temporary. Otherwise returns its values to what they were, as new
+/// versions, unless one has changed since. During the guard, whoever could have aborted the rollout may do so at once,
+/// also in a freeze. At other times it is an ordinary change.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/undo", tag = "changes", params(ChangePath),
     responses((status = 200, description = "The request that was undone", body = ChangeRequestBody), UndoRefusals))]
 async fn undo_change(
@@ -139,7 +140,19 @@ async fn undo_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    match api.app.changes.undo(&ctx, &path.id()).await? {
+    let id = path.id();
+    if api
+        .app
+        .changes
+        .get(&ctx, &id, application::ports::Freshness::LINEARIZABLE)
+        .await?
+        .item
+        .request
+        .is_rolling()
+    {
+        return Ok(reply(&api, &ctx, StatusCode::OK, api.app.rollouts.abort(&ctx, &id).await?).await?.done());
+    }
+    match make!(api, id.project, ctx.clone(), |ctx| api.app.changes.undo(&ctx, &id)) {
         WriteOutcome::Changed(changed) => Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done()),
         WriteOutcome::Proposed(request) => proposed(&request),
     }
@@ -149,11 +162,11 @@ async fn undo_change(
 ///
 /// Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
 /// carry over only after an automatic abort, within the window of the first request.
-/// `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
-/// changed gets the new copies of that segment, and its author's retry withdraws it. `ignore` and `ignore_route` may be
+/// `not_before` and `not_after` are kept if they are still ahead. Its values are merged with the present documents,
+/// and its author's retry withdraws it if it is open. `ignore` and `ignore_route` may be
 /// repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/retry", tag = "changes", params(ChangePath, RetryQuery),
-    responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
+    responses((status = 201, description = "The new request. Without `apply`, it has not started", body = ChangeRequestBody,
         headers(("Location" = String, description = "The URL of the new resource"))), RetryRefusals))]
 async fn retry_change(
     State(api): State<Api>,
@@ -173,7 +186,7 @@ async fn retry_change(
 /// could have proposed it. The new request meets the policies like any other, and neither the caller nor the creator of
 /// the assistant's key can approve it.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/confirm", tag = "changes", params(ChangePath),
-    responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
+    responses((status = 201, description = "The new request. Without `apply`, it has not started", body = ChangeRequestBody,
         headers(("Location" = String, description = "The URL of the new resource"))), ConfirmRefusals))]
 async fn confirm_change(
     State(api): State<Api>,

@@ -1,7 +1,7 @@
 //! Schemas of a project and their versions.
 
 use super::actors::authored;
-use super::outcome::{gone, respond};
+use super::outcome::{gone, make, respond};
 use crate::convert::config::bound_item;
 use crate::convert::schema::{
     failure_list_body, schema_body, schema_item, schema_mode, updated_body, with_warnings,
@@ -96,13 +96,16 @@ async fn create_schema(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let converted = bytes.convert(|body: NewSchema| {
         let id = SchemaId { project: path.project, name: SchemaName::parse(&body.name)? };
         let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX)?;
         Ok(CreateSchema { id, schema, mode: body.mode.map(schema_mode).unwrap_or_default() })
     });
     let request = converted.await?;
-    respond(api.app.schemas.create(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.schemas.create(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let detail = &changed.item;
         let SchemaId { project, name } = &detail.schema.id;
         let location = format!("/api/v1/projects/{project}/schemas/{name}");
@@ -220,12 +223,15 @@ async fn update_schema(
     SchemaPrecondition(expected): SchemaPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let converted = bytes.convert(move |body: SchemaChange| {
         let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX)?;
         Ok(UpdateSchema { id: path.id(), schema, mode: body.mode.map(schema_mode), expected })
     });
     let request = converted.await?;
-    respond(api.app.schemas.update(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.schemas.update(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let detail = &changed.item.detail;
         Ok(Reply::changed(StatusCode::OK, &with_warnings(updated_body(&changed.item), detail), changed)?
             .etag(detail.version.version.0)
@@ -283,7 +289,10 @@ async fn delete_schema(
     path: SchemaPath,
     SchemaPrecondition(expected): SchemaPrecondition,
 ) -> Result<Response, Problem> {
-    respond(api.app.schemas.delete(&change.alone(), path.id(), expected).await?, gone)
+    let id = path.id();
+    let outcome =
+        make!(api, id.project, change.alone(), |ctx| api.app.schemas.delete(&ctx, id.clone(), expected));
+    respond(outcome, gone)
 }
 
 fn version_reply(

@@ -1,6 +1,6 @@
 //! Transactions, and rollbacks of environments.
 
-use super::outcome::respond;
+use super::outcome::{make, respond};
 use super::rollback::RollbackQuery;
 use crate::convert::transaction::{check_prefix, steps, transaction_answer};
 use crate::extract::{
@@ -45,12 +45,15 @@ async fn transact(
     path: ProjectPath,
     bytes: TransactionBytes,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let converted = bytes
         .convert(move |body: TransactionBody| Ok((steps(body.operations, &path.project)?, body.message)));
     let (steps, message) = converted.await?;
 
     let request = Transact { steps, message: change.message(message.as_deref())? };
-    respond(api.app.transactions.transact(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.transact(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
     })
@@ -74,6 +77,7 @@ async fn rollback_environment(
     Query(query): Query<RollbackQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let project = path.project.clone();
     let body: EnvironmentRollbackBody = bytes.parse().await?;
     check_prefix(body.prefix.as_deref())?;
 
@@ -87,7 +91,9 @@ async fn rollback_environment(
         message: change.message(body.message.as_deref())?,
     };
 
-    respond(api.app.transactions.restore(&change.with(&bytes), request).await?, |changed| {
+    let outcome =
+        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.restore(&ctx, request.clone()));
+    respond(outcome, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
     })

@@ -214,7 +214,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 239, "the number of operations changed");
+    assert_eq!(operations.len(), 241, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;

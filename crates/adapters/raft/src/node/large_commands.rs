@@ -109,6 +109,7 @@ mod tests {
                 mode: domain::LayerMode::Replace,
                 digest: None,
                 sealing: domain::SealTerms::default(),
+                edit: None,
             },
             message: Message::default(),
         }

@@ -83,7 +83,7 @@ fn sealing_refusal(shared: &NodeState, payload: &[u8]) -> Option<Bytes> {
     state.seeds().next()?;
 
     let mut proposal = decode_command(payload).ok()?;
-    let rejection = state.require_sealed(&mut proposal.command).err()?;
+    let rejection = state.require_sealed(&mut proposal).err()?;
     encode_outcome(&Outcome::Rejected { revision: state.revision(), rejection }).ok().map(Bytes::from)
 }
 
@@ -270,6 +270,7 @@ mod tests {
             keep_same: true,
             mode: LayerMode::Merge,
             sealing: domain::SealTerms::default(),
+            edit: None,
         };
         let operations = vec![Operation::Put(write); TRANSACTION_OPERATIONS_MAX];
         let message = Message::parse(&"m".repeat(MESSAGE_BYTES_MAX)).expect("a message");

@@ -1,8 +1,8 @@
 //! Keeps the copies of segments in flags current. Every change to documents or bases passes here.
 //!
 //! A layer of a flag has a copy of each segment as its own environment sees it, and no environment inherits a copy that
-//! differs from its own segment. A new change is completed so that this holds. The command of a change request is what
-//! its approvers saw, so it is refused instead. A [stamp](domain::SegmentStamp) detects concurrent changes.
+//! differs from its own segment. A new change is completed so that this holds. A change request gets the present copies
+//! when it is rebased. One without edits is refused instead. A [stamp](domain::SegmentStamp) detects concurrent changes.
 
 mod copies;
 mod reader;
@@ -86,8 +86,8 @@ impl DocumentChecks {
             checked = check.rewrite(outdated).await?;
         }
 
-        // A scheduled request is judged on a future state, and is checked again when it is applied.
-        if ctx.route.schedule().is_none()
+        // A scheduled or queued request is judged on a future state, and is checked again when it is applied.
+        if ctx.route.after_others().is_none()
             && let Some(first) = command.layers().first()
             && let Command::Layered { segments: stamp, .. } = &mut checked.command
         {

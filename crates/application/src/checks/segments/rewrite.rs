@@ -59,14 +59,20 @@ impl SegmentCheck<'_> {
         }
 
         let is_stored = match &self.ctx.route {
-            ChangeRoute::Apply(_) | ChangeRoute::Finish(..) | ChangeRoute::Review(_) => true,
+            ChangeRoute::Apply(_) | ChangeRoute::Finish(..) => true,
+            ChangeRoute::Review(id) => {
+                !self.before.state.change(id).is_some_and(domain::ChangeRequest::has_edits)
+            }
             // A retry that keeps the approvals of its request must also keep its content.
             ChangeRoute::Propose(terms) => terms.retries.is_some_and(|number| {
                 let old =
                     self.before.state.change(&ChangeRequestId { project: flag.project.clone(), number });
-                old.is_some_and(|old| old.lends_approvals(self.checks.replica.now()))
+                old.is_some_and(|old| !old.has_edits() && old.lends_approvals(self.checks.replica.now()))
             }),
-            ChangeRoute::Direct | ChangeRoute::Emergency(_) | ChangeRoute::Undo(_) => false,
+            ChangeRoute::Direct
+            | ChangeRoute::Emergency(_)
+            | ChangeRoute::Rebase(_)
+            | ChangeRoute::Undo(_) => false,
         };
         if is_stored {
             return Err(SegmentRefusal::Outdated(format!(
@@ -93,7 +99,7 @@ impl SegmentCheck<'_> {
 
         let layer = self.before.state.config(&id).ok_or_else(|| Error::no_config(&id))?;
         // Staleness protects a scheduled request, whose earlier steps have no versions yet.
-        let is_scheduled = self.ctx.route.schedule().is_some();
+        let is_scheduled = self.ctx.route.after_others().is_some();
         let mut write = ConfigWrite {
             content,
             binding: BindingChange::Keep,
@@ -104,6 +110,7 @@ impl SegmentCheck<'_> {
             mode: layer.mode,
             digest: None,
             sealing: SealTerms::default(),
+            edit: None,
             id,
         };
         write.sealing.stamp = self.before.state.seal_stamp(&write);

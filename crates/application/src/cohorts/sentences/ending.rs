@@ -80,7 +80,7 @@ fn after_stop(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     let caution = if stop_code == Some(StopCode::Hang) {
         format!(
             " That does not end work that already hangs; within a minute, {} names the instances to restart, if any.",
-            command(request, "rollout show")
+            command(request, "change show")
         )
     } else {
         String::new()
@@ -110,7 +110,7 @@ fn remaining_trouble(request: &ChangeRequest, returning: &ReturnProgress) -> Vec
         let waiting = counted(returning.waiting, "waits", "wait");
         sentences.push(format!(
             "{running} the change. To keep the service available, {waiting} to restart; {} restarts all at once.",
-            command(request, "rollout abort --now")
+            command(request, "change abort --now")
         ));
     } else if !returning.still_running.is_empty() {
         sentences.push(format!(

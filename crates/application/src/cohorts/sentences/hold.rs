@@ -17,7 +17,7 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
         HoldReason::Paused => {
             format!(
                 "It is paused, and a failure still aborts it; continue with {}.",
-                command("rollout resume")
+                command("change resume")
             )
         }
         HoldReason::Waiting(wait) => {
@@ -64,7 +64,7 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
         HoldReason::Manual => {
             format!(
                 "The stage is healthy, and waits for somebody to advance it with {}.",
-                command("rollout advance")
+                command("change advance")
             )
         }
         HoldReason::NextStepNeedsNode => {
@@ -75,7 +75,7 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
         HoldReason::BrokenInvariant(_) => format!(
             "Guardian has found an error in its own decision, and holds the change where it is. Take it back with {}, \
              and report the error in the leader's log.",
-            command(if moment.is_guard() { "change undo" } else { "rollout abort" })
+            command("change undo")
         ),
     }
 }

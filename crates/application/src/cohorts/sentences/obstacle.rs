@@ -65,7 +65,7 @@ pub(super) fn awaited(wait: &StageWait) -> String {
 
 /// Whole sentences.
 pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String {
-    let stop = command(moment.request, if moment.is_guard() { "change undo" } else { "rollout abort" });
+    let stop = command(moment.request, "change undo");
     match obstacle {
         Obstacle::UnheardNode(_) | Obstacle::EmptyCohort(EmptyCohort::NodesUnheard) => {
             "See `guardian cluster status`.".to_owned()

@@ -155,6 +155,7 @@ async fn a_rollback_keeps_a_kill_that_arrives_before_its_commit() {
         mode: LayerMode::Replace,
         digest: None,
         sealing: domain::SealTerms::default(),
+        edit: None,
     };
     let kill = domain::Command::PutConfig { write, message: Message::default() };
     world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, kill));

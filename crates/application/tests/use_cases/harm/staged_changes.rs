@@ -238,7 +238,7 @@ async fn a_neighbour_makes_a_rollout_a_suspect_and_does_not_stop_it() {
         "the requests error rate of billing rose from 0.0% to 20.0%; change request 1 reached another service just \
          before, and is a suspect"
     );
-    assert_eq!(shop.request_commands().await, ["guardian rollout abort 1 --project p"]);
+    assert_eq!(shop.request_commands().await, ["guardian change undo 1 --project p"]);
     let observer = shop.world.key(&[Permission::EnvironmentRead]).await;
     let shown = shop.alerts_for(&observer).await.remove(0).harm.expect("an alert about harm");
     assert_eq!(shown.requests[0].command(), None);

@@ -6,7 +6,7 @@ use super::{
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::CHANGE_RETENTION_MS;
 use crate::planted::planted;
-use crate::upgrade::era::RequestEra;
+use crate::upgrade::era::{Era, RequestEra};
 use crate::{
     Actor, Alert, AlertCause, AlertKind, AlertState, Authority, ChangeRequestId, ChangeSubject, Command,
     CommandProperties, CommandWeight, CommentText, Digest, EnvironmentId, EnvironmentName, Event, Message,
@@ -82,6 +82,24 @@ pub enum ChangeCommand {
         id: ChangeRequestId,
         reason: Message,
     },
+    /// Lets a request start by itself, or ends a temporary change early.
+    Enqueue {
+        id: ChangeRequestId,
+    },
+    /// Replaces the command of a request by its merge with the present documents. System actor only.
+    Rebase(crate::RequestRebase),
+    /// Records that a request is stale. Without `overtaken`, withdraws one that was refused in its turn. System actor
+    /// only.
+    Stop {
+        id: ChangeRequestId,
+        overtaken: Option<Box<crate::OvertakingChange>>,
+        reason: Message,
+    },
+    /// Applies a command that writes documents, on any route, together with its consequences.
+    WithConsequences {
+        consequences: Box<crate::WriteConsequences>,
+        command: Box<Command>,
+    },
 }
 
 /// A new change request.
@@ -113,6 +131,9 @@ pub struct Submission {
     /// The format version whose rules judge the request; 0 in a request of an older release.
     #[serde(default, skip_serializing_if = "super::is_zero")]
     pub rules_version: u32,
+    /// `None` until format version 7 is active.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edit: Option<Box<crate::EditTerms>>,
 }
 
 impl Submission {
@@ -123,7 +144,7 @@ impl Submission {
         terms: RequestTerms,
         exemption: Option<crate::StageExemption>,
     ) -> Self {
-        let RequestTerms { window, replaces, plan, waive, retries, direction, schedule_revision: _ } = terms;
+        let RequestTerms { window, replaces, plan, waive, retries, direction, edit, .. } = terms;
         Self {
             command: Box::new(command),
             message,
@@ -136,6 +157,7 @@ impl Submission {
             direction: Some(direction),
             exemption,
             rules_version: RequestEra::CURRENT.version(),
+            edit: edit.map(Box::new),
         }
     }
 }
@@ -156,8 +178,25 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 let inner = submission.command.properties();
                 // The command is stored in the archive, so even a request to delete something needs space.
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
-                let format_version = inner.format_version.max(submission.era().version());
+                let format_version = inner.format_version.max(submission.format_version());
                 return CommandProperties { weight, format_version, ..inner };
+            }
+            ChangeCommand::Rebase(rebase) => {
+                return CommandProperties {
+                    format_version: Era::EDITS_VERSION,
+                    ..rebase.command.properties()
+                };
+            }
+            ChangeCommand::WithConsequences { consequences, command } => {
+                let inner = command.properties();
+                let weight = consequences.end.as_ref().map_or(inner.weight, |end| CommandWeight::Grows {
+                    content_bytes: inner.content_bytes() + end.command.properties().content_bytes(),
+                });
+                return CommandProperties { weight, format_version: Era::EDITS_VERSION, ..inner };
+            }
+            ChangeCommand::Enqueue { id } | ChangeCommand::Stop { id, .. } => {
+                let steady = CommandProperties::new(Some(&id.project), CommandWeight::Steady);
+                return CommandProperties { format_version: Era::EDITS_VERSION, ..steady };
             }
             ChangeCommand::Apply { command, .. }
             | ChangeCommand::Finish { command, .. }
@@ -201,6 +240,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Reject { id, reason } => {
                 let request = state.visible_change(who, id, at)?;
                 state.may_reject(who, request, at)?;
+                if request.ends().is_some() {
+                    return Err(ReviewRefusal::TemporaryEnd(id.number).into());
+                }
                 Ok(vec![request.require_open(at)?.closed(Ending::Rejected, reason.clone())])
             }
             ChangeCommand::Withdraw { id, reason } => {
@@ -210,6 +252,14 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Emergency { reason, command } => decision.emergency(reason, command),
             ChangeCommand::Exempt { exemption, command } => decision.exempt(*exemption, command),
             ChangeCommand::ReportMissed { id, reason } => decision.report_missed(id, reason),
+            ChangeCommand::Enqueue { id } => decision.enqueue(id),
+            ChangeCommand::Rebase(rebase) => decision.rebase(rebase),
+            ChangeCommand::Stop { id, overtaken, reason } => {
+                decision.stop_request(id, overtaken.as_deref(), reason)
+            }
+            ChangeCommand::WithConsequences { consequences, command } => {
+                decision.with_consequences(consequences, command)
+            }
             ChangeCommand::Tidy { project } => {
                 decision.require_system().map(|()| state.expiry_events(project, at))
             }
@@ -226,6 +276,8 @@ impl Decision<'_> {
         let request = self.state.visible_change(self.proposal.principal(), id, self.proposal.at)?;
         if request.author == self.proposal.actor {
             Ok(request)
+        } else if request.ends().is_some() {
+            Err(ReviewRefusal::TemporaryEnd(id.number).into())
         } else {
             Err(ReviewRefusal::NotAuthor(id.number).into())
         }
@@ -263,17 +315,25 @@ impl Decision<'_> {
             }
         } else if request.is_rolling() {
             return Err(ReviewRefusal::RolloutInProgress(id.number).into());
+        } else if request.edit.is_some() && !is_again {
+            // Locks and the number of rollouts have refusals of their own.
+            if let Some(crate::QueueWait::Turn(earlier)) = self.state.queue_wait(request, at) {
+                return Err(ReviewRefusal::Queued(earlier).into());
+            }
+            if self.state.needs_rebase(request) {
+                return Err(ReviewRefusal::RebaseOutdated.into());
+            }
         }
 
         // The proposer has read the command from the archive. It is decided without any check of permissions, so the
         // digest must prove that it is the command that was submitted and approved.
-        if intent::digest(command, request) != request.digest {
+        if intent::digest(command, request) != request.command_digest() {
             return Err(ReviewRefusal::DigestMismatch(id.number).into());
         }
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
 
         // The start of a rollout does not commit these events: the stable configs stay until the last stage ends.
-        if request.plan.is_some() && request.rollout.is_none() {
+        if request.starts_rollout() {
             return self.start_rollout(request, &events);
         }
 
@@ -282,7 +342,7 @@ impl Decision<'_> {
             self.abort_for_exemption(kind, &id.project, &mut events);
         }
 
-        if !finish.is_some_and(|finish| finish.skips_bakes) {
+        if finish.is_some_and(|finish| !finish.skips_bakes) {
             events.extend(request.guard_started(at));
         }
 
@@ -454,7 +514,9 @@ impl State {
     /// backup, and endpoints may not expect the new cluster.
     pub(crate) fn after_loss(&self) -> Vec<Event> {
         let cause = "the cluster was restored to an earlier state";
-        let closed = self.open_changes().map(|request| request.withdrawn(cause));
+        // The end of a temporary change stays, because the backup has the temporary value.
+        let lost = self.open_changes().filter(|request| request.ends().is_none() || request.is_rolling());
+        let closed = lost.map(|request| request.withdrawn(cause));
         let guards = self.guards().map(|request| request.guard_overtaken(cause));
         closed.chain(guards).chain(self.pause_webhooks()).chain(self.void_join_tokens()).collect()
     }

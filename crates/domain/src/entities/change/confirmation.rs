@@ -37,8 +37,8 @@ impl State {
             return Err(ReviewRefusal::Stale(request.id.number).into());
         }
 
-        // The new request could only wait, and would be stale if the rollout succeeds.
-        match self.locking_rollout(request).filter(|_| request.exemption.is_none()) {
+        // Without edits, the new request could only wait, and would be stale if the rollout succeeds.
+        match self.locking_rollout(request).filter(|_| request.exemption.is_none() && !request.has_edits()) {
             Some(number) => Err(ReviewRefusal::RolloutInProgress(number).into()),
             None => Ok(()),
         }
@@ -100,7 +100,8 @@ impl Decision<'_> {
         }
 
         state.may_confirm(self.proposal.principal(), old, at)?;
-        if intent::digest(&submission.command, old) != old.digest {
+        // A merge is the proposer's work. The new request meets the policies with the merged documents.
+        if !state.needs_rebase(old) && intent::digest(&submission.command, old) != old.digest {
             return Err(ReviewRefusal::DigestMismatch(old.id.number).into());
         }
         new.comments.clone_from(&old.comments);

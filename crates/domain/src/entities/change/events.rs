@@ -47,6 +47,31 @@ pub enum ChangeEvent {
     Removed {
         id: ChangeRequestId,
     },
+    /// The request starts by itself from now on. The end of a temporary change is due from the time `at`.
+    Queued {
+        label: ChangeLabel,
+        at: crate::Timestamp,
+    },
+    /// The request has another command, and its targets have the present versions.
+    Rebased {
+        request: Box<ChangeRequest>,
+        body: Box<ChangeBody>,
+    },
+    /// The request is stale.
+    Overtaken {
+        label: ChangeLabel,
+        by: Box<crate::OvertakingChange>,
+    },
+    /// The end of a temporary change leaves these values as they are.
+    Released {
+        id: ChangeRequestId,
+        values: Vec<crate::TemporaryValue>,
+    },
+    /// Configs were applied from their files, by this request if there is one.
+    FilesMarked {
+        files: Vec<crate::FileMarkChange>,
+        request: Option<ChangeRequestId>,
+    },
 }
 
 /// The command of a request, or the registration of a contract, as the archive stores it.
@@ -108,7 +133,16 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
             ChangeEvent::Closed { label, ending, reason } => {
                 // The mark must be set before the request ends, because only a rolling request sets it.
                 state.mark_abort(&label.id, committed.revision);
-                state.edit_change(&label.id, |request| request.end = end(*ending, reason.clone()));
+                state.edit_change(&label.id, |request| {
+                    // Without findings, a kill, an emergency change or a restore has aborted it, and no verdict.
+                    let is_interrupted =
+                        request.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_none());
+                    if request.ends().is_some() && is_interrupted {
+                        request.rollout = None;
+                    } else {
+                        request.end = end(*ending, reason.clone());
+                    }
+                });
             }
             ChangeEvent::Passed { label, .. } => {
                 state.mark_rollout(&label.id, committed.revision);
@@ -122,6 +156,32 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 state.rolling.remove(id);
                 state.guarding.remove(id);
                 state.harmful.remove(id);
+            }
+            ChangeEvent::Queued { label, at } => state.edit_change(&label.id, |request| {
+                if request.ends().is_some() {
+                    request.window.not_before = request.window.not_before.min(Some(*at));
+                    // The digest covers the window, so the command must be stored again.
+                    request.edit.get_or_insert_default().rebase.take_if(|_| request.rollout.is_none());
+                } else {
+                    request.edit.get_or_insert_default().terms.start = crate::RequestStart::WhenReady;
+                }
+            }),
+            ChangeEvent::Rebased { request, .. } => state.insert_change(ChangeRequest::clone(request)),
+            ChangeEvent::Overtaken { label, by } => state.edit_change(&label.id, |request| {
+                request.edit.get_or_insert_default().overtaken = Some(crate::OvertakingChange::clone(by));
+            }),
+            ChangeEvent::Released { id, values } => state.edit_change(id, |request| {
+                if let Some(ends) = request.edit.as_mut().and_then(|edit| edit.ends.as_mut()) {
+                    ends.values.retain(|value| !values.contains(value));
+                }
+            }),
+            ChangeEvent::FilesMarked { files, request } => {
+                let earlier = files.iter().map(|change| state.mark_file(change)).collect();
+                if let Some(id) = request {
+                    state.edit_change(id, |request| {
+                        request.edit.get_or_insert_default().earlier_files = earlier;
+                    });
+                }
             }
         }
     }
@@ -175,7 +235,20 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 kind: Some(kind.name()),
                 ..AuditChange::new(ChangeAction::ChangeExempt, &label.id.project)
             },
+            ChangeEvent::Queued { label, .. } => label.audited(ChangeAction::ChangeQueue),
+            ChangeEvent::Overtaken { label, .. } => label.audited(ChangeAction::ChangeOvertake),
+            ChangeEvent::Rebased { request, .. } => AuditChange {
+                digest: Some(request.command_digest()),
+                environments: Some(&request.environments),
+                message: Some(request.message.as_str()),
+                ..AuditChange::new(ChangeAction::ChangeRebase, &request.id.path())
+            },
+            ChangeEvent::FilesMarked { files, .. } => AuditChange {
+                config_count: Some(files.len()),
+                ..AuditChange::new(ChangeAction::ProjectMark, &files.first()?.id.project)
+            },
             ChangeEvent::Passed { review_outcome: ReviewOutcome::Candidate { .. }, .. }
+            | ChangeEvent::Released { .. }
             | ChangeEvent::Removed { .. } => {
                 return None;
             }
@@ -187,8 +260,15 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
             ChangeEvent::Submitted { request, .. } => (EffectAction::Create, &request.id),
             ChangeEvent::Approved { label, .. }
             | ChangeEvent::Commented { label, .. }
+            | ChangeEvent::Queued { label, .. }
+            | ChangeEvent::Overtaken { label, .. }
             | ChangeEvent::Closed { label, .. } => (EffectAction::Update, &label.id),
-            ChangeEvent::Unapproved { .. } | ChangeEvent::Passed { .. } | ChangeEvent::Removed { .. } => {
+            ChangeEvent::Rebased { .. }
+            | ChangeEvent::Released { .. }
+            | ChangeEvent::FilesMarked { .. }
+            | ChangeEvent::Unapproved { .. }
+            | ChangeEvent::Passed { .. }
+            | ChangeEvent::Removed { .. } => {
                 return None;
             }
         };
@@ -247,7 +327,7 @@ impl Commit {
     /// The bodies that these events add to the archive.
     pub fn change_bodies(&self) -> impl Iterator<Item = &ChangeBody> {
         self.events.iter().filter_map(|event| match event {
-            Event::Change(ChangeEvent::Submitted { body, .. })
+            Event::Change(ChangeEvent::Submitted { body, .. } | ChangeEvent::Rebased { body, .. })
             | Event::Contract(crate::ContractEvent::Registered { body, .. }) => Some(&**body),
             _ => None,
         })

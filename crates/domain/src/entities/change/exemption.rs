@@ -123,7 +123,7 @@ impl Decision<'_> {
 }
 
 /// The layers that these events write or delete, or write again as they are.
-fn written_layers(events: &[Event]) -> Vec<&ConfigId> {
+pub(super) fn written_layers(events: &[Event]) -> Vec<&ConfigId> {
     let layers = events.iter().filter_map(|event| match event {
         Event::ConfigPut(new) => Some(&new.id),
         Event::ConfigDeleted(gone) => Some(&gone.id),

@@ -29,5 +29,6 @@ pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     } else {
         Vec::new()
     };
-    Digest::of(&[b"change request\0", &text, &terms])
+    let duration = request.duration_ms().map(|duration| format!("for {duration}")).unwrap_or_default();
+    Digest::of(&[b"change request\0", &text, &terms, duration.as_bytes()])
 }

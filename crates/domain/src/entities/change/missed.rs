@@ -66,7 +66,8 @@ impl State {
                 continue;
             };
 
-            match (loss, self.missed_alert(id)) {
+            // The end of a temporary change is withdrawn only if it has nothing left to do.
+            match (loss.filter(|_| request.ends().is_none()), self.missed_alert(id)) {
                 (Some(reason), None) if request.era().reports_missed_schedule() => {
                     causes.entry(&id.project).or_default().push(cause(request, reason));
                 }

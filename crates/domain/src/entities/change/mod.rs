@@ -3,12 +3,16 @@
 
 mod commands;
 mod confirmation;
+pub(crate) mod consequences;
 mod corrected;
+pub(crate) mod edit;
 mod events;
 pub(crate) mod exemption;
 mod intent;
 mod missed;
 pub(crate) mod outcome;
+pub(crate) mod queue;
+pub(crate) mod rebase;
 pub(crate) mod refusal;
 mod retry;
 mod review;
@@ -17,6 +21,7 @@ mod subjects;
 mod submit;
 mod table;
 pub(crate) mod target;
+pub(crate) mod temporary;
 
 pub use commands::{ChangeCommand, Submission};
 pub(crate) use events::review_outcome;
@@ -89,6 +94,9 @@ pub struct ChangeRequest {
     /// The assistant that is its author, or whose proposal its author has confirmed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assistant: Option<Box<ProposingAssistant>>,
+    /// `None` for a request from before format version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edit: Option<Box<edit::RequestEdit>>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -120,6 +128,9 @@ pub struct RequestTerms {
     /// The ended request whose content it repeats.
     pub retries: Option<u64>,
     pub direction: ChangeDirection,
+    pub start: edit::RequestStart,
+    /// The writer fills this in, once it has the command.
+    pub edit: Option<edit::EditTerms>,
 }
 
 /// When a request may be applied.
@@ -215,6 +226,8 @@ impl ChangeRequest {
             waive: self.waive.clone(),
             retries: self.retries,
             direction: self.direction.unwrap_or_default(),
+            start: self.edit.as_ref().map(|edit| edit.terms.start).unwrap_or_default(),
+            edit: self.edit.as_ref().map(|edit| edit.terms.clone()),
         }
     }
 
@@ -226,7 +239,8 @@ impl ChangeRequest {
     /// How it has ended by the time `at`, even if the leader has not recorded its expiry yet; `None` if it is open.
     pub fn ending_at(&self, at: Timestamp) -> Option<Ending> {
         let recorded = self.end.as_ref().map(|end| end.ending);
-        recorded.or_else(|| (self.rollout.is_none() && self.expires_at() <= at).then_some(Ending::Expired))
+        let can_expire = self.rollout.is_none() && self.ends().is_none();
+        recorded.or_else(|| (can_expire && self.expires_at() <= at).then_some(Ending::Expired))
     }
 
     /// Whether its rollout has started and not ended. It then neither expires nor becomes stale.

@@ -107,7 +107,7 @@ pub enum ReviewRefusal {
     #[error("change request {0} is open or in force, so there is nothing to retry")]
     NotRetryable(u64),
     #[error(
-        "change request {0} is rolling, and is not in the history yet: `guardian change abort {0}` stops it"
+        "change request {0} is rolling, and is not in the history yet: `guardian change undo {0}` stops it"
     )]
     RollbackOfCandidate(u64),
     #[error("the change request follows change request {0}, which is not applied yet")]
@@ -151,6 +151,15 @@ pub enum ReviewRefusal {
         "this repeats the change of {} in {} that Guardian has stopped: see change request {number}. If the application has been repaired, run `guardian change retry {number}`", .id.key, .id.environment
     )]
     Repeated { number: u64, id: crate::ConfigId },
+    #[error("change request {0} was asked for earlier, and has its turn first")]
+    Queued(u64),
+    /// The caller merges the request again and retries.
+    #[error("a config changed while the change request was merged with it")]
+    RebaseOutdated,
+    #[error(
+        "change request {0} ends a temporary change, and cannot be stopped; to keep a value, write it again without a duration"
+    )]
+    TemporaryEnd(u64),
 }
 
 fn approvals(count: u32) -> String {

@@ -32,11 +32,16 @@ impl Decision<'_> {
         }
 
         // An approval holds for what its user saw: the same command and terms, on targets that have not changed since.
+        if self.state.needs_rebase(old) {
+            return Ok(());
+        }
         if self.state.stale_cause(old).is_some() {
             return Err(ReviewRefusal::Stale(number).into());
         }
-        let is_same =
-            intent::digest(command, old) == old.digest && new.plan == old.plan && new.waive == old.waive;
+        let is_same = intent::digest(command, old) == old.command_digest()
+            && new.plan == old.plan
+            && new.waive == old.waive
+            && new.duration_ms() == old.duration_ms();
         let is_first_retry = || self.state.changes(&id.project).all(|other| other.retries != new.retries);
         if is_same && is_first_retry() {
             // An approver who submits the retry is now its author, and loses the approval.

@@ -1,12 +1,15 @@
 //! Several scheduled requests for one config. Each is a step: it is judged on the state that the earlier steps will
 //! leave, waits for them, and is stale if one of them cannot happen.
 
+use super::edit::RequestStart;
+use super::queue::QueueSelection;
 use super::target::{ChangeTarget, EarlierStep, ScheduledVersion};
-use super::{ChangeRequest, Submission};
+use super::{ChangeDirection, ChangeRequest, ChangeWindow, RequestTerms, Submission};
 use crate::limits::EARLIER_TARGETS_MAX;
 use crate::{
     ChangeRequestId, ChangeSubject, Command, Commit, ConfigId, ConfigTombstone, Content, Event, Message,
-    NewConfigVersion, ProjectName, Provenance, Rejection, RequestId, ReviewRefusal, Revision, State,
+    NewConfigVersion, ProjectName, Proposal, Provenance, Rejection, RequestId, ReviewRefusal, Revision,
+    State, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,6 +43,27 @@ impl Submission {
     pub(super) fn is_step(&self) -> bool {
         self.era().takes_steps() && self.window.not_before.is_some() && self.command.writes_documents()
     }
+
+    pub(super) fn start(&self) -> RequestStart {
+        self.edit.as_ref().map(|terms| terms.start).unwrap_or_default()
+    }
+
+    fn builds_on_queue(&self) -> bool {
+        self.edit.as_ref().is_some_and(|terms| terms.has_edits)
+            && builds_on_queue(self.start(), self.window, self.direction.unwrap_or_default())
+    }
+}
+
+impl RequestTerms {
+    /// Whether a request with these terms is built on the rolling and the queued requests of its keys. A rollback is not:
+    /// it returns to documents of the history.
+    pub fn builds_on_queue(&self) -> bool {
+        builds_on_queue(self.start, self.window, self.direction)
+    }
+}
+
+fn builds_on_queue(start: RequestStart, window: ChangeWindow, direction: ChangeDirection) -> bool {
+    start != RequestStart::Manual && window.not_before.is_none() && direction == ChangeDirection::Forward
 }
 
 impl ChangeRequest {
@@ -52,6 +76,7 @@ impl ChangeRequest {
     fn is_step_on(&self, near: &BTreeSet<ConfigId>) -> bool {
         self.era().takes_steps()
             && self.window.not_before.is_some()
+            && self.ends().is_none()
             && self.targets.iter().filter_map(ChangeTarget::layer).any(|layer| near.contains(layer))
     }
 }
@@ -59,8 +84,7 @@ impl ChangeRequest {
 impl State {
     /// The scheduled requests of a project that have not ended, the oldest first.
     pub fn scheduled(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
-        let open = self.open_changes.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id));
-        open.filter(|request| request.window.not_before.is_some())
+        self.open_changes_of(project).filter(|request| request.window.not_before.is_some())
     }
 
     /// The layers with the same keys in these environments, and in those above and below.
@@ -82,13 +106,20 @@ impl State {
             .collect()
     }
 
-    /// Whether one of these layers has changed after the revision, or a step on them was submitted or has ended.
+    /// Whether one of these layers has changed after the revision, or a step or a request of the queue on them was submitted
+    /// or has ended.
     pub fn is_rescheduled(&self, near: &BTreeSet<ConfigId>, since: Revision) -> bool {
         let is_newer = |request: &ChangeRequest| {
             request.end.as_ref().map_or(request.revision, |end| end.revision) > since
         };
         let mut requests = near.first().into_iter().flat_map(|id| self.changes(&id.project));
-        requests.any(|request| is_newer(request) && request.is_step_on(near))
+        let is_of_queue = |request: &ChangeRequest| {
+            request.has_edits()
+                && request.starts_by_itself()
+                && request.ends().is_none()
+                && request.touches(near)
+        };
+        requests.any(|request| is_newer(request) && (request.is_step_on(near) || is_of_queue(request)))
             || near.iter().any(|layer| self.layer_changed(layer) > Some(since))
     }
 
@@ -100,12 +131,24 @@ impl State {
         near: &BTreeSet<ConfigId>,
         documents: &BTreeMap<ConfigId, Content>,
     ) -> Commit {
+        // A request with edits outlasts other versions of its layers.
+        let next = |id: &ConfigId, foreseen: Version| {
+            let last =
+                self.config(id).map(|layer| layer.version).or_else(|| Some(self.retired_config(id)?.version));
+            if step.has_edits() {
+                last.map_or(foreseen, |last| Version(self.next_number(last.0)))
+            } else {
+                foreseen
+            }
+        };
         let event = |version: &ScheduledVersion| match version.clone() {
             ScheduledVersion::Put(new) => {
                 let content = documents.get(&new.id).unwrap_or(&new.content).clone();
-                Event::ConfigPut(NewConfigVersion { content, ..*new })
+                Event::ConfigPut(NewConfigVersion { content, version: next(&new.id, new.version), ..*new })
             }
-            ScheduledVersion::Deleted(gone) => Event::ConfigDeleted(*gone),
+            ScheduledVersion::Deleted(gone) => {
+                Event::ConfigDeleted(ConfigTombstone { version: next(&gone.id, gone.version), ..*gone })
+            }
         };
 
         let targets = step.targets.iter().filter(|target| target.layer().is_some_and(|id| near.contains(id)));
@@ -160,6 +203,37 @@ impl State {
         Ok((ahead, numbers.into_iter().map(|number| EarlierStep { number, applied: None }).collect()))
     }
 
+    /// The state that a new request of the queue will meet, and the requests that lead to it.
+    pub(crate) fn behind_queue(
+        mut self,
+        submission: &Submission,
+        proposal: &Proposal<Command>,
+    ) -> Result<(Self, Vec<EarlierStep>), Rejection> {
+        let layers = if submission.builds_on_queue() { submission.command.layers() } else { Vec::new() };
+        let Some(&first) = layers.first() else { return Ok((self, Vec::new())) };
+
+        let near = self.layers_near(layers);
+        if let Command::Layered { checked, .. } = &*submission.command
+            && self.is_rescheduled(&near, *checked)
+        {
+            return Err(Rejection::LayersChanged(first.clone()));
+        }
+
+        let is_from_folder = submission.edit.as_ref().is_some_and(|terms| !terms.files.is_empty());
+        let selection = QueueSelection {
+            who: proposal.principal(),
+            near: &near,
+            replaces: submission.replaces,
+            is_from_folder,
+        };
+        let earlier: Vec<_> = self.queue_before(selection, proposal.at).into_iter().cloned().collect();
+        for request in &earlier {
+            self.anticipate(request, &near, &BTreeMap::new());
+        }
+        let steps = earlier.iter().map(|request| EarlierStep { number: request.id.number, applied: None });
+        Ok((self, steps.collect()))
+    }
+
     /// The first awaited step that has ended or is stale.
     pub fn lost_step(&self, request: &ChangeRequest) -> Option<u64> {
         request.awaited().find(|&number| {
@@ -169,13 +243,15 @@ impl State {
         })
     }
 
-    /// Tells the steps that await a request that it is applied.
+    /// Tells the requests that await a request, or build on it, that it is applied.
     pub(super) fn pass_step(&mut self, id: &ChangeRequestId, revision: Revision) {
-        let later =
-            self.scheduled(&id.project).filter(|request| request.awaited().any(|number| number == id.number));
+        let is_it = |step: &EarlierStep| step.number == id.number && step.applied.is_none();
+        let later = self.open_changes_of(&id.project).filter(|request| request.predecessors().any(is_it));
         for later in later.map(|request| request.id.clone()).collect::<Vec<_>>() {
             self.edit_change(&later, |request| {
-                for step in request.follows.iter_mut().filter(|step| step.number == id.number) {
+                let built_on = request.edit.iter_mut().flat_map(|edit| &mut edit.builds_on);
+                for step in request.follows.iter_mut().chain(built_on).filter(|step| step.number == id.number)
+                {
                     step.applied = Some(revision);
                 }
             });

@@ -98,7 +98,12 @@ impl State {
         let is_foreseen = |changed| request.follows.iter().any(|step| step.applied == changed);
 
         // The target's version is the one after the earlier steps, so it can be compared only once they are applied.
-        if request.awaited().next().is_none() && self.subject_version(&target.subject) != target.version {
+        // Whether a new version concerns a request with edits shows only in the documents.
+        let by_version = !request.has_edits();
+        if by_version
+            && request.awaited().next().is_none()
+            && self.subject_version(&target.subject) != target.version
+        {
             return Some(target.subject.clone());
         }
 
@@ -107,7 +112,7 @@ impl State {
             ChangeSubject::Config(id) => self.near(&id.environment_id()).into_iter().find_map(|near| {
                 let layer = near.config(&id.key);
                 let changed = self.layer_changed(&layer);
-                if changed > Some(since) && !is_foreseen(changed) {
+                if by_version && changed > Some(since) && !is_foreseen(changed) {
                     return Some(ChangeSubject::Config(layer));
                 }
                 is_relinked(&near).then_some(ChangeSubject::Environment(near))

@@ -1,6 +1,7 @@
 //! Submitting a change request, and the room that requests and comments need.
 
-use super::commands::reviewable;
+use super::commands::{Subjects, reviewable};
+use super::edit::{EditTerms, RequestEdit, RequestStart};
 use super::target::ChangeTarget;
 use super::{ChangeBody, ChangeComment, ChangeEvent, ChangeRequest, ChangeWindow, Submission, intent};
 use crate::entities::rules::{Decision, within};
@@ -10,8 +11,8 @@ use crate::limits::{
 };
 use crate::state::demands::ChangeCase;
 use crate::{
-    Authority, ChangeRequestId, ChangeSubject, Command, CommentText, ConfigId, Digest, EarlierStep, Event,
-    Limit, Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, ScheduledVersion, Timestamp,
+    Authority, ChangeRequestId, ChangeSubject, Command, CommentText, Digest, EarlierStep, Event, Limit,
+    Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, ScheduledVersion, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,16 +26,18 @@ impl Decision<'_> {
         }
 
         let (state, follows) = self.state.before_step(submission)?;
-        Decision { state: &state, ..*self }.submit_after(submission, follows)
+        let (state, builds_on) = state.behind_queue(submission, self.proposal)?;
+        Decision { state: &state, ..*self }.submit_after(submission, follows, builds_on)
     }
 
-    /// The state is the one that the earlier steps will leave.
+    /// The state is the one that the earlier steps, or the earlier requests of the queue, will leave.
     fn submit_after(
         &self,
         submission: &Submission,
         follows: Vec<EarlierStep>,
+        builds_on: Vec<EarlierStep>,
     ) -> Result<Vec<Event>, Rejection> {
-        let Submission { command, message, window, replaces, waive, retries, .. } = submission;
+        let Submission { command, window, replaces, waive, .. } = submission;
         let state = self.state;
         let at = self.proposal.at;
         let (project, subjects) = reviewable(command)?;
@@ -48,22 +51,82 @@ impl Decision<'_> {
         }
         check_window(*window, at)?;
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
+        if submission.start() == RequestStart::Automatic {
+            self.require_automatic(command, &planned)?;
+        }
 
-        let is_exemptible = submission.era().uses_exceptions() && waive.is_empty();
-        let coverable = if is_exemptible { state.plain_layers(&planned) } else { BTreeSet::new() };
-        let guarded: BTreeSet<_> =
-            planned.iter().filter_map(|event| state.guarded(self.proposal, event)).collect();
-        let plan = self.plan_of(submission, &project, &guarded, &coverable)?;
+        let targets = self.targets_of(submission, subjects, &planned);
+        let plan = self.plan_of(submission, &project, &targets)?;
         let replaced =
             replaces.map(|number| self.own_change(&ChangeRequestId { project: project.clone(), number }));
         let replaced = replaced.transpose()?;
 
-        let base = match command.unlayered() {
+        let edit =
+            |terms: &EditTerms| RequestEdit { terms: terms.clone(), builds_on, ..RequestEdit::default() };
+        let mut request = ChangeRequest {
+            // Decides the command once more, this time with the author's own permissions.
+            is_by_writer: self.events(command).is_ok(),
+            comments: replaced.map(|old| old.comments.clone()).unwrap_or_default(),
+            follows,
+            edit: submission.edit.as_deref().map(edit).map(Box::new),
+            ..self.new_request(submission, &project, targets, plan)
+        };
+        let confirmed = self.attribute(&mut request, submission)?;
+
+        // A retry may take over the end of the earlier window. The digest covers the window, so it comes last.
+        self.carry_approvals(&mut request, command)?;
+        self.settle_start(&mut request, submission.start())?;
+        request.digest = intent::digest(command, &request);
+        self.submitted(request, command, confirmed.or(replaced))
+    }
+
+    /// Refuses a change as if it had been sent without a request, unless it lacks only the stages of automatic policies.
+    fn require_automatic(&self, command: &Command, planned: &[Event]) -> Result<(), Rejection> {
+        self.events(command)?;
+        match self.state.impact(self.proposal, planned).refusal(false) {
+            None | Some(ReviewRefusal::AutomaticRolloutRequired(_)) => Ok(()),
+            Some(refusal) => Err(refusal.into()),
+        }
+    }
+
+    /// Decides whether a new request starts by itself, and checks that the queue has room for it.
+    fn settle_start(&self, request: &mut ChangeRequest, asked: RequestStart) -> Result<(), Rejection> {
+        if asked == RequestStart::Manual {
+            return Ok(());
+        }
+        let is_ready = self.state.is_ready(request, self.proposal.at);
+        let starts = is_ready || (asked == RequestStart::WhenReady && !request.needs_confirmation());
+        request.edit.get_or_insert_default().terms.start =
+            if starts { RequestStart::WhenReady } else { RequestStart::Manual };
+
+        // A kill must get through, whatever else waits.
+        if is_ready && request.exemption.is_none() && !request.is_kill() {
+            self.require_room_in_queue(&request.id.project)?;
+        }
+        Ok(())
+    }
+
+    /// The targets of a request whose command has these events.
+    pub(super) fn targets_of(
+        &self,
+        submission: &Submission,
+        subjects: Subjects,
+        planned: &[Event],
+    ) -> Vec<ChangeTarget> {
+        let state = self.state;
+        let is_exemptible = submission.era().uses_exceptions() && submission.waive.is_empty();
+        let coverable = if is_exemptible { state.plain_layers(planned) } else { BTreeSet::new() };
+        let guarded: BTreeSet<_> =
+            planned.iter().filter_map(|event| state.guarded(self.proposal, event)).collect();
+        let base = match submission.command.unlayered() {
             Command::DefineEnvironment(new) => new.base.as_ref().map(|base| new.id.sibling(base)),
             _ => None,
         };
+
+        let is_built_on =
+            submission.is_step() || submission.edit.as_ref().is_some_and(|terms| terms.has_edits);
         let mut versions: BTreeMap<_, _> =
-            planned.iter().filter(|_| submission.is_step()).filter_map(ScheduledVersion::of).collect();
+            planned.iter().filter(|_| is_built_on).filter_map(ScheduledVersion::of).collect();
         let target = |(subject, permission)| ChangeTarget {
             scheduled: versions.remove(&subject),
             version: state.subject_version(&subject),
@@ -74,52 +137,60 @@ impl Decision<'_> {
             subject,
             permission,
         };
-        let targets: Vec<ChangeTarget> = subjects.into_iter().map(target).collect();
+        subjects.into_iter().map(target).collect()
+    }
 
-        let rows =
-            if let Command::PurgeDeleted(purge) = &**command { purge.configs.len() } else { targets.len() };
-        let plan_bytes =
-            plan.iter().flat_map(|plan| &plan.checks).map(|check| check.query.len()).sum::<usize>();
-
-        let mut request = ChangeRequest {
+    /// A request of the actor with the next number, without its digest.
+    pub(super) fn new_request(
+        &self,
+        submission: &Submission,
+        project: &ProjectName,
+        targets: Vec<ChangeTarget>,
+        plan: Option<RolloutPlan>,
+    ) -> ChangeRequest {
+        let state = self.state;
+        ChangeRequest {
             id: ChangeRequestId {
                 project: project.clone(),
-                number: state.next_number(state.last_numbers(&project).change),
+                number: state.next_number(state.last_numbers(project).change),
             },
             digest: Digest::default(),
-            message: message.clone(),
+            message: submission.message.clone(),
             author: self.proposal.actor.clone(),
             excluded: state.users_behind(&self.proposal.actor),
-            // Decides the command once more, this time with the author's own permissions.
-            is_by_writer: self.events(command).is_ok(),
-            created_at: at,
+            is_by_writer: false,
+            created_at: self.proposal.at,
             revision: state.revision().next(),
-            window: *window,
-            environments: state.reach(&guarded).into_iter().map(|id| id.name).collect(),
-            body_bytes: (command.properties().content_bytes() + plan_bytes) as u64
-                + (rows as u64 + 1) * HISTORY_ROW_BYTES,
+            window: submission.window,
+            environments: state.reach_of_targets(&targets).into_iter().map(|id| id.name).collect(),
+            body_bytes: body_bytes(&submission.command, plan.as_ref(), targets.len()),
             targets,
             approvals: Vec::new(),
-            comments: replaced.map(|old| old.comments.clone()).unwrap_or_default(),
-            replaces: *replaces,
+            comments: Vec::new(),
+            replaces: submission.replaces,
             plan: plan.map(Box::new),
-            waive: waive.clone(),
+            waive: submission.waive.clone(),
             rollout: None,
             end: None,
             has_cohort_rules: submission.has_cohort_rules,
-            retries: *retries,
+            retries: submission.retries,
             direction: submission.direction,
             exemption: submission.exemption.map(|exemption| exemption.kind),
             rules_version: submission.rules_version,
-            follows,
+            follows: Vec::new(),
             assistant: None,
-        };
-        let confirmed = self.attribute(&mut request, submission)?;
+            edit: None,
+        }
+    }
 
-        // A retry may take over the end of the earlier window. The digest covers the window, so it comes last.
-        self.carry_approvals(&mut request, command)?;
-        request.digest = intent::digest(command, &request);
-        self.submitted(request, command, confirmed.or(replaced))
+    /// Checks that the project may have one more open request, or one in the place of another.
+    pub(super) fn require_room_for_request(
+        &self,
+        project: &ProjectName,
+        replaces: bool,
+    ) -> Result<(), Rejection> {
+        let open = self.state.open_changes_of(project).count();
+        within(Limit::OpenChanges, open - usize::from(replaces), OPEN_CHANGES_PER_PROJECT_MAX)
     }
 
     /// The events that store a new request, end the one that it replaces or confirms, and make room.
@@ -130,8 +201,7 @@ impl Decision<'_> {
         replaced: Option<&ChangeRequest>,
     ) -> Result<Vec<Event>, Rejection> {
         let withdrawn = replaced.filter(|old| old.end.is_none());
-        let open = self.state.changes(&request.id.project).filter(|other| other.end.is_none()).count();
-        within(Limit::OpenChanges, open - usize::from(withdrawn.is_some()), OPEN_CHANGES_PER_PROJECT_MAX)?;
+        self.require_room_for_request(&request.id.project, withdrawn.is_some())?;
         let removed = self.make_room(&request.id.project, 1, request.bytes(), None)?;
 
         let how = if request.retries.is_some() && request.replaces.is_none() {
@@ -152,12 +222,11 @@ impl Decision<'_> {
     }
 
     /// The plan of a new request: the one asked for, or a minimum plan that meets all policies.
-    fn plan_of(
+    pub(super) fn plan_of(
         &self,
         submission: &Submission,
         project: &ProjectName,
-        guarded: &BTreeSet<ChangeSubject>,
-        coverable: &BTreeSet<&ConfigId>,
+        targets: &[ChangeTarget],
     ) -> Result<Option<RolloutPlan>, ReviewRefusal> {
         let asked = submission.plan.as_deref();
         if !submission.command.writes_documents() {
@@ -165,10 +234,16 @@ impl Decision<'_> {
         }
         asked.map_or(Ok(()), |plan| self.state.check_plan(project, plan))?;
 
+        let guarded: BTreeSet<_> =
+            targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject).collect();
         let demands = |plan: Option<&RolloutPlan>| {
             let case = ChangeCase {
-                subjects: guarded.iter().collect(),
-                plain: coverable.clone(),
+                subjects: guarded.iter().copied().collect(),
+                plain: targets
+                    .iter()
+                    .filter(|target| target.is_plain)
+                    .filter_map(ChangeTarget::layer)
+                    .collect(),
                 plan,
                 request: None,
                 is_exempt: submission.exemption.is_some(),
@@ -244,6 +319,13 @@ impl Decision<'_> {
         }
         Ok(removed)
     }
+}
+
+/// What a command with this many targets, and its plan, count for in the quota.
+pub(super) fn body_bytes(command: &Command, plan: Option<&RolloutPlan>, targets: usize) -> u64 {
+    let rows = if let Command::PurgeDeleted(purge) = command { purge.configs.len() } else { targets };
+    let plan_bytes = plan.iter().flat_map(|plan| &plan.checks).map(|check| check.query.len()).sum::<usize>();
+    (command.properties().content_bytes() + plan_bytes) as u64 + (rows as u64 + 1) * HISTORY_ROW_BYTES
 }
 
 fn check_window(window: ChangeWindow, now: Timestamp) -> Result<(), ReviewRefusal> {

@@ -31,8 +31,8 @@ impl State {
         self.open_changes.iter().filter_map(|id| self.change(id))
     }
 
-    /// Whether something that the request changes, or a layer or base near it, has changed since its submission,
-    /// or an earlier step cannot happen.
+    /// Whether the request is known to be overtaken, or an earlier step cannot happen. A request without edits is
+    /// overtaken by any change to its targets, or to a layer or base near them.
     pub fn is_stale(&self, request: &ChangeRequest) -> bool {
         request.rollout.is_none()
             && !planted!(ApplyStaleRequest)
@@ -41,12 +41,18 @@ impl State {
 
     /// The first thing whose change makes the request [stale](Self::is_stale).
     pub fn stale_cause(&self, request: &ChangeRequest) -> Option<ChangeSubject> {
-        request.targets.iter().find_map(|target| self.moved(target, request))
+        let overtaken = request.overtaken().map(|by| ChangeSubject::Config(by.layer.clone()));
+        let mut targets = request.targets.iter().filter(|_| request.ends().is_none());
+        overtaken.or_else(|| targets.find_map(|target| self.moved(target, request)))
     }
 
     /// The environments that the request would reach now.
     pub fn reach_of_change(&self, request: &ChangeRequest) -> BTreeSet<EnvironmentId> {
-        self.reach(request.targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject))
+        self.reach_of_targets(&request.targets)
+    }
+
+    pub(super) fn reach_of_targets(&self, targets: &[crate::ChangeTarget]) -> BTreeSet<EnvironmentId> {
+        self.reach(targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject))
     }
 
     /// Reads every alert and webhook of the cluster.
@@ -74,6 +80,13 @@ impl State {
             // A guard still needs the instances of the cohort. After that, they would only take up room.
             rollout.cohort = None;
             self.guarding.remove(&request.id);
+        }
+
+        // Nothing is built on a request that has ended.
+        if request.end.is_some() && request.has_edits() {
+            for target in &mut request.targets {
+                target.scheduled = None;
+            }
         }
 
         if request.end.is_none() {

@@ -78,6 +78,8 @@ impl Command {
                 | ChangeCommand::Apply { command, .. }
                 | ChangeCommand::Finish { command, .. }
                 | ChangeCommand::Undo { command, .. }
+                | ChangeCommand::Rebase(crate::RequestRebase { command, .. })
+                | ChangeCommand::WithConsequences { command, .. }
                 | ChangeCommand::Exempt { command, .. }
                 | ChangeCommand::Emergency { command, .. },
             )

@@ -2,6 +2,7 @@
 
 mod commands;
 mod events;
+mod file_marks;
 pub(crate) mod inherited_bindings;
 mod layers;
 mod secrets;

@@ -153,20 +153,20 @@ impl State {
 
     /// Refuses a command that was sealed in an outdated state. A leader asks before it appends the command: one that
     /// `decide` refuses stays in the log, with any plaintext that it has.
-    pub fn require_sealed(&self, command: &mut Command) -> Result<(), Rejection> {
+    pub fn require_sealed(&self, proposal: &mut crate::Proposal<Command>) -> Result<(), Rejection> {
         if self.seeds.is_empty() {
             return Ok(());
         }
 
-        // A scheduled request is sealed for the state that its earlier steps will leave.
-        let ahead = match &*command {
+        // A request is sealed for the state that the requests before it will leave.
+        let ahead = match &proposal.command {
             Command::Change(crate::ChangeCommand::Submit(submission)) => {
-                Some(self.before_step(submission)?.0)
+                Some(self.before_step(submission)?.0.behind_queue(submission, proposal)?.0)
             }
             _ => None,
         };
         let state = ahead.as_ref().unwrap_or(self);
-        command.writes_mut().into_iter().try_for_each(|write| state.require_stamp(write))
+        proposal.command.writes_mut().into_iter().try_for_each(|write| state.require_stamp(write))
     }
 
     fn require_stamp(&self, write: &ConfigWrite) -> Result<(), Rejection> {

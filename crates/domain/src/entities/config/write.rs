@@ -95,6 +95,9 @@ pub struct ConfigWrite {
     pub digest: Option<Digest>,
     #[serde(default, skip_serializing_if = "SealTerms::is_empty")]
     pub sealing: SealTerms,
+    /// In a change request: the values that its author has changed. `None` for a flag that only follows its segments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edit: Option<Box<crate::LayerEdit>>,
 }
 
 impl ConfigWrite {
@@ -107,7 +110,9 @@ impl ConfigWrite {
         let deferred =
             self.sealing.deferred.iter().flat_map(|unseal| unseal.secrets.iter().chain(&unseal.rewritten));
         let pointers = pointers.chain(&self.sealing.marked).chain(deferred);
-        self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
+        self.content.as_str().len()
+            + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
+            + self.edit.as_ref().map_or(0, |edit| edit.bytes())
     }
 }
 

@@ -242,6 +242,7 @@ impl State {
         self.policies.remove(id);
         self.rollout_marks.remove(id);
         self.leave_rollouts(id);
+        self.remove_file_marks(id);
         for layer in self.marked_in(id).cloned().collect::<Vec<_>>() {
             self.unmark(&layer);
         }

@@ -101,7 +101,8 @@ impl Command {
     /// because it would give an intruder a valid secret, or a way to write.
     pub fn overrides_suspension(&self) -> bool {
         match self {
-            Self::Contract(ContractCommand::Checked { command, .. }) => command.overrides_suspension(),
+            Self::Contract(ContractCommand::Checked { command, .. })
+            | Self::Change(ChangeCommand::WithConsequences { command, .. }) => command.overrides_suspension(),
             Self::CreateApiKey { .. } | Self::RotateApiKey(_) => true,
             other => matches!(other, Self::Change(ChangeCommand::Emergency { .. })),
         }

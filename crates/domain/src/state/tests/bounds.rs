@@ -16,6 +16,7 @@ fn put_text(key: &str, text: &str, expected: Precondition) -> Command {
     };
     Command::PutConfig {
         write: ConfigWrite {
+            edit: None,
             id,
             content: content(text),
             binding,
@@ -86,6 +87,7 @@ fn quotas_count_a_transaction_as_a_whole() {
         let kind = ChangeKind::Update;
         let expected = Precondition::Absent;
         Operation::Put(ConfigWrite {
+            edit: None,
             id: id(key),
             content: content("1"),
             binding,

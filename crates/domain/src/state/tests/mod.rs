@@ -121,6 +121,7 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
     let name = SchemaName::parse("s0").expect("a name");
     Command::PutConfig {
         write: ConfigWrite {
+            edit: None,
             id: id.clone(),
             content: content("1"),
             binding,

@@ -75,7 +75,7 @@ proptest! {
                 _ => {
                     let message = Message::default();
                     let window = ChangeWindow::default();
-                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, direction: None, rules_version: 0, exemption: None, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
+                    Command::Change(ChangeCommand::Submit(Submission { edit: None, has_cohort_rules: false, direction: None, rules_version: 0, exemption: None, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
 

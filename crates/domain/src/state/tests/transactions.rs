@@ -12,6 +12,7 @@ fn put_operation(key: &str, expected: Precondition) -> Operation {
     let binding = BindingChange::Keep;
     let kind = ChangeKind::Update;
     Operation::Put(ConfigWrite {
+        edit: None,
         id: id(key),
         content: content("1"),
         binding,

@@ -76,6 +76,7 @@ fn a_transaction_reports_unchanged_configs() {
     accept(&mut state, quiet("a", Precondition::Absent));
     let operation = |key: &str| {
         Operation::Put(ConfigWrite {
+            edit: None,
             id: id(key),
             content: content("1"),
             binding: BindingChange::Keep,

@@ -41,6 +41,7 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
     };
 
     ChangeRequest {
+        edit: None,
         id: ChangeRequestId { project: name("shop"), number: CANDIDATE },
         digest: Digest::default(),
         message: Message::default(),

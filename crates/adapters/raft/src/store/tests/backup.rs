@@ -28,6 +28,7 @@ fn hide(key: u8) -> Command {
             mode: domain::LayerMode::Hide,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     }
@@ -48,6 +49,7 @@ pub(super) fn filled(dir: &Path) -> Store {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     };

@@ -257,6 +257,7 @@ fn watchers_are_notified_only_of_relevant_changes() {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message,
     };

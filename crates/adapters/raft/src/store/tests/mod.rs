@@ -95,6 +95,7 @@ fn put(key: u8, text: &str, expected: Precondition) -> Command {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     }
@@ -129,6 +130,7 @@ fn command() -> impl Strategy<Value = Command> {
                 mode: domain::LayerMode::Replace,
                 digest: None,
                 sealing: domain::SealTerms::default(),
+                edit: None,
             },
             message: Message::default(),
         },
@@ -320,6 +322,7 @@ fn a_checkpoint_is_due_when_much_waits_for_it() {
             mode: domain::LayerMode::Replace,
             digest: None,
             sealing: domain::SealTerms::default(),
+            edit: None,
         },
         message: Message::default(),
     };

@@ -22,6 +22,7 @@ fn submit(text: &str) -> Command {
     let command = Box::new(proposed(text));
     let window = ChangeWindow::default();
     Command::Change(ChangeCommand::Submit(Submission {
+        edit: None,
         has_cohort_rules: false,
         direction: None,
         rules_version: 0,

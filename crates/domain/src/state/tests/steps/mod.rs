@@ -324,6 +324,7 @@ impl CommandRecipe {
 
         Command::PutConfig {
             write: ConfigWrite {
+                edit: None,
                 content: content(&format!("{}", self.detail)),
                 binding: change,
                 checked: if self.aimed || self.secret > 3 { right } else { wrong },
