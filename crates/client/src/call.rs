@@ -51,6 +51,12 @@ impl Call {
         self.transport.credential.key_in_file()
     }
 
+    /// The method and the path, for the command line.
+    #[doc(hidden)]
+    pub fn route(&self) -> (&Method, &str) {
+        (&self.request.method, self.request.path())
+    }
+
     pub fn query(mut self, name: &str, value: impl Display) -> Self {
         self.request.query.push((name.to_owned(), value.to_string()));
         self

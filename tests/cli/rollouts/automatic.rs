@@ -64,7 +64,7 @@ async fn a_repeated_command_follows_its_rollout_and_another_waits_for_the_lock()
 
     let mut other = Background::start(shell, "set web 3");
     other
-        .prints("which locks this change; see `guardian rollout show 1`. If it cannot wait, use --emergency")
+        .prints("which locks this change; see `guardian change show 1`. If it cannot wait, use --emergency")
         .await;
     assert!(other.terminate().await.fails(TERMINATED).contains("this change was not made"));
     shell.run_line("set web 3 --wait-timeout 0").fails(15);

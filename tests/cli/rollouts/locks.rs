@@ -14,7 +14,7 @@ async fn the_next_commit_follows_the_rollout_of_the_last_one() {
     let shell = &fleet.shell;
     shell.write("config/default/db.json", "20");
     let mut first = Background::start(shell, "apply -f config --yes --stages 100%+manual --bake 0 --wait");
-    first.prints("`guardian rollout advance 1`").await;
+    first.prints("`guardian change advance 1`").await;
 
     shell.write("config/default/pay.json", "30");
     let line = "apply -f config --yes --stages 100% --bake 0 --wait";

@@ -43,7 +43,7 @@ async fn the_options_and_the_file_make_one_plan() {
     assert_eq!(started.ok(), "Change request 1 is rolling out in stage 1 of 3.");
     assert!(shell.run_line("change apply 1").fails(4).contains("see its progress: guardian change follow 1"));
     assert!(shell.run_line("set web 3 --stages 5%").fails(4).contains("run `guardian change apply 6`"));
-    assert!(shell.run_line("set db 1 --stages region=a").fails(0).contains("`guardian change abort 7`"));
+    assert!(shell.run_line("set db 1 --stages region=a").fails(0).contains("`guardian change undo 7`"));
 }
 
 #[tokio::test]

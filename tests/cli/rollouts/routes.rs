@@ -38,7 +38,7 @@ async fn the_option_that_a_hold_prints_passes_through_a_shell_into_a_retry() {
     let told =
         format!(": {ROUTE} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed. ");
     assert!(shown.contains(&told), "{shown}");
-    assert!(shown.contains(&format!("`guardian rollout abort 1 --project {project}`")), "{shown}");
+    assert!(shown.contains(&format!("`guardian change undo 1 --project {project}`")), "{shown}");
     change.prints(&shown).await;
 
     let repeated = shell.run(&["set", "web", "2", "--ignore-route", ROUTE, "--wait-timeout", "0"]).fails(15);

@@ -34,9 +34,9 @@ async fn the_wait_follows_each_stage_to_the_end() {
     assert!(shell.run_line("change list").ok().contains("stage 1 of 2"));
     fleet.report("web-1", applied("a", 1));
     set.prints("stage 1 of 2: manual; 1 applied, 1 stable. ").await;
-    set.prints("`guardian rollout advance 1`").await;
+    set.prints("`guardian change advance 1`").await;
     assert_eq!(shell.run_line("change pause 1").ok(), "Change request 1 is paused in stage 1 of 2.");
-    set.prints("`guardian rollout resume 1`").await;
+    set.prints("`guardian change resume 1`").await;
     assert_eq!(shell.run_line("change resume 1").ok(), "Change request 1 is rolling out in stage 1 of 2.");
     // On a slow machine, the instances would be lost without new reports.
     fleet.report("web-1", applied("a", 1));
@@ -101,7 +101,7 @@ async fn a_rollout_outlives_its_wait_and_locks_its_key() {
     shell.write("config/default/web.json", "3");
     for line in ["set web 3", "apply -f config --yes"] {
         let message = shell.run_line(line).fails(4);
-        assert!(message.contains("undo it with `guardian change abort 1`"), "{line}: {message}");
+        assert!(message.contains("undo it with `guardian change undo 1`"), "{line}: {message}");
     }
     let aborted = shell.run(&["change", "abort", "1", "-m", "too slow"]).ok();
     assert!(

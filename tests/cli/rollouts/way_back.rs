@@ -58,7 +58,7 @@ async fn a_rollback_only_stops_a_rollout_which_can_be_retried_and_undone() {
     fleet.runs("web-default-0", 20).await;
     for line in ["rollback db", "rollback db 1 --wait", "rollback db --propose --wait"] {
         let message = shell.run_line(line).fails(4);
-        assert!(message.contains("stable document: guardian change abort 1"), "{line}: {message}");
+        assert!(message.contains("stable document: guardian change undo 1"), "{line}: {message}");
     }
     assert!(shell.run_line("rollback db --emergency slow --dry-run").ok().starts_with("Would abort"));
     let printed = shell.run_line("rollback db --emergency slow").ok();
@@ -67,7 +67,7 @@ async fn a_rollback_only_stops_a_rollout_which_can_be_retried_and_undone() {
     assert_eq!(fleet.starts("", 5), 0);
 
     let mut retry = Background::start(shell, "change retry 1 --wait");
-    retry.prints("`guardian rollout advance 2`").await;
+    retry.prints("`guardian change advance 2`").await;
     shell.run_line("rollout advance 2").ok();
     assert!(retry.end().await.ok().ends_with(", and has passed its guard."));
     assert!(shell.run_line("change undo 2 --dry-run").ok().contains("-20\n+10"));
@@ -130,7 +130,7 @@ async fn the_status_and_the_advice_fit_the_state_and_an_undo_names_its_request()
     says("set web 2 --stages 100%", "Started");
     says("set web 3 --propose", "It is locked by the rollout of change request 1.");
     says("change list", "2   locked");
-    advises("change undo 1", "back: guardian change abort 1");
+    advises("change undo 1", "back: guardian change undo 1");
     advises("change abort 2", "back: guardian change withdraw 2");
     says("change abort 1", "aborted");
     advises("change abort 1", "state: guardian change show 1");

@@ -79,10 +79,10 @@ pub struct ReviewArgs {
     /// Let the request expire at this time. Default: after 7 days
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future, requires = "proposal", help_heading = HEADING)]
     pub not_after: Option<GivenTime>,
-    /// Withdraw this request of yours, and take over its comments
+    /// Withdraw this request of yours, and take over its comments, its times and its plan
     #[arg(long, value_name = "ID", requires = "proposal", help_heading = HEADING)]
     pub replaces: Option<u64>,
-    /// Wait for the approvals, and apply the request
+    /// Let the request start once it is approved, and wait for that
     #[arg(long, requires = "proposal", conflicts_with = "emergency", help_heading = HEADING)]
     pub wait: bool,
     /// Skip approvals, freezes, rollouts and contracts. This opens an alert
@@ -96,9 +96,9 @@ pub struct ReviewArgs {
     pub emergency: Option<String>,
     #[arg(skip)]
     pub rollout: RolloutTerms,
-    /// False for a command that builds these options itself, and has no `--emergency`.
+    /// False for a command that builds these options itself. It has no `--emergency`, and its change takes no turn.
     #[arg(skip = true)]
-    pub offers_emergency: bool,
+    pub is_parsed: bool,
 }
 
 /// The options of a change to documents: those of `T`, and those of rollouts. `--wait` needs no proposal here.
@@ -166,20 +166,30 @@ impl ReviewArgs {
         self.only_proposes() || self.rollout.implies_proposal
     }
 
-    /// Whether the user has asked for a change request. Otherwise the command applies one as soon as it may.
+    /// Whether the user has asked for a change request. Otherwise one starts as soon as it may.
     pub fn only_proposes(&self) -> bool {
         self.propose || self.at.is_some()
     }
 
     /// The options for a schema or an environment that changes along with documents.
     pub fn without_plan(&self) -> Self {
-        let rollout = RolloutTerms { plan: None, options: None, waive: Vec::new(), ..self.rollout };
+        let rollout =
+            RolloutTerms { plan: None, options: None, waive: Vec::new(), for_seconds: None, ..self.rollout };
         Self { rollout, ..self.clone() }
     }
 
-    /// The options with which a command submits its request by itself.
-    pub fn as_request(&self) -> Self {
-        Self { propose: true, ..self.clone() }
+    /// Whether the change is made after the rolling and queued changes of its keys, and so builds on them.
+    pub fn takes_queue(&self) -> bool {
+        self.is_parsed && self.start().is_some() && !self.rollout.fails_at_lock
+    }
+
+    /// The parameter `apply`, which says when the server starts the change; `None` if it is not to wait for a turn.
+    fn start(&self) -> Option<&'static str> {
+        match (self.proposes(), self.wait) {
+            _ if self.emergency.is_some() || self.at.is_some() => None,
+            (true, true) => Some("when_ready"),
+            _ => (self.is_parsed && !self.propose).then_some("if_ready"),
+        }
     }
 
     /// How long the change may wait for a lock, or for a place among the rollouts.
@@ -193,16 +203,18 @@ impl ReviewArgs {
 
     /// The sentence that follows the announcement of a wait, with its leading space.
     pub fn emergency_offer(&self) -> &'static str {
-        if self.offers_emergency { " If it cannot wait, use --emergency REASON." } else { "" }
+        if self.is_parsed { " If it cannot wait, use --emergency REASON." } else { "" }
     }
 
     /// Adds the options to a change or to its dry run.
     pub fn attach(&self, call: Call) -> Call {
+        let call = call.query_if("for_seconds", self.rollout.for_seconds).query_if("apply", self.start());
         if let Some(reason) = &self.emergency {
             return call.emergency(reason);
         }
         if !self.proposes() {
-            return call;
+            let waits = if self.rollout.fails_at_lock { Some(false) } else { self.wait.then_some(true) };
+            return call.query_if("queue", waits.filter(|_| self.is_parsed));
         }
         let mut options = ProposalOptions::default();
         if let Some(time) = &self.at {

@@ -1,12 +1,13 @@
-//! The call of a change, which a command may try and send several times: directly, and as a change request.
+//! The call of a change, which a command may try before it sends it.
 
 use crate::change::ReviewArgs;
 use crate::output::Progress;
 use futures_util::stream;
 use guardian_client::api::ImpactBody;
-use guardian_client::{ApiResponse, Call, Error};
-use guardian_toolkit::advice::{is_outage, locking_request};
+use guardian_client::{ApiResponse, Call, Error, Method};
+use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::warnings;
+use percent_encoding::percent_decode_str;
 use std::sync::Arc;
 
 /// Size of the chunks in which a file is sent.
@@ -39,28 +40,23 @@ impl ChangeCall {
         self.run(review.attach(self.call.another())).await
     }
 
-    /// The dry run of what the command would do. Under automatic policies it would wait for a lock, so none refuses it.
+    /// The dry run of what the command would do.
     pub async fn preview(&self, review: &ReviewArgs) -> CallResult {
-        let (review, _) = self.with_policy_plan(review).await?;
-        match self.dry_run(&review).await {
-            Err(error) if locking_request(&error).is_some() => {
-                self.dry_run(&review.as_request()).await.ok().filter(is_automatic).ok_or(error)
-            }
-            tried => tried,
-        }
+        self.dry_run(&self.with_policy_plan(review).await?.0).await
+    }
+
+    /// The method, and the segments of the path below the project.
+    pub fn route(&self) -> (&Method, Vec<String>) {
+        let (method, path) = self.call.route();
+        let decoded = |segment| percent_decode_str(segment).decode_utf8_lossy().into_owned();
+        (method, path.trim_start_matches("/api/v1/projects/").split('/').skip(1).map(decoded).collect())
     }
 
     /// The dry run of a request without a plan of its own. It shows what the policies demand, and meets no lock.
-    pub async fn probe(&self, review: &ReviewArgs) -> CallResult {
-        let mut request = review.as_request();
+    async fn probe(&self, review: &ReviewArgs) -> CallResult {
+        let mut request = ReviewArgs { propose: true, ..review.clone() };
         request.rollout.plan = None;
         warnings::silently(self.dry_run(&request)).await
-    }
-
-    /// The refusal of the direct change, if a rollout locks it. A proposal gets any other refusal itself.
-    pub async fn lock(&self) -> Option<Error> {
-        let tried = warnings::silently(self.dry_run(&ReviewArgs::default())).await;
-        tried.err().filter(|error| locking_request(error).is_some())
     }
 
     /// The options with their plan built on that of the policies, and the [probe](Self::probe) if one was made.

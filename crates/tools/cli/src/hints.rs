@@ -94,8 +94,8 @@ mod tests {
         };
         hints.name_project("shop");
         assert_eq!(
-            hints.complete("see `guardian list`; then: guardian change abort 7"),
-            "see `guardian list --env prod --project shop --context 'my pc'`; then: guardian change abort 7 \
+            hints.complete("see `guardian list`; then: guardian change undo 7"),
+            "see `guardian list --env prod --project shop --context 'my pc'`; then: guardian change undo 7 \
              --project shop --context 'my pc'"
         );
         for text in ["`guardian context list`", "`guardian whoami --context a`", "the guardian set it"] {

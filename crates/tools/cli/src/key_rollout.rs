@@ -46,7 +46,7 @@ impl<'a> KeyRollout<'a> {
     pub async fn warn(invocation: &'a Invocation, key: &'a str) {
         let Some(Self { id, .. }) = Self::find(invocation, key).await else { return };
         let text = format!(
-            "the rollout of change request {id} still changes {key}. To stop it: guardian change abort {id}"
+            "the rollout of change request {id} still changes {key}. To stop it: guardian change undo {id}"
         );
         warnings::print("", &invocation.hints.complete(&text));
     }

@@ -1,19 +1,19 @@
-//! A change request after its submission: prints it, applies it, and follows it to its end.
+//! A change request after its submission: prints it, and follows it to its end.
 
 use crate::change::ReviewArgs;
 use crate::interruption::interruptible;
 use crate::invocation::Invocation;
-use crate::locks::lock_text;
 use crate::output::{
-    LiveStatus, RolloutView, comment_text, is_in_progress, note, parse_time, request_status,
+    LiveStatus, RolloutView, comment_text, is_in_progress, needs_confirmation, note, parse_time,
+    request_status,
 };
-use crate::prompt::{confirm, is_terminal};
 use crate::readers::ChangedConfigs;
 use crate::staging::warn_of_gaps;
+use crate::temporary;
 use crate::verdict::ending;
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_client::{Error, Method, ProjectClient};
-use guardian_toolkit::advice::{self, is_outage};
+use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::pauses::doubling;
@@ -26,7 +26,7 @@ use tokio::time::Instant;
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// The pause while the request rolls out.
-pub const PAUSE_ROLLING: Duration = Duration::from_millis(500);
+const PAUSE_ROLLING: Duration = Duration::from_millis(500);
 /// How much longer than its bake time and its timeout a stage may last, because it is paused, manual or blocked.
 const STAGE_GRACE: Duration = Duration::from_hours(24);
 /// A rollout often waits for a moment. Only after this time does the progress say what for.
@@ -34,31 +34,13 @@ const EXPLAINED_AFTER: Duration = Duration::from_secs(15);
 /// How long the wait goes on after the expiry, so that the cluster can report the end even if its clock differs.
 const EXPIRY_GRACE: Duration = Duration::from_mins(1);
 
-/// Prints a new request with its link. Applies it if it is ready and the user has not asked for a request, and with
-/// `--wait` once it is approved. With `--wait`, a request that meets a lock is withdrawn, so that the caller can repeat it.
+/// Prints a new request with its link. With `--wait`, follows it to its end.
 pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
     let Invocation { target, out, .. } = invocation;
     let id = request.id;
     let link = target.console_url(&request.console_path)?;
     let project = target.client()?.project(&request.project);
-    if is_terminal() && (review.wait || (request.ready && !review.only_proposes())) {
-        confirm_early_start(&project, &request).await?;
-    }
     let mut wait = RequestWait::new(invocation, project, request, review.rollout.wait_timeout);
-    wait.applies = true;
-    wait.is_repeatable = true;
-    if !review.only_proposes() && wait.request.ready {
-        match wait.project.apply_change(id).await {
-            Ok(applied) => wait.request = applied,
-            // The wait tries again, and deals with the lock.
-            Err(error) if review.wait && advice::locking_request(&error).is_some() => {}
-            Err(error) => {
-                let later = format!("to apply it later: guardian change apply {id}");
-                let advice = advice::of_locked_request(&error, id).unwrap_or(later);
-                return Err(Failure::from(error).during(format_args!("change request {id}")).advise(advice));
-            }
-        }
-    }
     let request = &wait.request;
     let text = match request.state.as_str() {
         "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(request)),
@@ -75,26 +57,11 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
         note(&text);
     }
     // The advice of the warnings depends on whether the rollout has started.
-    wait.warns_at_start = request.state == "open" && request.ready;
-    if !wait.warns_at_start {
-        warn_of_gaps(&invocation.hints, &wait.project, request).await;
+    if request.ready {
+        wait.until(WaitGoal::Started).await?;
     }
+    warn_of_gaps(&invocation.hints, &wait.project, &wait.request).await;
     wait.run().await
-}
-
-/// Asks before this command applies a request that replaces one whose time is still ahead.
-async fn confirm_early_start(project: &ProjectClient, request: &ChangeRequestBody) -> Result {
-    let Some(replaced) = request.replaces.filter(|_| request.not_before.is_none()) else { return Ok(()) };
-    let start = brief_request(project, replaced).await?.not_before;
-    let Some(start) = start.filter(|start| parse_time(start) > Some(OffsetDateTime::now_utc())) else {
-        return Ok(());
-    };
-
-    let id = request.id;
-    confirm(&format!("Apply change request {id} without waiting for {start}?"), false).map_err(|_| {
-        Failure::new(exit::FAILED, format!("change request {id} stays open, and has no time"))
-            .advise(format!("to schedule it, repeat the command with --replaces {id} --at {start}"))
-    })
 }
 
 /// Reads a request with its progress, without its diffs and comments.
@@ -112,6 +79,7 @@ pub async fn warn_of_earlier_steps(project: &ProjectClient, review: &ReviewArgs)
     let is_earlier = |request: &&ChangeRequestBody| {
         let start = request.not_before.as_deref().and_then(parse_time);
         !request.stale
+            && request.ends.is_none()
             && review.replaces != Some(request.id)
             && start.is_some_and(|start| start <= time.instant())
     };
@@ -139,21 +107,30 @@ fn warn_of_expiry(request: &ChangeRequestBody) {
     }
 }
 
+/// How far a request must get before a wait is over. Its failure always ends the wait.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum WaitGoal {
+    Started,
+    Applied,
+    /// Its guard has ended too.
+    Guarded,
+}
+
 /// The wait for the end of a change request and of its guard.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct RequestWait<'a> {
     invocation: &'a Invocation,
     project: ProjectClient,
     /// The request as it was last read.
-    request: ChangeRequestBody,
-    /// Whether to apply the request once it is ready. A scheduled one is always left to the cluster.
+    pub request: ChangeRequestBody,
+    /// Whether to let the request start by itself, if it does not yet.
     pub applies: bool,
-    /// Whether the wait goes on while the guard watches.
-    pub awaits_guard: bool,
-    /// Whether this command has submitted the request, and can submit it again.
-    is_repeatable: bool,
-    warns_at_start: bool,
+    /// How long the request may wait for its turn.
+    pub start_timeout: Option<Duration>,
+    goal: WaitGoal,
+    began: Instant,
+    /// Lasts between two goals, so that a signal is always explained.
+    deferral: Option<SignalDeferral>,
     /// The limit that the user gave.
     timeout: Option<Duration>,
     /// When the rollout was last seen in another phase than `waiting`.
@@ -175,9 +152,10 @@ impl<'a> RequestWait<'a> {
             project,
             request,
             applies: false,
-            awaits_guard: true,
-            is_repeatable: false,
-            warns_at_start: false,
+            start_timeout: None,
+            goal: WaitGoal::Guarded,
+            began: Instant::now(),
+            deferral: None,
             timeout,
             waiting_since: Instant::now(),
             has_named_route: false,
@@ -186,14 +164,17 @@ impl<'a> RequestWait<'a> {
 
     /// Waits and prints the result. Fails unless the request was applied, and its guard has found no failure.
     pub async fn run(mut self) -> Result {
-        self.poll(SignalDeferral::begin()).await?;
+        self.until(WaitGoal::Guarded).await?;
         self.print_end(true).await
     }
 
-    /// Waits, and returns the request without printing how it has ended.
-    pub async fn outcome(mut self, deferral: SignalDeferral) -> Result<ChangeRequestBody> {
-        self.poll(deferral).await?;
-        Ok(self.request)
+    /// Waits, without printing how the request has ended.
+    pub async fn until(&mut self, goal: WaitGoal) -> Result {
+        self.goal = goal;
+        let deferral = self.deferral.take().unwrap_or_else(SignalDeferral::begin);
+        self.poll(&deferral).await?;
+        self.deferral = (goal == WaitGoal::Started).then_some(deferral);
+        Ok(())
     }
 
     /// Prints how the request has ended. The readers of a rollout have answered by then.
@@ -209,6 +190,9 @@ impl<'a> RequestWait<'a> {
             return Err(failure);
         }
         let printed = out.value(request, &id, || format!("Change request {id} {}.", request_status(request)));
+        if request.for_seconds.is_some() {
+            temporary::note_new_end(self.invocation, &self.project, Some(request.id)).await;
+        }
         let changed = ChangedConfigs::of_request(request).filter(|_| awaits_readers);
         if let Some(view) = RolloutView::of(request, hints) {
             for line in view.summary() {
@@ -236,22 +220,21 @@ impl<'a> RequestWait<'a> {
     fn has_ended(&self) -> bool {
         match self.request.state.as_str() {
             "open" => self.request.stale,
-            "rolling" => false,
-            _ => !(self.awaits_guard && is_in_progress(&self.request)),
+            "rolling" => self.goal == WaitGoal::Started,
+            _ => !(self.goal == WaitGoal::Guarded && is_in_progress(&self.request)),
         }
     }
 
     /// Reads the request until it has ended or is stale. Outlasts outages of the cluster, until the deadline.
-    async fn poll(&mut self, deferral: SignalDeferral) -> Result {
+    async fn poll(&mut self, deferral: &SignalDeferral) -> Result {
         let id = self.request.id;
-        let started = Instant::now();
         let mut status = LiveStatus::new(!self.invocation.target.is_verbose());
         let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
         let mut is_away = false;
-        let mut stage_started = started;
+        let mut stage_started = Instant::now();
         while !self.has_ended() {
             let stage = self.request.stage;
-            let read = interruptible(&deferral, brief_request(&self.project, id)).await;
+            let read = interruptible(deferral, brief_request(&self.project, id)).await;
             let stepped = match read.map_err(|interrupted| interrupted.advise(self.resume_advice()))? {
                 Ok(request) => self.step(request, &mut status).await,
                 Err(error) => Err(error),
@@ -268,7 +251,7 @@ impl<'a> RequestWait<'a> {
             if self.request.stage != stage {
                 stage_started = Instant::now();
             }
-            if let Some(overdue) = self.overdue(started, stage_started) {
+            if let Some(overdue) = self.overdue(stage_started) {
                 let unknown = format!("the end of change request {id} is not known");
                 return Err(outage.map_or(overdue, |failure| failure.during(unknown)));
             }
@@ -278,25 +261,33 @@ impl<'a> RequestWait<'a> {
             }
             is_away = outage.is_some();
 
-            let longest = if is_in_progress(&self.request) { PAUSE_ROLLING } else { PAUSE_MAX };
+            let longest =
+                if is_in_progress(&self.request) || self.request.ready { PAUSE_ROLLING } else { PAUSE_MAX };
             let pause = pauses.next().unwrap_or(longest).min(longest);
-            let slept = interruptible(&deferral, tokio::time::sleep(pause)).await;
+            let slept = interruptible(deferral, tokio::time::sleep(pause)).await;
             slept.map_err(|interrupted| interrupted.advise(self.resume_advice()))?;
         }
         Ok(())
     }
 
     fn resume_advice(&self) -> String {
+        let id = self.request.id;
         let what = match self.request.state.as_str() {
+            "open" if self.request.starts_by_itself && self.request.ends.is_none() => {
+                return format!(
+                    "the request stays open, and starts by itself. To withdraw it: guardian change withdraw {id}; to wait \
+                     again: guardian change wait {id}"
+                );
+            }
             "open" => "request stays open",
             "rolling" => "rollout goes on",
             _ => "change is applied, and its guard goes on",
         };
-        format!("the {what}; to wait again: guardian change wait {}", self.request.id)
+        format!("the {what}; to wait again: guardian change wait {id}")
     }
 
     /// The failure if the wait has reached a deadline.
-    fn overdue(&self, started: Instant, stage_started: Instant) -> Option<Failure> {
+    fn overdue(&self, stage_started: Instant) -> Option<Failure> {
         let ChangeRequestBody { id, state, expires_at, plan, .. } = &self.request;
         if state == "open" {
             let Some(expiry) = parse_time(expires_at) else {
@@ -310,8 +301,8 @@ impl<'a> RequestWait<'a> {
                 return Some(Failure::new(exit::EXPIRED, message));
             }
         }
-        let is_overdue = match (self.timeout, plan) {
-            (Some(timeout), _) => started.elapsed() >= timeout,
+        let is_overdue = match (self.timeout.or(self.start_timeout.filter(|_| state == "open")), plan) {
+            (Some(timeout), _) => self.began.elapsed() >= timeout,
             (None, Some(plan)) if state != "open" => {
                 let bake = plan.stages.iter().map(|stage| stage.bake_seconds).max().unwrap_or_default();
                 let planned = [Some(bake), plan.timeout_seconds, plan.guard_seconds]
@@ -330,7 +321,7 @@ impl<'a> RequestWait<'a> {
         })
     }
 
-    /// Reports what is new in the request as it was just read, and applies the request if it is ready.
+    /// Reports what is new in the request as it was just read.
     async fn step(
         &mut self,
         request: ChangeRequestBody,
@@ -342,8 +333,8 @@ impl<'a> RequestWait<'a> {
             self.print_comments(before.comment_count, status).await;
         }
         if self.request.state == "open" && !self.request.stale {
-            if self.applies && self.request.ready && self.request.not_before.is_none() {
-                self.apply(status).await?;
+            if self.applies && !self.request.starts_by_itself && !needs_confirmation(&self.request) {
+                self.enqueue().await?;
             } else if request_status(&self.request) != request_status(&before) {
                 status.note(&format!("Change request {id} {}.", request_status(&self.request)));
             }
@@ -369,41 +360,24 @@ impl<'a> RequestWait<'a> {
         Ok(())
     }
 
-    async fn apply(&mut self, status: &mut LiveStatus) -> std::result::Result<(), Error> {
-        let id = self.request.id;
-        let error = match self.project.apply_change(id).await {
-            Ok(applied) => {
-                self.request = applied;
-                if self.warns_at_start {
-                    status.clear();
-                    warn_of_gaps(&self.invocation.hints, &self.project, &self.request).await;
-                }
-                return Ok(());
-            }
-            Err(error) => error,
-        };
-        match (error.code(), advice::locking_request(&error)) {
-            (Some(Code::ChangeStale), _) => self.request.stale = true,
-            // The request or a policy has changed since the read. The next read says how.
-            (Some(Code::ChangeClosed | Code::RolloutState | Code::ApprovalRequired | Code::Frozen), _) => {}
-            // Another user has started it.
-            (_, Some(other)) if other == id => {}
-            // It would be stale after that rollout, and has nothing that a new request would lack.
-            (_, Some(other))
-                if self.is_repeatable
-                    && self.request.approvals.is_empty()
-                    && self.request.replaces.is_none() =>
-            {
-                let call = self.project.call(Method::POST, &["changes", &id.to_string(), "withdraw"]);
-                call.query("message", format!("change request {other} locks its configs")).send().await?;
-                status.note(&format!("Withdrew change request {id}, because a rollout locks its configs."));
-                return Err(error);
-            }
-            (_, Some(other)) => {
-                let line = self.invocation.hints.complete(&lock_text(other));
-                status.show(line.clone(), &line, std::slice::from_ref(&line));
-            }
-            _ => return Err(error),
+    async fn enqueue(&mut self) -> std::result::Result<(), Error> {
+        let call = self.project.call(Method::POST, &["changes", &self.request.id.to_string(), "apply"]);
+        match call.query("apply", "when_ready").json().await {
+            Ok(request) => self.request = request,
+            // The request has changed since the read, or the members have no queue yet. The next read goes on.
+            Err(error)
+                if matches!(
+                    error.code(),
+                    Some(
+                        Code::ChangeStale
+                            | Code::ChangeClosed
+                            | Code::RolloutState
+                            | Code::RolloutInProgress
+                            | Code::ApprovalRequired
+                            | Code::Frozen
+                    )
+                ) => {}
+            Err(error) => return Err(error),
         }
         Ok(())
     }

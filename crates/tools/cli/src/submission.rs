@@ -1,4 +1,4 @@
-//! How a command sends its change: directly, as a dry run, as a change request, or as a rollout that it follows.
+//! How a command sends its change: directly, as a dry run, as a change request, or as a change that it follows.
 
 use crate::change::{ChangeArgs, ReviewArgs};
 use crate::change_call::{ChangeCall, impact_of};
@@ -7,7 +7,7 @@ use crate::key_rollout::KeyRollout;
 use crate::output::{note, unpermitted_line};
 use crate::prompt::is_terminal;
 use crate::readers::{ChangedConfigs, revision_of};
-use crate::{automatic, proposal, secret};
+use crate::{followed, proposal, secret, temporary};
 use futures_util::future::LocalBoxFuture;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Error, ProjectClient};
@@ -114,7 +114,7 @@ impl Invocation {
         {
             note(&warning);
         }
-        self.when_unlocked(review, async || self.submit(call.another(), review, Failure::from).await).await
+        self.submit(call, review, Failure::from).await
     }
 
     fn confirm<T: DeserializeOwned + Serialize>(
@@ -127,8 +127,8 @@ impl Invocation {
         self.out.value(&answer, &name, || text)
     }
 
-    /// Makes or proposes a change. Under automatic policies, rolls it out. Returns `None` if it became any other change
-    /// request, which is printed and, with `--wait`, applied. `explain` turns a refusal of the call into a failure.
+    /// Makes or proposes a change. If the server makes it a request unasked, follows that. Returns `None` for any other
+    /// request, which is printed and, with `--wait`, followed. `explain` turns a refusal of the call into a failure.
     pub async fn submit(
         &self,
         call: Call,
@@ -148,39 +148,58 @@ impl Invocation {
         Box::pin(async move {
             let (review, probe) = call.with_policy_plan(review).await.map_err(explain)?;
             let review = &review;
-            let roll_out =
-                async || Box::pin(automatic::roll_out(self, call, review, explain)).await.map(Some);
-            if !review.only_proposes()
-                && probe.as_ref().and_then(impact_of).as_ref().is_some_and(automatic::is_due)
-            {
-                return roll_out().await;
-            }
-
-            // A request that waited for a lock would be stale afterwards.
-            if review.wait
-                && review.proposes()
-                && review.at.is_none()
-                && let Some(lock) = call.lock().await
-            {
-                return Err(lock.into());
-            }
-
             match call.send(review).await {
                 Ok(answer) => {
                     // Only a dry run has an impact.
                     if impact_of(&answer).is_none() {
                         self.changed(review);
+                        self.note_duration(review, None).await?;
                     }
                     Ok(Some(answer))
                 }
-                Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
-                Err(error) if automatic::is_demanded(&error) => roll_out().await,
+                Err(Error::Proposed(request)) => {
+                    let is_automatic =
+                        probe.as_ref().and_then(impact_of).as_ref().is_some_and(followed::is_due);
+                    if review.proposes() && (review.only_proposes() || !is_automatic) {
+                        return self.proposed(*request, review).await.map(|()| None);
+                    }
+                    self.followed(call, *request, review).await
+                }
                 Err(error) => Err(explain(error)),
             }
         })
     }
 
-    /// Prints a new change request, and applies it or waits for it as the options say.
+    /// Follows the request that a change has become, and returns the response that the direct change would have had.
+    async fn followed(
+        &self,
+        call: &ChangeCall,
+        request: ChangeRequestBody,
+        review: &ReviewArgs,
+    ) -> Result<Option<ApiResponse>> {
+        let applied = Box::pin(followed::follow(self, request, review)).await?;
+        self.note_duration(review, Some(applied.id)).await?;
+        let answer =
+            Box::pin(followed::direct_answer(&self.client()?.project(&applied.project), call, &applied))
+                .await;
+        if answer.is_none() {
+            let id = applied.id.to_string();
+            self.out.value(&applied, &id, || format!("Made the change as change request {id}."))?;
+        }
+        Ok(answer)
+    }
+
+    /// After a temporary change, says when it ends. `request` is its id, if it had one.
+    pub async fn note_duration(&self, review: &ReviewArgs, request: Option<u64>) -> Result {
+        if review.rollout.for_seconds.is_some() {
+            // A file may have named the project.
+            Box::pin(temporary::note_new_end(self, &self.project_or_own(self.hints.project())?, request))
+                .await;
+        }
+        Ok(())
+    }
+
+    /// Prints a new change request, and with `--wait` follows it.
     pub async fn proposed(&self, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
         Box::pin(proposal::announce(self, request, review)).await
     }

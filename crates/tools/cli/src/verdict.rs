@@ -1,4 +1,4 @@
-//! The failure of a change request that has ended badly: its cause, and the next command. `rollout show` has the rest.
+//! The failure of a change request that has ended badly: its cause, and the next command. `change show` has the rest.
 
 use crate::hints::HintOptions;
 use crate::output::{RolloutView, guard_state, request_status};
@@ -13,7 +13,7 @@ pub fn ending(request: &ChangeRequestBody, hints: &HintOptions) -> Option<Failur
     let failure = |status| Failure::new(status, format!("change request {id} {}", request_status(request)));
     let stopped = |consequence: &str| {
         let causes = view.map(RolloutView::causes).unwrap_or_default();
-        let advice = format!("{consequence}; see more: guardian rollout show {id}");
+        let advice = format!("{consequence}; see more: guardian change show {id}");
         causes.into_iter().fold(failure(exit::ABORTED), Failure::detail).advise(advice)
     };
 
@@ -23,7 +23,11 @@ pub fn ending(request: &ChangeRequestBody, hints: &HintOptions) -> Option<Failur
             "failed" => stopped("the change is still in force until you correct it"),
             _ => return None,
         },
-        "open" => failure(exit::STALE).advise(advice::of_stale(id)),
+        // It would have failed like the rollout that it repeats.
+        _ if request.overtaken_by.as_ref().is_some_and(|by| by.kind == "repeated") => {
+            failure(exit::ABORTED).advise("correct the value, or revert it")
+        }
+        _ if request.stale || request.state == "open" => failure(exit::STALE).advise(advice::of_stale(id)),
         "rejected" | "withdrawn" => failure(exit::REJECTED),
         "expired" => failure(exit::EXPIRED),
         "aborted" => {

@@ -85,8 +85,8 @@ fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
         Code::RolloutInProgress => {
             let id = number("change_request").map_or("ID".to_owned(), |id| id.to_string());
             format!(
-                "wait for its end with `guardian change follow {id}`, or undo it with `guardian change abort {id}`; \
-                 then repeat the command. If it cannot wait, use --emergency REASON"
+                "to make the change after that rollout, repeat the command with --wait; to stop the rollout: guardian change \
+                 undo {id}. If it cannot wait, use --emergency REASON"
             )
         }
         Code::ContractViolated => {
@@ -113,10 +113,7 @@ pub fn of_locked_request(error: &Error, id: u64) -> Option<String> {
     Some(if other == id {
         format!("it has started already; see its progress: guardian change follow {id}")
     } else {
-        format!(
-            "the request stays open. After `guardian change follow {other}` or `guardian change abort {other}`, run \
-             `guardian change apply {id}`; or take it back with `guardian change withdraw {id}`"
-        )
+        format!("the request stays open. To start it after change request {other}: guardian change wait {id}")
     })
 }
 

@@ -30,10 +30,6 @@ pub struct Failure {
     pub status: u8,
     /// The code of a refusal by the server.
     pub code: Option<Code>,
-    /// The change request whose rollout locks what the command would change.
-    pub locked_by: Option<u64>,
-    /// Whether the command waits for that rollout unasked, as under automatic policies.
-    pub awaits_lock: bool,
     /// The refusal by the server.
     pub problem: Option<Box<ProblemBody>>,
     message: String,
@@ -48,8 +44,6 @@ impl Failure {
         Self {
             status,
             code: None,
-            locked_by: None,
-            awaits_lock: false,
             problem: None,
             message: message.into(),
             details: Vec::new(),
@@ -165,8 +159,6 @@ impl From<Error> for Failure {
         Self {
             status,
             code: error.code(),
-            locked_by: advice::locking_request(&error),
-            awaits_lock: false,
             problem: error.problem().cloned().map(Box::new),
             message,
             details: error.problem().map(details).unwrap_or_default(),

@@ -41,7 +41,7 @@ pub async fn copy(invocation: &Invocation, args: CopyArgs) -> Result {
     if args.change.dry_run {
         return args.preview(invocation, &body).await.map(drop);
     }
-    invocation.when_unlocked(&args.change.review, async || args.commit(invocation, &body).await).await
+    args.commit(invocation, &body).await
 }
 
 /// Shows the effects, asks for confirmation, and moves exactly what was shown.
@@ -54,18 +54,13 @@ pub async fn move_config(invocation: &Invocation, args: MoveArgs) -> Result {
         return args.preview(invocation, &body).await.map(drop);
     }
 
-    let review = &args.change.review;
-    let attempt = async || {
-        let mut body = body.clone();
-        if !yes && !review.only_proposes() {
-            body.expected_revision = Some(args.preview(invocation, &body).await?);
-            confirm(&format!("Move {} to {} in all environments?", args.old, args.new), false)?;
-            // The preview has warned of them.
-            body.allow_new_buckets = true;
-        }
-        args.commit(invocation, &body).await
-    };
-    invocation.when_unlocked(review, attempt).await
+    if !yes && !args.change.review.only_proposes() {
+        body.expected_revision = Some(args.preview(invocation, &body).await?);
+        confirm(&format!("Move {} to {} in all environments?", args.old, args.new), false)?;
+        // The preview has warned of them.
+        body.allow_new_buckets = true;
+    }
+    args.commit(invocation, &body).await
 }
 
 impl CopyArgs {

@@ -106,8 +106,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
 
 /// Returns the config, unless the change became a change request.
 async fn submit(invocation: &Invocation, call: &Call, review: &ReviewArgs) -> Result<Option<ConfigBody>> {
-    let attempt = async || invocation.submit(call.another(), review, Failure::from).await;
-    let answer = invocation.when_unlocked(review, attempt).await?;
+    let answer = invocation.submit(call.another(), review, Failure::from).await?;
     Ok(answer.map(|answer| answer.json()).transpose()?)
 }
 

@@ -45,6 +45,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let environment = invocation.environment()?;
     let out = &invocation.out;
     let at = at.as_ref().map(GivenTime::announce);
+    let is_present = version.is_none() && at.is_none();
     let whole = pointer.is_none()
         && !string
         && matches!(out.format(), Some(Format::Json | Format::Yaml | Format::Name));
@@ -82,6 +83,9 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         note("\nnote: -o raw prints the exact JSON; --string prints the text without quotes");
     }
     note_ciphertext(content.secrets(), selected);
+    if is_present && out.format().is_none() {
+        Box::pin(crate::temporary::note_values(invocation, |other| other == key)).await;
+    }
     Ok(())
 }
 

@@ -72,6 +72,10 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
         .column("MESSAGE", |config| config.item.meta.message.clone());
     let table = if is_layered { table.column("LAYERS", |config| layers(&config.item.meta)) } else { table };
     invocation.out.list(&configs, &table)?;
+    if is_present && invocation.out.is_text() {
+        let is_listed = |key: &str| key.starts_with(args.prefix.as_deref().unwrap_or_default());
+        Box::pin(crate::temporary::note_values(invocation, is_listed)).await;
+    }
     let mut documents = configs.iter().filter_map(|config| config.item.content.as_ref());
     if shows_documents && !args.reveal && documents.any(|document| !document.secrets().is_empty()) {
         note("note: this has ciphertext for secrets; --reveal prints the plaintext");

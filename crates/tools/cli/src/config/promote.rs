@@ -14,7 +14,7 @@ use guardian_client::api::{PromotionAnswer, PromotionBody, PromotionStrategyBody
 use guardian_toolkit::failure::Result;
 
 /// `guardian promote`.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Debug)]
 pub struct PromoteArgs {
     /// Keys of the configs. Default: all changed configs
     #[arg(value_name = "KEY", conflicts_with = "prefix", add = complete::keys())]
@@ -59,16 +59,8 @@ enum Strategy {
     Copy,
 }
 
-/// Runs the command.
-pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
-    if args.change.dry_run {
-        return promote(invocation, args).await;
-    }
-    invocation.when_unlocked(&args.change.review, async || promote(invocation, args.clone()).await).await
-}
-
 /// Shows the plan, asks for confirmation, and makes exactly the planned changes.
-async fn promote(invocation: &Invocation, args: PromoteArgs) -> Result {
+pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
     let from = args.from;
     let to = args.to;
     let mut body = PromotionBody {

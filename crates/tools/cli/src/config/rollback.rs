@@ -171,7 +171,7 @@ impl ConfigRollback<'_> {
         let id = rollout.id;
         let message = format!("the rollout of change request {id} changes {key}; nothing was rolled back");
         Err(Failure::new(exit::CONFLICT, message)
-            .advise(format!("to return its instances to the stable document: guardian change abort {id}")))
+            .advise(format!("to return its instances to the stable document: guardian change undo {id}")))
     }
 
     async fn version(&self, version: u64) -> Result {

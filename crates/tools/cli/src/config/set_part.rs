@@ -59,7 +59,8 @@ impl PartChange<'_> {
     async fn attempt(&self, invocation: &Invocation, value: &str, change: &ChangeArgs) -> Result {
         let update = ConfigUpdate::read(self.environment, self.key, self.if_version, &change.review)
             .await?
-            .with_marks(self.marks);
+            .with_marks(self.marks)
+            .with_named(vec![self.pointer.text.clone()]);
         let is_around =
             |secret: &&String| **secret != self.pointer.text && is_within(&self.pointer.text, secret);
         if let Some(secret) = update.config.content.secrets().iter().find(is_around) {

@@ -1,4 +1,5 @@
-//! A change that is worked out from the present document, or with `--at` from the one at that time.
+//! A change that is worked out from the document that it will find: the one after the queue, or with `--at` the one at
+//! that time.
 //!
 //! A command reads the config, and writes on the condition that no layer has changed. After a concurrent change, it
 //! starts again, so no update is lost.
@@ -45,8 +46,10 @@ pub struct ConfigUpdate<'a> {
     marks: SecretArgs,
     /// The call that has read the config.
     reading: Call,
-    /// The revision of that read, if it included the scheduled requests.
+    /// The revision of that read, if it included the scheduled or queued requests.
     schedule_revision: Option<u64>,
+    /// The pointers of the values that the user has given.
+    named: Vec<String>,
 }
 
 impl<'a> ConfigUpdate<'a> {
@@ -59,8 +62,12 @@ impl<'a> ConfigUpdate<'a> {
     ) -> Result<Self> {
         let mut reading = environment.call(Method::GET, &["configs", key]);
         let mut scheduled = None;
-        if let Some(time) = &review.at {
-            reading = reading.query("scheduled_at", time.timestamp()).query_if("replaces", review.replaces);
+        if review.at.is_some() || review.takes_queue() {
+            reading = match &review.at {
+                Some(time) => reading.query("scheduled_at", time.timestamp()),
+                None => reading.query("queued", true),
+            };
+            reading = reading.query_if("replaces", review.replaces);
             scheduled = Some(reading.clone().send().await?);
         }
         let config: ConfigBody = match &scheduled {
@@ -81,13 +88,26 @@ impl<'a> ConfigUpdate<'a> {
             }
         }
         let schedule_revision = scheduled.as_ref().and_then(revision_of);
-        Ok(Self { environment, config, marks: SecretArgs::default(), reading, schedule_revision })
+        Ok(Self {
+            environment,
+            config,
+            marks: SecretArgs::default(),
+            reading,
+            schedule_revision,
+            named: Vec::new(),
+        })
     }
 
     /// Makes the calls seal and unseal values.
     #[must_use]
     pub fn with_marks(self, marks: &SecretArgs) -> Self {
         Self { marks: marks.clone(), ..self }
+    }
+
+    /// Makes the calls set these values even if the document has them already.
+    #[must_use]
+    pub fn with_named(self, named: Vec<String>) -> Self {
+        Self { named, ..self }
     }
 
     /// The environment's own layer; `None` if it inherits the whole document.
@@ -168,7 +188,9 @@ impl<'a> ConfigUpdate<'a> {
 
     fn put(&self, document: &JsonNode<'_>, mode: Option<LayerModeBody>) -> Result<Call> {
         let content = self.marks.mark(put_body(document)?.content);
-        Ok(self.call(Method::PUT).body(&ConfigPut { mode, ..ConfigPut::new(content) }))
+        let call =
+            self.named.iter().fold(self.call(Method::PUT), |call, pointer| call.query("sets", pointer));
+        Ok(call.body(&ConfigPut { mode, ..ConfigPut::new(content) }))
     }
 
     /// A call that changes the config.

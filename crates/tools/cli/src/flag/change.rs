@@ -17,6 +17,7 @@ use crate::output::{inert, note};
 use crate::secret::mask::is_ciphertext;
 use clap::Args;
 use exact_json::{JsonNode, compose, merge, merge_patch};
+use flag_rules::KILL_POINTER;
 use guardian_client::api::{Code, ConfigBody, ConfigPut, Document, TransactionAnswer, TransactionBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
 use guardian_toolkit::failure::{Failure, Result};
@@ -81,7 +82,7 @@ async fn kill_candidate(invocation: &Invocation, flag: &ChangedFlagArgs, missing
     if !rollout.yields_to(&flag.change) {
         let id = rollout.id;
         return Err(missing.advise(format!(
-            "it is only a candidate so far; to stop its rollout: guardian change abort {id}"
+            "it is only a candidate so far; to stop its rollout: guardian change undo {id}"
         )));
     }
 
@@ -172,15 +173,19 @@ impl FlagChange<'_> {
 
     async fn attempt(&self) -> Result {
         let key = &self.args.key;
-        let update =
-            ConfigUpdate::read(&self.environment, key, self.args.if_version, &self.args.change.review)
-                .await?;
+        // A kill does not queue, so it wraps the stable rule.
+        let mut reading = self.args.change.review.clone();
+        reading.rollout.fails_at_lock = self.edit.begins_kill();
+        let update = ConfigUpdate::read(&self.environment, key, self.args.if_version, &reading).await?;
+        let of_kill = (self.edit.begins_kill() || self.edit.ends_kill()).then(|| KILL_POINTER.to_owned());
+        let update = update.with_named(of_kill.iter().cloned().collect());
         if !is_flag(&update.config.meta) {
             return Err(Failure::new(exit::CONFLICT, format!("{key} is a config, but not a flag")).advise(format!(
                 "choose another key. If its document defines a flag: guardian schema bind {FLAG_SCHEMA} --key {key}"
             )));
         }
-        let before = update.config.content.as_str();
+        let content = update.config.content.clone();
+        let before = content.as_str();
         let sealed = || {
             let failure = Failure::new(exit::CONFLICT, format!("this would overwrite a secret of {key}"));
             failure.advise("write the whole secret with `guardian set`")
@@ -203,6 +208,9 @@ impl FlagChange<'_> {
         }
         let inherits_rule = has_copy || (update.is_merged() && layer.get(TARGETING).is_none());
         let EditedFlag { definition, given } = self.edit.apply(Some(&present), inherits_rule)?;
+        let named = given.names().into_iter().filter(|name| *name != TARGETING || of_kill.is_none());
+        let named: Vec<_> = named.map(|name| format!("/{name}")).collect();
+        let update = update.with_named(named.into_iter().chain(of_kill).collect());
         let loses_secret = |(name, value)| is_ciphertext(value) && definition.get(name) != Some(value);
         if present.members().any(loses_secret) {
             return Err(sealed());

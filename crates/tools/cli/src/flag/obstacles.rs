@@ -90,6 +90,7 @@ async fn warn_of_schedules(
     for request in open.all().await.unwrap_or_default() {
         if let Some(time) = &request.not_before
             && !request.stale
+            && request.ends.is_none()
             && request.targets.iter().any(is_flag)
         {
             let id = request.id.to_string();

@@ -5,9 +5,8 @@ use super::change::PlannedChange;
 use super::environments::EnvironmentDifference;
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
-use super::plan::Plan;
-use super::prune::PruneArgs;
-use super::rotated::RotatedSecretArgs;
+use super::marks;
+use super::plan::{ComparisonArgs, Plan};
 use super::secrets::FOLDER_ADVICE;
 use super::submission::PlanSubmission;
 use crate::change::{ReviewArgs, WithRollout};
@@ -18,12 +17,18 @@ use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
 use crate::staging::require_plan;
 use clap::Args;
-use guardian_client::api::{Code, PlanStepBody, PolicyBody};
+use guardian_client::api::{
+    ChangeRequestBody, Code, FolderChangeBody, PlanStepBody, PolicyBody, TransactionBody,
+};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use std::cell::Cell;
 use std::path::PathBuf;
+
+/// How often the folder is compared with the server while earlier commits are being applied.
+const COMPARISONS_MAX: usize = 5;
 
 /// `guardian apply`.
 #[derive(Args, Debug)]
@@ -32,9 +37,7 @@ pub struct ApplyArgs {
     #[arg(short, long, value_name = "DIR", default_value = ".")]
     folder: PathBuf,
     #[command(flatten)]
-    prune: PruneArgs,
-    #[command(flatten)]
-    secrets: RotatedSecretArgs,
+    comparison: ComparisonArgs,
     /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
@@ -55,13 +58,15 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         invocation.hints.name_project(project.name());
     }
     crate::proposal::warn_of_earlier_steps(&project, &args.review).await;
-    // After a lock, the folder is compared again: the rollout may have made some of its changes.
+    let is_behind = Cell::new(false);
     let attempt = async || {
-        let mut plan = Plan::make(&project, &layout, &manifest, args.prune, args.secrets).await?;
+        let mut plan = Plan::make(&project, &layout, &manifest, args.comparison).await?;
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
+        is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
         if plan.is_empty() {
-            invocation.warn_of_rollouts(&project).await;
+            marks::mark_unchanged(&project, plan.marks.as_deref().unwrap_or_default()).await;
+            warn_of_rollouts(invocation, &project).await;
             return plan.print(invocation);
         }
         if !yes {
@@ -82,7 +87,24 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         )
         .await
     };
-    invocation.when_unlocked(&args.review, attempt).await
+    // An earlier commit may have been applied since the comparison.
+    for _ in 1..COMPARISONS_MAX {
+        match Box::pin(attempt()).await {
+            Err(failure) if is_behind.get() && failure.code == Some(Code::VersionConflict) => {}
+            done => return done,
+        }
+    }
+    Box::pin(attempt()).await
+}
+
+/// For a folder that equals the stable configs: warns of the rollouts that are about to change them.
+async fn warn_of_rollouts(invocation: &Invocation, project: &ProjectClient) {
+    let rolling = project.call(Method::GET, &["changes"]).query("state", "rolling").pages();
+    for ChangeRequestBody { id, .. } in rolling.all().await.unwrap_or_default() {
+        invocation.hint(&format!(
+            "warning: the rollout of change request {id} still changes configs. To stop it: guardian change undo {id}"
+        ));
+    }
 }
 
 impl Plan {
@@ -109,7 +131,8 @@ impl Plan {
         if !self.changes_only_configs() && batches.len() > 1 {
             self.check_configs(submission.project).await?;
         }
-        let changed = change(&mut submission, &batches).await?;
+        marks::mark_unchanged(submission.project, self.marks.as_deref().unwrap_or_default()).await;
+        let changed = change(self, &mut submission, &batches).await?;
         for (environment, etag) in self.environments.iter().zip(etags) {
             environment.make(&mut submission, environment.completion(), etag).await?;
         }
@@ -180,7 +203,11 @@ _ => return Err(Failure::usage(text).detail("nothing was changed").advise(format
 }
 
 /// Changes the configs, one transaction for each batch.
-async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]]) -> Result<ChangedConfigs> {
+async fn change(
+    plan: &Plan,
+    submission: &mut PlanSubmission<'_>,
+    batches: &[&[PlannedChange]],
+) -> Result<ChangedConfigs> {
     let total: usize = batches.iter().map(|batch| batch.len()).sum();
     // A bar would overwrite the link of a request.
     let progress =
@@ -215,7 +242,18 @@ async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]
                 Some(_) => failure.advise(advice),
             }
         };
-        let call = batch::transaction(submission.project, batch, submission.message);
+        // After its end, a temporary change would look like a change outside the folder.
+        let call = if plan.marks.is_some() && submission.review.rollout.for_seconds.is_none() {
+            let TransactionBody { operations, message } = batch::body(batch, submission.message);
+            let files = Box::pin(plan.marks_of(submission.project, batch)).await;
+            submission.project.call(Method::POST, &["folder"]).body(&FolderChangeBody {
+                operations,
+                files,
+                message,
+            })
+        } else {
+            batch::transaction(submission.project, batch, submission.message)
+        };
         if let Some(answer) = submission.send_documents(call, explain).await? {
             changed.add_transaction(&answer.json()?);
         }

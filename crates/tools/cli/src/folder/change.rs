@@ -1,6 +1,7 @@
 //! One config that differs between the folder and the server.
 
 use super::files::DocumentFile;
+use super::marks;
 use super::server::{KeyTrace, SchemaPin, ServerConfig};
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
@@ -9,7 +10,7 @@ use crate::secret::text_mask::masked_texts;
 use crate::secret::{SuspectReport, exposure, is_within, places};
 use crate::text_file::text_of;
 use guardian_client::api::{
-    BindingField, Document, ExpectedVersion, LayerModeBody, TransactionOperationBody,
+    BindingField, Document, ExpectedVersion, FolderFileBody, LayerModeBody, TransactionOperationBody,
     TransactionOperationKind,
 };
 use guardian_toolkit::document::at;
@@ -44,6 +45,10 @@ pub struct PlannedChange {
     secrets: BTreeSet<String>,
     /// More pointers that the diff must not show; `None` if any value may be a secret.
     hidden: Option<BTreeSet<String>>,
+    /// Whether an earlier change from a folder is rolling out or queued for the config.
+    pub(super) is_after_pending: bool,
+    /// Whether the mark of the config is not that of its file.
+    pub(super) needs_mark: bool,
 }
 
 /// The compact text of a file. A flag gets the server's copies of its segments, as it would when it is written.
@@ -81,6 +86,17 @@ impl PlannedChange {
                 Action::Update
             }
         };
+        Some(Self::new(action, environment, key, before, file, schema))
+    }
+
+    fn new(
+        action: Action,
+        environment: &str,
+        key: &str,
+        before: Option<&ServerConfig>,
+        file: Option<&DocumentFile>,
+        schema: BindingField,
+    ) -> Self {
         let stored = before.map_or(&[][..], |before| before.content.secrets());
         let after = file.map(|file| {
             // A value inside a stored secret is sealed with it.
@@ -88,7 +104,9 @@ impl PlannedChange {
             named.retain(|new| !stored.iter().any(|old| old != new && is_within(new, old)));
             Document::from_checked(refreshed(file, before).into()).with_secrets(named)
         });
-        Some(Self {
+        Self {
+            is_after_pending: false,
+            needs_mark: false,
             secrets: after.iter().flat_map(Document::secrets).chain(stored).cloned().collect(),
             hidden: None,
             action,
@@ -99,7 +117,31 @@ impl PlannedChange {
             after,
             mode: file.map(|file| file.mode).filter(|mode| *mode != LayerModeBody::Replace),
             schema,
-        })
+        }
+    }
+
+    /// As [`Self::between`], while an earlier change from a folder is about to write the config. The present document
+    /// does not show what that will leave, so every file is written, and a config without one is deleted.
+    pub(super) fn after_pending(
+        environment: &str,
+        key: &str,
+        before: Option<&ServerConfig>,
+        file: Option<&DocumentFile>,
+        schema: BindingField,
+    ) -> Self {
+        let action = match (before, file) {
+            (_, None) => Action::Delete,
+            (None, Some(_)) => Action::Create,
+            (Some(_), Some(_)) => Action::Update,
+        };
+        Self { is_after_pending: true, ..Self::new(action, environment, key, before, file, schema) }
+    }
+
+    /// The mark that the config gets. `sealed` has further pointers that the server seals.
+    pub(super) fn mark(&self, sealed: &BTreeSet<String>) -> FolderFileBody {
+        let mode = self.mode.unwrap_or(LayerModeBody::Replace);
+        let digest = self.after.as_ref().map(|after| marks::digest(after, mode, &(&self.secrets | sealed)));
+        FolderFileBody { environment: self.environment.clone(), key: self.key.clone(), digest }
     }
 
     /// Adapts the change to an environment with a base. Such an environment requires an explicit mode, so a document
@@ -121,7 +163,11 @@ impl PlannedChange {
             },
             environment: self.environment.clone(),
             key: self.key.clone(),
-            expected_version: ExpectedVersion::Number(version),
+            expected_version: if version == 0 && self.action == Action::Delete {
+                ExpectedVersion::Any
+            } else {
+                ExpectedVersion::Number(version)
+            },
             expected_etag: None,
             content: self.after.clone().filter(|_| self.mode != Some(LayerModeBody::Hide)),
             schema: self.schema.clone(),
@@ -148,7 +194,7 @@ impl PlannedChange {
     /// An upper bound for the size of the operation in a request.
     pub fn bytes(&self) -> usize {
         let secrets: usize = self.named_secrets().iter().map(|pointer| 2 * pointer.len() + 16).sum();
-        self.document_bytes() + secrets + self.key.len() + 350
+        self.document_bytes() + secrets + 2 * self.key.len() + 550
     }
 
     /// The unified diff of the documents, without secrets and suspects.

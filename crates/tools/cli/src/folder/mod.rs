@@ -12,6 +12,8 @@ mod impact;
 mod kills;
 mod layout;
 mod manifest;
+mod marks;
+mod outside;
 mod plan;
 mod preview;
 mod prune;

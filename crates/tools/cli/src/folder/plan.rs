@@ -5,6 +5,8 @@ use super::environments::EnvironmentDifference;
 use super::kills::{keep_kills, keeps_layer};
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
+use super::marks;
+use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
 use super::prune::{PruneArgs, require_evidence};
 use super::report::{CommentedChange, PlanComment};
 use super::rotated::RotatedSecretArgs;
@@ -13,7 +15,8 @@ use super::secrets::PlanDryRuns;
 use super::server::{self, KeyTrace};
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, coloured, counted, inert, note};
-use guardian_client::api::{BaseField, BindingField, LayerModeBody};
+use clap::Args;
+use guardian_client::api::{BaseField, BindingField, FolderFileBody, LayerModeBody};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
@@ -22,6 +25,17 @@ use std::fmt::Write as _;
 
 /// A plan with more configs says how many transactions it takes, even if that is one.
 const FEW_CONFIGS_MAX: usize = 128;
+
+/// The options that `plan` and `apply` share.
+#[derive(Args, Clone, Copy, Debug)]
+pub(super) struct ComparisonArgs {
+    #[command(flatten)]
+    prune: PruneArgs,
+    #[command(flatten)]
+    secrets: RotatedSecretArgs,
+    #[command(flatten)]
+    outside: OverwriteArgs,
+}
 
 /// The differences between the folder and the server.
 #[derive(Debug)]
@@ -34,6 +48,10 @@ pub struct Plan {
     pub configs: Vec<PlannedChange>,
     /// The number of configs that only the server has. Without `--prune` they stay.
     pub extra: usize,
+    /// The configs that may have been changed outside the folder.
+    outside: Vec<OutsideChange>,
+    /// The marks of the configs that stay as they are, where they are outdated. `None` unless the plan is that of a folder.
+    pub(super) marks: Option<Vec<FolderFileBody>>,
     /// By key, over all environments that were read.
     pub(super) traces: BTreeMap<String, KeyTrace>,
     /// The dry runs of [`Self::find_secrets`], if they have checked the whole plan.
@@ -50,6 +68,8 @@ impl Plan {
             schemas,
             configs: Vec::new(),
             extra: 0,
+            outside: Vec::new(),
+            marks: None,
             traces: BTreeMap::new(),
             dry_runs: None,
             unpermitted: None,
@@ -61,8 +81,7 @@ impl Plan {
         project: &ProjectClient,
         layout: &FolderLayout,
         manifest: &Manifest,
-        options: PruneArgs,
-        secrets: RotatedSecretArgs,
+        options: ComparisonArgs,
     ) -> Result<Self> {
         let keys: Vec<_> =
             layout.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
@@ -79,11 +98,12 @@ impl Plan {
             ));
         }
         let schemas = schemas::compare(project, &layout.schemas).await?;
-        let mut plan = Self::new(schemas);
+        let mut plan = Self { marks: Some(Vec::new()), ..Self::new(schemas) };
         for environment in manifest.bases_first() {
-            plan.add(project, layout, manifest, environment, options.prune, secrets).await?;
+            plan.add(project, layout, manifest, environment, options).await?;
         }
-        if !options.allow_missing {
+        outside::report(project, &plan.outside).await?;
+        if !options.prune.allow_missing {
             require_evidence(&plan.configs, layout, manifest)?;
         }
         if plan.configs.iter().any(PlannedChange::is_layered) {
@@ -101,13 +121,13 @@ impl Plan {
         layout: &FolderLayout,
         manifest: &Manifest,
         environment: &str,
-        prune: bool,
-        secrets: RotatedSecretArgs,
+        options: ComparisonArgs,
     ) -> Result {
+        let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside } = options;
         let mut files = layout.read_layers(environment)?;
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
-        let found = server::configs(project, environment, is_based).await?;
+        let (found, marks) = marks::marked_configs(project, environment, is_based).await?.unzip();
         match &found {
             None => self.environments.push(EnvironmentDifference::new(environment, &settings)),
             // Reading an environment needs a separate permission. So read it only if there are settings to compare: a
@@ -125,7 +145,10 @@ impl Plan {
         self.trace(&configs);
         secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
         keep_kills(environment, &mut files, &configs);
-        let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).collect();
+
+        let marks = marks.unwrap_or_default();
+        let pending = marks.values().filter(|mark| mark.pending && prune).map(|mark| &mark.key);
+        let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).chain(pending).collect();
         for key in keys {
             let before = configs.own.get(key);
             let file = files.get(key);
@@ -140,15 +163,51 @@ impl Plan {
             if file.is_none() && before.is_some_and(stays) {
                 continue;
             }
+
+            let mark = marks.get(key);
+            let marked = mark.and_then(|mark| mark.digest.as_deref());
+            let mut sealed = configs.traces.get(key).map(|trace| trace.secrets.clone()).unwrap_or_default();
+            sealed.extend(file.iter().flat_map(|file| file.content.secrets()).cloned());
+            let stored = before.map(|before| marks::digest(&before.content, before.mode, &sealed));
+            let digest = file.map(|file| marks::digest(&file.content, file.mode, &sealed));
+            let drift = FolderDrift::of(marked, stored.as_deref(), digest.as_deref());
+            if drift != FolderDrift::None && !outside.overwrite && (before.is_some() || marked.is_some()) {
+                self.outside.push(OutsideChange {
+                    environment: environment.to_owned(),
+                    key: key.clone(),
+                    drift,
+                });
+                if drift == FolderDrift::Config {
+                    continue;
+                }
+            }
+
             let schema = match file {
                 Some(file) if file.mode != LayerModeBody::Hide => manifest.binding(key)?,
                 _ => BindingField::Missing,
             };
-            let change = PlannedChange::between(environment, key, before, file, schema);
+            let change = match mark {
+                Some(mark) if mark.pending => {
+                    Some(PlannedChange::after_pending(environment, key, before, file, schema))
+                }
+                _ => PlannedChange::between(environment, key, before, file, schema),
+            };
             let is_layered = is_based || configs.has_base;
-            self.configs.extend(change.map(|change| if is_layered { change.in_layers() } else { change }));
+            let needs_mark = digest.as_deref() != marked;
+            if let Some(mut change) = change {
+                change.needs_mark = needs_mark;
+                self.configs.push(if is_layered { change.in_layers() } else { change });
+            } else if needs_mark {
+                let mark = FolderFileBody { environment: environment.to_owned(), key: key.clone(), digest };
+                self.marks.get_or_insert_default().push(mark);
+            }
         }
         Ok(())
+    }
+
+    /// The number of configs that are left alone, because they were changed outside the folder.
+    pub(super) fn left_alone(&self) -> usize {
+        self.outside.iter().filter(|change| change.drift == FolderDrift::Config).count()
     }
 
     /// Whether the folder and the server agree.
@@ -210,6 +269,9 @@ impl Plan {
                 " Not in the folder: {}. Add --prune to delete.",
                 counted(&self.extra, "config")
             );
+        }
+        if self.left_alone() > 0 {
+            let _ = write!(text, " Changed outside the folder: {}.", counted(&self.left_alone(), "config"));
         }
         match self.transactions() {
             Some(transactions) => format!("{text}\n{transactions}"),

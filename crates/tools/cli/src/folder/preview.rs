@@ -2,10 +2,8 @@
 
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
-use super::plan::Plan;
-use super::prune::PruneArgs;
+use super::plan::{ComparisonArgs, Plan};
 use super::report::{AnnotationArgs, FileFault, PlanComment};
-use super::rotated::RotatedSecretArgs;
 use super::secrets::FOLDER_ADVICE;
 use crate::invocation::Invocation;
 use crate::output::Format;
@@ -23,10 +21,8 @@ pub struct PlanArgs {
     #[arg(short, long, value_name = "DIR", default_value = ".")]
     folder: PathBuf,
     #[command(flatten)]
-    prune: PruneArgs,
-    #[command(flatten)]
-    secrets: RotatedSecretArgs,
-    /// Exit with 8 if there are differences
+    comparison: ComparisonArgs,
+    /// Exit with 8 if there are differences, also in configs that were changed outside the folder
     #[arg(long)]
     exit_code: bool,
     #[command(flatten)]
@@ -50,7 +46,11 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
         let (checked, demands) = with_notes(Box::pin(plan.check(&project))).await;
         comment.notes.splice(..0, demands.into_iter().chain(warnings));
         checked?;
-        if args.exit_code && !plan.is_empty() { Err(Failure::silent(exit::DIFFERENT)) } else { Ok(()) }
+        if args.exit_code && (!plan.is_empty() || plan.left_alone() > 0) {
+            Err(Failure::silent(exit::DIFFERENT))
+        } else {
+            Ok(())
+        }
     }
     .await;
     let failure = checked.as_ref().err().filter(|failure| !failure.is_silent());
@@ -66,7 +66,7 @@ async fn compare(invocation: &Invocation, args: &PlanArgs) -> Result<(ProjectCli
     let project = manifest.project(&invocation.target)?;
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
-    let mut plan = Plan::make(&project, &layout, &manifest, args.prune, args.secrets).await?;
+    let mut plan = Plan::make(&project, &layout, &manifest, args.comparison).await?;
     plan.find_secrets(&project, true).await;
     Ok((project, plan))
 }

@@ -11,7 +11,9 @@ use crate::batches::add_impact;
 use crate::invocation::Invocation;
 use crate::output::{note, unpermitted_line};
 use crate::secret::{SuspectReport, mask};
-use guardian_client::api::{BindingField, DryRunAnswer, ImpactBody, TransactionAnswer, TransactionBody};
+use guardian_client::api::{
+    BindingField, DryRunAnswer, FolderFileBody, ImpactBody, TransactionAnswer, TransactionBody,
+};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::warnings;
 use std::collections::{BTreeMap, BTreeSet};
@@ -103,8 +105,16 @@ impl Plan {
             }
         }
         if self.changes_only_configs() && dry_runs.untried.is_empty() {
-            self.configs
-                .retain(|config| !(config.has_secrets() && dry_runs.unchanged.contains(&config.name())));
+            let repeats = |config: &mut PlannedChange| {
+                config.has_secrets()
+                    && !config.is_after_pending
+                    && dry_runs.unchanged.contains(&config.name())
+            };
+            for config in self.configs.extract_if(.., repeats) {
+                if let Some(marks) = self.marks.as_mut().filter(|_| config.needs_mark) {
+                    marks.push(config.mark(&BTreeSet::new()));
+                }
+            }
             self.dry_runs = Some(dry_runs);
         }
     }
@@ -135,6 +145,31 @@ impl Plan {
             }
         }
         dry_runs
+    }
+
+    /// The marks that a batch sets. A digest must not have a secret, so a dry run shows which values its schemas seal.
+    pub(super) async fn marks_of(
+        &self,
+        project: &ProjectClient,
+        batch: &[PlannedChange],
+    ) -> Vec<FolderFileBody> {
+        let trace = |config: &PlannedChange| {
+            let mut trace = config.trace();
+            trace.add(self.traces.get(&config.key).cloned().unwrap_or_default());
+            trace
+        };
+        let mut dry_runs = PlanDryRuns::default();
+        for pin in batch.iter().flat_map(|config| trace(config).schemas).collect::<BTreeSet<_>>() {
+            if super::schemas::may_mark_secrets(project, &self.schemas, &pin).await {
+                warnings::silently(Box::pin(dry_runs.add(project, &body(batch, None)))).await;
+                break;
+            }
+        }
+
+        let sealed = |config: &PlannedChange| {
+            dry_runs.sealed.get(&config.name()).into_iter().flatten().cloned().collect()
+        };
+        batch.iter().map(|config| config.mark(&sealed(config))).collect()
     }
 
     /// Names the instances that would lose a config, before a plan is applied.

@@ -7,11 +7,11 @@ use super::undo::{self, ConfirmArgs, RetryArgs, UndoArgs};
 use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
 use crate::output::{
-    ListTable, actor_name, ago, guard_state, inert, needs_confirmation, request_page, request_status,
+    ListTable, actor_name, ago, guard_state, inert, needs_confirmation, note, request_page, request_status,
     stage_text,
 };
 use crate::prompt::{confirm, is_terminal};
-use crate::proposal::RequestWait;
+use crate::proposal::{RequestWait, brief_request};
 use crate::staging::{StagingArgs, WaitLimitArg, warn_of_gaps};
 use crate::typed_document;
 use clap::{Args, Subcommand};
@@ -63,9 +63,9 @@ pub enum ChangeRequestVerb {
     /// Add a comment to a request
     #[command(after_help = "Example: guardian change comment 7 'Is 20 enough for the sale?'")]
     Comment(CommentArgs),
-    /// Wait for the approvals of a request, apply it, and follow its rollout
+    /// Let a request start once it is approved and has its turn, and follow it
     ///
-    /// The cluster applies a scheduled request. The exit status is 0 if the request was applied, 10 if it was rejected
+    /// The request starts even if this command is interrupted. The exit status is 0 if the request was applied, 10 if it was rejected
     /// or withdrawn, 11 if it has expired, 12 if it is stale, and 13 if its rollout was aborted or its guard has found a
     /// failure.
     #[command(after_help = "Example: guardian change wait 7")]
@@ -77,10 +77,11 @@ pub enum ChangeRequestVerb {
     Follow(FollowArgs),
     #[command(flatten)]
     Steer(SteeringVerb),
-    /// Return the configs of an applied request to what they were before it
+    /// Take a change back: stop its rollout, or return its values to what they were
     ///
-    /// During the guard of its rollout, this needs no approval. At other times it is an ordinary change. It fails if one
-    /// of the configs has changed since.
+    /// During the rollout and its guard, this needs no approval, and neither does the early end of a temporary change. At
+    /// other times it is an ordinary change. Later changes to other values stay. It fails if one of its own values has
+    /// changed since.
     #[command(after_help = "Example: guardian change undo 7 -m 'the queue grows'")]
     Undo(Box<UndoArgs>),
     /// Submit the content of an aborted request again, and start it unless it needs an approval
@@ -124,7 +125,7 @@ pub struct SubmitArgs {
     /// Let the request expire at this time. Default: after 7 days
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
     not_after: Option<GivenTime>,
-    /// Withdraw this request of yours, and take over its comments
+    /// Withdraw this request of yours, and take over its comments, its times and its plan
     #[arg(long, value_name = "ID")]
     replaces: Option<u64>,
     /// Wait for the approvals, apply the request, and follow its rollout
@@ -224,13 +225,14 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Confirm(args) => Box::pin(undo::confirm_proposal(invocation, &args)).await,
         ChangeRequestVerb::Apply(ApplyArgs { request: IdArg { id }, wait, limit }) => {
             let project = invocation.project()?;
-            let request = match project.apply_change(id).await {
-                Err(error) if wait && advice::locking_request(&error).is_some_and(|other| other != id) => {
-                    return rollout::wait(invocation, FollowArgs { request: IdArg { id }, limit }, true)
-                        .await;
-                }
-                applied => applied.map_err(|error| unapplied(error, id))?,
-            };
+            // Only a request that lacks nothing but its turn waits for it.
+            let waits = wait && brief_request(&project, id).await?.ready;
+            let call =
+                IdArg { id }.post(invocation, "apply")?.query_if("apply", waits.then_some("when_ready"));
+            let request: ChangeRequestBody = call.json().await.map_err(|error| unapplied(error, id))?;
+            if request.state == "open" {
+                note(&format!("Change request {id} {}.", request_status(&request)));
+            }
             warn_of_gaps(&invocation.hints, &project, &request).await;
             if !wait && request.state != "aborted" {
                 return print_status(invocation, &request, "");
@@ -280,6 +282,7 @@ pub fn state(request: &ChangeRequestBody) -> String {
         _ if request.stale => "stale".to_owned(),
         _ if needs_confirmation(request) => "unconfirmed".to_owned(),
         _ if needed > 0 => format!("needs {needed}{}", if given > 0 { " more" } else { "" }),
+        _ if request.waits_for.is_some() => "queued".to_owned(),
         _ if request.locked_by.is_some() => "locked".to_owned(),
         _ if request.ready => "ready".to_owned(),
         Some(time) => format!("due {}", ago(time)),
@@ -329,11 +332,12 @@ async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     body.plan = rollout.plan.clone();
 
     let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
-    invocation
-        .when_unlocked(&review, async || {
-            invocation.proposed(project.submit_change(&body).await?, &review).await
-        })
-        .await
+    let call = project
+        .call(Method::POST, &["changes"])
+        .body(&body)
+        .query_if("for_seconds", review.rollout.for_seconds);
+    let call = call.query_if("apply", (args.wait && body.not_before.is_none()).then_some("when_ready"));
+    invocation.proposed(call.json().await?, &review).await
 }
 
 async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {

@@ -39,16 +39,16 @@ pub enum RolloutVerb {
 #[derive(Debug, Subcommand)]
 pub enum SteeringVerb {
     /// Keep a rollout in its stage. A failure still aborts it
-    #[command(after_help = "Example: guardian rollout pause 7 -m 'looking at the latency'")]
+    #[command(after_help = "Example: guardian change pause 7 -m 'looking at the latency'")]
     Pause(ActionArgs),
     /// Continue a paused rollout
-    #[command(after_help = "Example: guardian rollout resume 7")]
+    #[command(after_help = "Example: guardian change resume 7")]
     Resume(ActionArgs),
     /// Release a manual stage after its bake time
-    #[command(after_help = "Example: guardian rollout advance 7")]
+    #[command(after_help = "Example: guardian change advance 7")]
     Advance(ActionArgs),
     /// End a rollout, and return its cohort to the stable configs
-    #[command(after_help = "Example: guardian rollout abort 7 -m 'the latency has doubled'")]
+    #[command(after_help = "Example: guardian change abort 7 -m 'the latency has doubled'")]
     Abort(AbortArgs),
 }
 
@@ -115,7 +115,7 @@ pub async fn steer(invocation: &Invocation, command: SteeringVerb) -> Result {
 pub fn note_still_running(invocation: &Invocation, request: &ChangeRequestBody) {
     if let Some(line) = RolloutView::of(request, &invocation.hints).and_then(RolloutView::still_running) {
         note(&line);
-        invocation.hint(&format!("To see them return: guardian rollout show {}", request.id));
+        invocation.hint(&format!("To see them return: guardian change show {}", request.id));
     }
 }
 

@@ -248,8 +248,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
     };
     let ChangeArgs { message, dry_run, review, .. } = args.change;
     let call = call.query_if("message", message).query_if("dry_run", dry_run.then_some(true));
-    let submit = async || invocation.submit(call.another(), &review, Failure::from).await;
-    let Some(answer) = invocation.when_unlocked(&review, submit).await? else { return Ok(()) };
+    let Some(answer) = invocation.submit(call, &review, Failure::from).await? else { return Ok(()) };
     schema_warnings::print(&format_args!("schema {name}"), &answer.json()?);
     let out = &invocation.out;
     if !dry_run {
@@ -277,8 +276,7 @@ async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs
             return plan.print(invocation);
         }
     }
-    let commit = async || batches.commit(invocation, &call, &change.review, None).await;
-    let Some(answer) = invocation.when_unlocked(&change.review, commit).await? else { return Ok(()) };
+    let Some(answer) = batches.commit(invocation, &call, &change.review, None).await? else { return Ok(()) };
     let changed = answer.results.iter().filter(|result| result.unchanged != Some(true)).count();
     let text = || format!("Changed the binding of {}.", counted(&changed, "config"));
     let printed = invocation.out.value(&answer, "", text);

@@ -43,10 +43,10 @@ pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Re
 }
 
 fn way_back(request: &ChangeRequestBody) -> Option<&'static str> {
-    let verb = match request.state.as_str() {
-        "open" => "withdraw",
-        "rolling" => "abort",
-        _ => "undo",
+    let (action, verb) = match request.state.as_str() {
+        "open" if request.ends.is_none() => ("withdraw", "withdraw"),
+        "rolling" => ("abort", "undo"),
+        _ => ("undo", "undo"),
     };
-    request.actions.iter().flatten().any(|action| action == verb).then_some(verb)
+    request.actions.iter().flatten().any(|offered| offered == action).then_some(verb)
 }

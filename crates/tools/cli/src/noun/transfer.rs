@@ -122,8 +122,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let prefix = args.strip_prefix.unwrap_or_default();
         let ImportArgs { file: source, options, dry_run, yes, seal, .. } = args;
         let migration = Migration { system, source, prefix, options, dry_run, yes, seal };
-        let run = async || migration.run(invocation, args.message.as_deref(), &args.review).await;
-        return invocation.when_unlocked(&args.review, run).await;
+        return Box::pin(migration.run(invocation, args.message.as_deref(), &args.review)).await;
     }
     invocation.target.refuse_environment("the file")?;
     let mut text = read_export(&args)?;
@@ -142,8 +141,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     let sent = if args.dry_run {
         Some(Box::pin(call.preview(&args.review)).await?)
     } else {
-        let attempt = async || invocation.submit_change(&call, &args.review, &Failure::from).await;
-        invocation.when_unlocked(&args.review, attempt).await?
+        invocation.submit_change(&call, &args.review, &Failure::from).await?
     };
     let Some(sent) = sent else { return Ok(()) };
 

@@ -1,18 +1,19 @@
 //! `guardian change undo`, `retry` and `confirm`: the changes that are made from an earlier request.
 
-use super::change_request::{ApplyArgs, IdArg, page};
+use super::change_request::{ApplyArgs, IdArg, page, print_status};
 use super::rollout::note_still_running;
 use super::state_advice::advised;
-use crate::automatic::{AutomaticRollout, is_due};
 use crate::change::{ChangeArgs, ReviewArgs, WithRollout};
+use crate::followed::{follow, is_due};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use crate::readers::{ChangedConfigs, revision_of};
 use crate::staging::{IgnoreArgs, RolloutTerms};
 use clap::Args;
+use guardian_client::Call;
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::{exit, warnings};
+use guardian_toolkit::warnings;
 
 /// `guardian change undo`.
 #[derive(Args, Debug)]
@@ -47,6 +48,11 @@ pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
     let made = invocation.make(args.request.post(invocation, "undo")?, &args.change).await;
     let Some(answer) = advised(invocation, id, "undo", made).await? else { return Ok(()) };
     let mut request: ChangeRequestBody = answer.json()?;
+    if request.state == "aborted" {
+        print_status(invocation, &request, "")?;
+        note_still_running(invocation, &request);
+        return Ok(());
+    }
     let printed = invocation.out.value(&request, &id.to_string(), || format!("Undid change request {id}."));
     // The undo has changed the same configs, at its own revision.
     request.applied_revision = revision_of(&answer);
@@ -62,7 +68,8 @@ pub async fn retry(invocation: &Invocation, args: &RetryArgs) -> Result {
     let old = args.start.request;
     let IgnoreArgs { ignore, ignore_route } = &args.ignored;
     let send = async |is_dry_run: bool| {
-        let call = old.post(invocation, "retry")?.query_if("dry_run", is_dry_run.then_some(true));
+        let call =
+            args.start.resubmission(invocation, "retry")?.query_if("dry_run", is_dry_run.then_some(true));
         let call = ignore.iter().fold(call, |call, name| call.query("ignore", name));
         let call = ignore_route.iter().fold(call, |call, name| call.query("ignore_route", name));
         let made = call.json::<ChangeRequestBody>().await.map_err(Failure::from);
@@ -75,7 +82,8 @@ pub async fn retry(invocation: &Invocation, args: &RetryArgs) -> Result {
 pub async fn confirm_proposal(invocation: &Invocation, args: &ConfirmArgs) -> Result {
     let proposal = args.start.request;
     let send = async |is_dry_run: bool| {
-        let call = proposal.post(invocation, "confirm")?.query_if("dry_run", is_dry_run.then_some(true));
+        let call =
+            args.start.resubmission(invocation, "confirm")?.query_if("dry_run", is_dry_run.then_some(true));
         call.json::<ChangeRequestBody>().await.map_err(Failure::from).map_err(|failure| match failure.code {
             Some(Code::NotApprover) => failure.advise("sign in as a user: guardian login"),
             Some(Code::ChangeStale) => failure.advise("ask the assistant to propose it again"),
@@ -102,32 +110,23 @@ async fn resubmit(
 ) -> Result {
     let rollout = RolloutTerms { wait_timeout: start.limit.duration(), ..RolloutTerms::default() };
     let review = ReviewArgs { wait: start.wait, rollout, ..ReviewArgs::default() };
-    let what = format!("{verb} change request {}", start.request.id);
-    invocation
-        .when_unlocked(&review, async || Box::pin(attempt(invocation, &review, &what, &send)).await)
-        .await
-}
-
-async fn attempt(
-    invocation: &Invocation,
-    review: &ReviewArgs,
-    what: &str,
-    send: &impl AsyncFn(bool) -> Result<ChangeRequestBody>,
-) -> Result {
     let tried = warnings::silently(send(true)).await?;
+    let request = send(false).await?;
     if !(tried.ready && is_due(&tried.impact)) {
-        return invocation.proposed(send(false).await?, review).await;
+        return invocation.proposed(request, &review).await;
     }
 
-    let rollout = AutomaticRollout::new(invocation, review)?;
-    let applied = if let Some(id) = tried.locked_by {
-        let mut lock =
-            Failure::new(exit::CONFLICT, format!("the rollout of change request {id} locks this change"));
-        lock.locked_by = Some(id);
-        rollout.join(lock, Some(&tried.impact)).await?
-    } else {
-        rollout.run(send(false).await?).await?
-    };
+    let applied = Box::pin(follow(invocation, request, &review)).await?;
     let id = applied.id.to_string();
-    invocation.out.value(&applied, &id, || format!("{what} as {id}."))
+    invocation.out.value(&applied, &id, || format!("{verb} change request {} as {id}.", start.request.id))
+}
+
+impl ApplyArgs {
+    /// The call that makes a new request from this one.
+    fn resubmission(&self, invocation: &Invocation, verb: &str) -> Result<Call> {
+        Ok(self
+            .request
+            .post(invocation, verb)?
+            .query("apply", if self.wait { "when_ready" } else { "if_ready" }))
+    }
 }

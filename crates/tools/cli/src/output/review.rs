@@ -2,7 +2,7 @@
 
 use super::plan::{plan_facts, reader_lines, stages_text, unstaged_lines};
 use super::rollout::{RolloutView, stage_text};
-use super::{ago, inert};
+use super::{ago, inert, span};
 use crate::hints::HintOptions;
 use guardian_client::api::{
     ChangeRequestBody, CommentBody, EffectBody, GuardBody, ImpactBody, PolicyDemandBody,
@@ -69,6 +69,11 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
     if let Some(id) = request.confirmed_as {
         return format!("was confirmed as change request {id}");
     }
+    if let Some(by) = &request.overtaken_by {
+        let named =
+            by.created_by.as_ref().map(|actor| by.detail.replace(actor, &actor_name(&request.names, actor)));
+        return format!("is stale: {}", inert(named.as_ref().unwrap_or(&by.detail)));
+    }
     if request.state != "open" {
         // The cluster ends most rollouts, and its name adds nothing to the reason.
         let is_named = |actor: &&String| request.rollout.is_none() || *actor != "system";
@@ -107,10 +112,17 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         request.not_before.as_ref().map(|time| format!("is scheduled for {time}")),
         request.follows.last().map(|step| format!("follows change request {step}")),
         freezes.map(|freeze| &freeze.until).max().map(|until| format!("is held by a freeze until {until}")),
-        request.locked_by.map(|other| format!("is locked by the rollout of change request {other}")),
+        match (request.waits_for, request.locked_by) {
+            (Some(other), _) => Some(format!("waits in the queue for change request {other}")),
+            (None, other) => other.map(|other| format!("is locked by the rollout of change request {other}")),
+        },
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    if parts.is_empty() { "is ready to be applied".to_owned() } else { parts.join(", and ") }
+    match (parts.is_empty(), request.starts_by_itself) {
+        (true, true) => "is about to start".to_owned(),
+        (true, false) => "is ready to be applied".to_owned(),
+        (false, _) => parts.join(", and "),
+    }
 }
 
 /// What has followed the last stage. The text continues "It was applied".
@@ -145,6 +157,9 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
             policy.approvers.as_ref()?.iter().map(|id| name(&format!("user:{id}"))).collect();
         Some(format!("{} for {}", names.join(", "), policy.environment))
     });
+    let starts_when_ready =
+        request.state == "open" && request.starts_by_itself && request.not_before.is_none();
+    let ended = request.ends.iter().flat_map(|ends| &ends.values).map(crate::temporary::value_name);
     let mut facts = vec![
         ("Message", inert(&request.message)),
         ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
@@ -152,7 +167,17 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         ("Reaches", request.impact.environments.join(", ")),
         ("Approvers", listed.collect::<Vec<_>>().join("; ")),
         ("Approved", approvers.join(", ")),
-        ("Expires", if request.state == "open" { request.expires_at.clone() } else { String::new() }),
+        ("Starts", if starts_when_ready { "by itself, once it is ready".to_owned() } else { String::new() }),
+        ("Lasts", request.for_seconds.map(span).unwrap_or_default()),
+        ("Ends", ended.collect::<Vec<_>>().join(", ")),
+        (
+            "Expires",
+            if request.state == "open" && request.ends.is_none() {
+                request.expires_at.clone()
+            } else {
+                String::new()
+            },
+        ),
         ("Replaces", request.replaces.map(|id| id.to_string()).unwrap_or_default()),
     ];
     facts.extend(request.plan.iter().flat_map(plan_facts));

@@ -258,8 +258,7 @@ impl<'a> RolloutView<'a> {
         }
 
         // A part of the route's name may look like a command too, and must stay as it is.
-        let verb = if guard.is_some() { "change undo" } else { "rollout abort" };
-        let stop = format!("`guardian {verb} {}` does so now", self.request.id);
+        let stop = format!("`guardian change undo {}` does so now", self.request.id);
         text.replacen(&stop, &self.hints.complete(&stop), 1)
     }
 
@@ -517,12 +516,12 @@ mod tests {
         {
             let rollout = request.rollout.as_mut().expect("a rollout");
             rollout.reason_code = Some("error_rate".to_owned());
-            "See `guardian rollout show 7`. See `guardian instance list`.".clone_into(&mut rollout.detail);
+            "See `guardian change show 7`. See `guardian instance list`.".clone_into(&mut rollout.detail);
 
             let block = RolloutView::of(&request, &hints).expect("a rollout").block();
             assert_eq!(
                 block[0],
-                "See `guardian rollout show 7 --project shop`. See `guardian instance list --project shop`."
+                "See `guardian change show 7 --project shop`. See `guardian instance list --project shop`."
             );
             assert_eq!(block[1], "Reason code: error_rate");
             assert!(block[6].ends_with("WHEN IT STOPPED"), "{block:?}");

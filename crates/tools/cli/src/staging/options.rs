@@ -1,4 +1,4 @@
-//! The options that give a change a plan, `--waive` and `--wait-timeout`.
+//! The options that give a change a plan, `--for`, `--waive` and `--wait-timeout`.
 
 use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
@@ -14,6 +14,9 @@ const HEADING: &str = "Rollouts";
 /// The options of a change to documents.
 #[derive(Args, Clone, Debug)]
 pub struct StagingArgs {
+    /// Make the change temporary: its values return this long after it is applied, such as 1h
+    #[arg(long = "for", value_name = "DURATION", value_parser = duration)]
+    duration: Option<u32>,
     /// Roll the change out in stages, such as 1%,25% or @staging,zone=a+manual,50%+10m. The last stage is everyone
     #[arg(long, value_name = "LIST", value_parser = StageList::parse, help_heading = HEADING)]
     stages: Option<StageList>,
@@ -69,6 +72,8 @@ pub struct RolloutTerms {
     /// The options of a plan that may still [build on](Self::build_on) that of a policy.
     pub options: Option<Box<StagingArgs>>,
     pub waive: Vec<String>,
+    /// How long a temporary change lasts.
+    pub for_seconds: Option<u32>,
     /// Whether the options make the change a change request.
     pub implies_proposal: bool,
     pub wait_timeout: Option<Duration>,
@@ -106,6 +111,7 @@ impl StagingArgs {
             implies_proposal: has_stages || adjusts_plan || !self.waive.is_empty(),
             plan: if has_stages { self.plan_on(base)? } else { None },
             waive: self.waive.clone(),
+            for_seconds: self.duration,
             fails_at_lock: false,
             wait_timeout: WaitLimitArg { wait_timeout: self.wait_timeout }.duration(),
             options: may_build_on_policy.then(|| Box::new(self)),
@@ -151,6 +157,14 @@ impl RolloutTerms {
 impl WaitLimitArg {
     pub fn duration(self) -> Option<Duration> {
         self.wait_timeout.map(|seconds| Duration::from_secs(seconds.into()))
+    }
+}
+
+fn duration(text: &str) -> Result<u32, String> {
+    const YEAR_SECONDS: u32 = 365 * 24 * 60 * 60;
+    match seconds(text)? {
+        length @ 1..=YEAR_SECONDS => Ok(length),
+        _ => Err("expected at least 1s and at most 365d".to_owned()),
     }
 }
 

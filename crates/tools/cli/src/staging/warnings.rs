@@ -40,7 +40,7 @@ fn empty_cohort(request: &ChangeRequestBody, readers: &ReadersBody) -> Option<St
     if readers.stages.first() != Some(&0) || request.stage > Some(1) || is_unread && ends_without_readers {
         return None;
     }
-    let verb = if request.state == "open" { "withdraw" } else { "abort" };
+    let verb = if request.state == "open" { "withdraw" } else { "undo" };
     let end = format!("`guardian change {verb} {}`", request.id);
     let next = match request.impact.policies.iter().find(|policy| policy.min_plan.is_some()) {
         _ if !is_unread => format!("compare its labels with `guardian instance list`, or give up with {end}"),
