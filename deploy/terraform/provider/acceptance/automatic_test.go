@@ -62,7 +62,7 @@ func TestTwentyConfigsPassAnAutomaticPolicy(t *testing.T) {
 	w.variables["GUARDIAN_TOKEN"] = w.send("POST api-keys",
 		`{"name": "writer", "permissions": ["config:document:read", "config:document:write", "change:request:propose"]}`).at("key")
 	w.intercept(func(response *http.Response) error {
-		if strings.HasSuffix(response.Request.URL.Path, "/apply") && response.StatusCode == http.StatusForbidden {
+		if strings.HasSuffix(response.Request.URL.Path, "/changes/9") {
 			takesCandidates.Store(true)
 		}
 		return nil
@@ -87,7 +87,7 @@ func TestTwentyConfigsPassAnAutomaticPolicy(t *testing.T) {
 	takesCandidates.Store(false)
 	w.edit(`"1"`, `"2"`)
 	w.intercept(nil)
-	w.apply().exits(1, "waits for a free place among the 8 rollouts")
+	w.apply().exits(1, "is queued behind change request")
 }
 
 func TestAnAutomaticPolicyHasTheApplyWaitForLocksButNoGuard(t *testing.T) {
@@ -101,22 +101,18 @@ func TestAnAutomaticPolicyHasTheApplyWaitForLocksButNoGuard(t *testing.T) {
 
 	w.file("import.tf", "import {\nto = guardian_schema.it\nid = \"PROJECT/any\"\n}")
 	w.write(base, schema, prodConfig("read", "2"))
-	output := w.apply().exits(1, "change request 2 waits for the rollout of change request 1", "it waits for the rollout of change request 1")
+	output := w.apply().exits(1, "waits for the rollout of change request 1", "is queued behind change request")
 	if strings.Contains(output, "will fail") {
 		t.Fatal(output)
 	}
 
-	// Request 2 is stale once the base has changed.
-	w.intercept(func(response *http.Response) error {
-		if strings.HasSuffix(response.Request.URL.Path, "/changes/2/apply") {
-			takesCandidates.Store(true)
-		}
-		return nil
-	})
-	w.converge(waiting)
+	// Both requests start by themselves.
+	takesCandidates.Store(true)
+	w.awaitRequest("2", "applied")
+	w.awaitRequest("3", "applied")
+	w.converge()
 	w.has("schemas/any", "schema.title", "new")
-	w.has("changes/2", "state", "withdrawn")
-	w.has("changes/3", "guard.state", "watching")
+	w.has("environments/prod/configs/read", "content", "2")
 
 	// A later apply meets its request during the guard.
 	w.edit("jsonencode(2)", "jsonencode(3)")

@@ -118,8 +118,8 @@ func TestAJobManagesOnlyItsFourKinds(t *testing.T) {
 
 	w.write()
 	w.apply().exits(1, "change request 1 needs")
-	w.approve("1")
-	w.apply().exits(0, "4 destroyed")
+	w.approveAndAwait("1")
+	w.apply().exits(0, "3 destroyed")
 	w.has("environments/prod", "code", "environment_not_found")
 }
 

@@ -30,8 +30,31 @@ func TestASecretThatAPersonEnteredStays(t *testing.T) {
 	w.plan().exits(1, "content has no object for the secret /login/password")
 	w.edit(`login = "none"`, `login = { password = "plain" }`)
 	w.plan().exits(1, `"/login/password" is a secret on the server`)
+
+	w.edit(`login = { password = "plain" }`, `host = "two"`)
+	w.apply("-replace=guardian_config.db").exits(1, "would lose the secret /login/password", "guardian delete db")
+	w.write(prodConfig("db", "null", `mode = "hide"`))
+	w.plan().exits(1, "would lose the secret /login/password")
 	w.write()
-	w.plan().exits(2, "also deletes the secret /login/password")
+	w.plan().exits(2, "will refuse to delete it", "would lose the secret /login/password")
+	w.apply().exits(1, "would lose the secret /login/password")
+	w.has(db+"?reveal=true", "content.login.password", "by hand")
+
+	w.send("DELETE "+db, "")
+	w.converge()
+}
+
+func TestASecretThatIsStillRollingOutStays(t *testing.T) {
+	w := newProject(t)
+	w.write(prodConfig("db", `{ host = "one" }`))
+	w.apply().exits(0)
+	w.send("PUT environments/prod/policy", `{"approvals": 0, "automatic": false, "min_plan": {"stages": [{"bake_seconds": 3600}]}}`)
+	w.send("PUT "+db+"?overwrite=true&apply=when_ready", `{"content": {"host": "one", "password": "by hand"}, "secrets": ["/password"]}`)
+
+	w.apply("-destroy").exits(1, "would lose the secret /password")
+	w.has("changes/2", "code", "change_not_found")
+	w.edit(`host = "one"`, `password = "plain"`)
+	w.plan().exits(1, `"/password" is a secret on the server`)
 }
 
 func TestIgnoredChangesKeepEverySecret(t *testing.T) {

@@ -21,28 +21,28 @@ func TestLaterAppliesFindTheirRequests(t *testing.T) {
 	w.apply().exits(1, "change request 1 needs 1 approval", "/changes/1")
 	w.equal(w.state().at("resources.0.instances.0"), "")
 	w.apply().exits(1, "change request 1 needs 1 approval")
-	w.approveAndApply("1")
+	w.approveAndAwait("1")
 	w.converge()
 
 	w.variables["TF_VAR_password"] = "second"
 	w.edit("version = 1", "version = 2")
 	w.apply().exits(1, "change request 2 needs")
 	w.equal(w.state().at("resources.0.instances.0.attributes.secrets_wo_version"), "1")
-	w.approveAndApply("2")
+	w.approveAndAwait("2")
 	w.converge()
 	w.has(db+"?reveal=true", "content.password", "second")
 
 	// Request 2 has the same marker as request 4, and request 1 as request 6.
 	w.edit(`"one"`, `"two"`)
 	w.apply().exits(1, "change request 3 needs")
-	w.approveAndApply("3")
+	w.approveAndAwait("3")
 	w.edit(`"two"`, `"one"`)
 	w.apply().exits(1, "change request 4 needs")
 	w.has("changes/4", "message", w.get("changes/2").at("message"))
 
 	w.apply("-destroy").exits(1, "withdrew change request 4", "change request 5 needs")
 	w.equal(w.state().at("resources.0.name"), "db")
-	w.approveAndApply("5")
+	w.approveAndAwait("5")
 	w.writeSecretDB("first")
 	w.apply().exits(1, "change request 6 needs")
 }
@@ -69,7 +69,7 @@ func TestRequestsThatEndOrAreNoLongerWanted(t *testing.T) {
 	running = w.applyUntilWaiting()
 	w.has("changes/2", "state", "withdrawn")
 	w.send("PUT "+db+"?overwrite=true&emergency=outage", `{"content": "outside"}`)
-	running.exits(1, "change request 3 is stale")
+	running.exits(1, "change request 3 is stale", "emergency")
 
 	running = w.applyUntilWaiting()
 	w.send("POST changes/4/withdraw", "")
@@ -77,11 +77,48 @@ func TestRequestsThatEndOrAreNoLongerWanted(t *testing.T) {
 	w.has(db, "content", "outside")
 }
 
+func TestAWaitingRequestOverwritesNoNewerChange(t *testing.T) {
+	w := newProject(t)
+	w.write(prodConfig("db", `{ host = "one", pool = 1 }`))
+	w.apply().exits(0)
+	w.send("PUT environments/prod/policy", `{"approvals": 1}`)
+	changeByHand := func(number, content string) {
+		t.Helper()
+		w.send("PUT "+db+"?overwrite=true&apply=when_ready", `{"content": `+content+`}`)
+		w.approveAndAwait(number)
+	}
+
+	w.edit(`"one"`, `"two"`)
+	running := w.applyUntilWaiting()
+	changeByHand("2", `{"host": "one", "pool": 2}`)
+	w.approve("1")
+	running.exits(1, "change request 1 was applied, but the server differs from the plan in content")
+	w.has(db, "content", `{"host":"two","pool":2}`)
+
+	running = w.applyUntilWaiting()
+	changeByHand("4", `{"host": "two", "pool": 3}`)
+	running.exits(1, "change request 3 is stale: "+w.get("changes/3").at("overtaken_by.detail"), "/pool")
+	w.has(db, "content.pool", "3")
+}
+
+func TestARequestOfAnOlderProviderIsStarted(t *testing.T) {
+	w := protectedProject(t, `{"approvals": 1}`)
+	w.write(prodConfig("db", "1"))
+	w.apply().exits(1, "change request 1 needs")
+	w.send("POST changes/1/withdraw", "")
+	w.send("PUT "+db+"?overwrite=true&propose=true&message="+url.QueryEscape(w.get("changes/1").at("message")), `{"content": 1}`)
+
+	running := w.applyUntilWaiting()
+	w.approve("2")
+	running.exits(0, "1 added")
+	w.has("changes/3", "code", "change_not_found")
+}
+
 func TestARevertedConfigEndsItsRequest(t *testing.T) {
 	w := protectedProject(t, `{"approvals": 1}`)
 	w.write(prodConfig("db", `"one"`))
 	w.apply().exits(1, "change request 1 needs")
-	w.approve("1")
+	w.approveAndAwait("1")
 	w.converge()
 
 	w.edit(`"one"`, `"two"`)
@@ -95,7 +132,7 @@ func TestARevertDuringARolloutIsNoSuccess(t *testing.T) {
 	w := newProject(t)
 	w.write(prodConfig("db", `"one"`))
 	w.apply().exits(0)
-	w.send("PUT environments/prod/policy", `{"approvals": 0, "min_plan": {"stages": [{"bake_seconds": 3600}]}}`)
+	w.send("PUT environments/prod/policy", `{"approvals": 0, "automatic": false, "min_plan": {"stages": [{"bake_seconds": 3600}]}}`)
 
 	w.edit(`"one"`, `"two"`)
 	w.apply().exits(1, "change request 1 is rolling out")
@@ -122,14 +159,14 @@ func TestACopiedMarkerIsNoSuccess(t *testing.T) {
 	w.sendAs(approver(), copied, `{"content": "other"}`)
 	w.apply().exits(1, "change request 2 stays open", "change request 3 needs")
 
-	w.send(copied, `{"content": "other"}`)
-	w.approveAndApply("4")
+	w.send(copied+"&apply=when_ready", `{"content": "other"}`)
+	w.approveAndAwait("4")
 	w.apply().exits(1, "change request 4 was applied, but the server differs from the plan in content")
 	w.equal(w.state().at("resources.0.instances.0"), "")
 }
 
 func TestSeveralConfigsRollOutInOneApply(t *testing.T) {
-	w := protectedProject(t, `{"approvals": 1, "min_plan": {"stages": [{"bake_seconds": 0}], "guard_seconds": 1, "untested": "allow"}}`)
+	w := protectedProject(t, `{"approvals": 1, "automatic": false, "min_plan": {"stages": [{"bake_seconds": 0}], "guard_seconds": 1, "untested": "allow"}}`)
 	w.writeSecretDB("first", prodConfig("a", "1"), prodConfig("b", "2"))
 	running := w.apply(waiting)
 	numbers := []string{"3", "2", "1"}
@@ -147,7 +184,7 @@ func TestAnAbortedRolloutIsAnError(t *testing.T) {
 	w := newProject(t)
 	w.writeSecretDB("first")
 	w.apply().exits(0)
-	w.send("PUT environments/prod/policy", `{"approvals": 0, "min_plan": {"stages": [{"bake_seconds": 3600}]}}`)
+	w.send("PUT environments/prod/policy", `{"approvals": 0, "automatic": false, "min_plan": {"stages": [{"bake_seconds": 3600}]}}`)
 
 	w.edit(`"one"`, `"two"`)
 	w.apply().exits(1, "change request 1 is rolling out")
@@ -164,7 +201,7 @@ func TestAGuardIsAwaitedAcrossApplies(t *testing.T) {
 	w.write(prodConfig("db", `"one"`))
 	w.apply().exits(0)
 	w.send("PUT environments/prod/policy",
-		`{"approvals": 0, "min_plan": {"stages": [{"bake_seconds": 0}], "guard_seconds": 3600, "untested": "allow"}}`)
+		`{"approvals": 0, "automatic": false, "min_plan": {"stages": [{"bake_seconds": 0}], "guard_seconds": 3600, "untested": "allow"}}`)
 
 	check := func(number string, blocks ...string) {
 		t.Helper()

@@ -156,9 +156,9 @@ func TestForceDestroy(t *testing.T) {
 	w.apply().exits(0, "1 added, 1 changed")
 	w.send("PUT environments/child/policy", `{"approvals": 1}`)
 	w.apply("-destroy").exits(1, "deleted 0 of 2 configs", "change request 1 needs")
+	running := w.apply(waiting, "-destroy")
 	w.approve("1")
-	w.apply("-destroy").exits(1, "deleted 2 of 2 configs", "change request 2 needs")
 	w.approve("2")
-	w.apply("-destroy").exits(0)
+	running.exits(0)
 	w.has("/projects/PROJECT", "code", "project_not_found")
 }

@@ -159,7 +159,7 @@ func (w *workspace) state() reply {
 func (w *workspace) request(token, line, body string) reply {
 	method, path, _ := strings.Cut(line, " ")
 	header := http.Header{}
-	if method == "PATCH" && strings.HasPrefix(path, "environments") {
+	if (method == "PATCH" || method == "DELETE") && strings.HasPrefix(path, "environments") {
 		header.Set("If-Match", "*")
 	}
 	if !strings.HasPrefix(path, "/") {
@@ -219,10 +219,11 @@ func (w *workspace) approve(number string) {
 	w.sendAs(approver(), "POST changes/"+number+"/approvals", `{"digest": "`+w.get("changes/"+number).at("digest")+`"}`)
 }
 
-func (w *workspace) approveAndApply(number string) {
+// approveAndAwait waits until the request, which starts by itself, is applied.
+func (w *workspace) approveAndAwait(number string) {
 	w.Helper()
 	w.approve(number)
-	w.send("POST changes/"+number+"/apply", "")
+	w.awaitRequest(number, "applied")
 }
 
 // intercept shows the provider's responses to a function. If that returns an error, the provider gets a 502 instead.
@@ -238,12 +239,9 @@ func (w *workspace) intercept(inspect func(*http.Response) error) {
 // applyUntilWaiting returns once the provider polls a change request.
 func (w *workspace) applyUntilWaiting() *run {
 	w.Helper()
-	var isPolling, hasMetLock atomic.Bool
+	var isPolling atomic.Bool
 	w.intercept(func(response *http.Response) error {
-		// A dry run that meets a lock is followed by one read of that request, which is no wait.
-		query := response.Request.URL.Query()
-		followsLock := hasMetLock.Swap(query.Has("dry_run") && response.StatusCode == http.StatusConflict)
-		isPolling.CompareAndSwap(false, query.Has("brief") && !followsLock)
+		isPolling.CompareAndSwap(false, response.Request.URL.Query().Has("brief"))
 		return nil
 	})
 	running := w.apply(waiting)

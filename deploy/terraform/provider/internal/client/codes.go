@@ -6,7 +6,6 @@ type Code string
 // The codes on which the provider acts.
 const (
 	APIKeyNotFound        Code = "api_key_not_found"
-	ApprovalRequired      Code = "approval_required"
 	ChangeBreaksDocuments Code = "change_breaks_documents"
 	ChangeClosed          Code = "change_closed"
 	ChangeStale           Code = "change_stale"
@@ -18,7 +17,6 @@ const (
 	EnvironmentNotEmpty   Code = "environment_not_empty"
 	EnvironmentNotFound   Code = "environment_not_found"
 	Forbidden             Code = "forbidden"
-	Frozen                Code = "frozen"
 	Inherited             Code = "inherited"
 	InvalidBody           Code = "invalid_body"
 	InvalidJSON           Code = "invalid_json"

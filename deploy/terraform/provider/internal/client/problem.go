@@ -15,18 +15,13 @@ const listedFailuresMax = 20
 
 // Problem is a refusal (RFC 9457). That of a proxy has no code.
 type Problem struct {
-	Code    Code        `json:"code"`
-	Detail  string      `json:"detail"`
-	Field   string      `json:"field"`
-	ID      string      `json:"id"`
-	Pointer string      `json:"pointer"`
-	Errors  []violation `json:"errors"`
-	// Limit and Max belong to quota_exceeded.
-	Limit string `json:"limit"`
-	Max   int64  `json:"max"`
-	// ChangeRequest belongs to rollout_in_progress.
-	ChangeRequest int64 `json:"change_request"`
-	Failures      []struct {
+	Code     Code        `json:"code"`
+	Detail   string      `json:"detail"`
+	Field    string      `json:"field"`
+	ID       string      `json:"id"`
+	Pointer  string      `json:"pointer"`
+	Errors   []violation `json:"errors"`
+	Failures []struct {
 		Environment string      `json:"environment"`
 		Key         string      `json:"key"`
 		Errors      []violation `json:"errors"`

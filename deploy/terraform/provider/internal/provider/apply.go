@@ -63,7 +63,8 @@ func (l *lifecycle[M]) createOrResume(o *operation, plan values, wanted *M) erro
 		return err
 	}
 
-	if isResumed, err := l.resume(o, current, o.listRequests); isResumed || err != nil {
+	isLastWrite := func(request changeRequest) bool { return request.AppliedRevision == l.revision(current) }
+	if isResumed, err := l.resume(o, o.listRequests, isLastWrite); isResumed || err != nil {
 		return err
 	}
 	return fmt.Errorf("it already exists. To manage it, import it:\n  tofu import ADDRESS %s", l.importID(plan))
@@ -92,7 +93,15 @@ func (l *lifecycle[M]) updateOrResume(o *operation, plan, state values, wanted M
 	if conflict != nil {
 		list = o.listRequests
 	}
-	if isResumed, err := l.resume(o, current, list); isResumed || err != nil {
+	// An earlier request that was merged with the change of somebody else has not made the plan, so it needs a successor.
+	isResult := func(request changeRequest) bool {
+		if request.AppliedRevision != l.revision(current) {
+			return false
+		}
+		result, err := l.read(o, wanted)
+		return err != nil || len(l.differences(plan, l.values(o.ctx, result))) == 0
+	}
+	if isResumed, err := l.resume(o, list, isResult); isResumed || err != nil {
 		return err
 	}
 
@@ -134,12 +143,12 @@ func (l *lifecycle[M]) deleteOrResume(o *operation, state values) error {
 	return fmt.Errorf("change request %d was applied, but the object still exists", o.outcome.request)
 }
 
-// resume continues with the request of an earlier apply, if that request was the last to write the object.
-func (l *lifecycle[M]) resume(o *operation, current M, list func() ([]changeRequest, error)) (bool, error) {
+// resume continues with the request of an earlier apply, if that fits. An object without a revision has no requests.
+func (l *lifecycle[M]) resume(o *operation, list func() ([]changeRequest, error), fits func(changeRequest) bool) (bool, error) {
 	if l.revision == nil {
 		return false, nil
 	}
-	return o.resume(list, func(request changeRequest) bool { return request.AppliedRevision == l.revision(current) })
+	return o.resume(list, fits)
 }
 
 func (l *lifecycle[M]) requireUnchanged(o *operation, state values, current M) error {

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,18 +10,21 @@ import (
 
 // changeRequest is a change request as the server reports it.
 type changeRequest struct {
-	ID              int64      `json:"id"`
-	State           string     `json:"state"`
-	Stale           bool       `json:"stale"`
-	Ready           bool       `json:"ready"`
-	Message         string     `json:"message"`
-	Reason          string     `json:"reason"`
-	CreatedBy       string     `json:"created_by"`
-	ConsolePath     string     `json:"console_path"`
-	AppliedRevision int64      `json:"applied_revision"`
-	LockedBy        int64      `json:"locked_by"`
-	Approvals       []struct{} `json:"approvals"`
-	Impact          struct {
+	ID              int64  `json:"id"`
+	State           string `json:"state"`
+	Stale           bool   `json:"stale"`
+	StartsByItself  bool   `json:"starts_by_itself"`
+	Message         string `json:"message"`
+	Reason          string `json:"reason"`
+	CreatedBy       string `json:"created_by"`
+	ConsolePath     string `json:"console_path"`
+	AppliedRevision int64  `json:"applied_revision"`
+	LockedBy        int64  `json:"locked_by"`
+	WaitsFor        int64  `json:"waits_for"`
+	OvertakenBy     struct {
+		Detail string `json:"detail"`
+	} `json:"overtaken_by"`
+	Impact struct {
 		// The server reports Automatic only until the request ends.
 		Automatic       bool     `json:"automatic"`
 		Environments    []string `json:"environments"`
@@ -40,9 +44,6 @@ type changeRequest struct {
 		Reason string `json:"reason"`
 		EndsAt string `json:"ends_at"`
 	} `json:"guard"`
-
-	// rolloutsMax is set if the request could not start because an environment has that many rollouts.
-	rolloutsMax int64
 }
 
 func (r changeRequest) number() string  { return strconv.FormatInt(r.ID, 10) }
@@ -63,11 +64,6 @@ func (r changeRequest) hasSucceeded() bool {
 	return r.isApplied() && slices.Contains([]string{"", "passed", "untested"}, r.Guard.State)
 }
 
-// isReplaceable reports whether the request is stale, and a new one would need nobody's consent.
-func (r changeRequest) isReplaceable() bool {
-	return r.isOpen() && r.Stale && r.Impact.Automatic && r.Impact.ApprovalsNeeded == 0 && len(r.Approvals) == 0
-}
-
 // String says what a request that has not succeeded waits for, or how it has ended.
 func (r changeRequest) String() string {
 	return strings.TrimRight("change request "+r.number()+" "+r.status(), ":. ")
@@ -75,6 +71,9 @@ func (r changeRequest) String() string {
 
 func (r changeRequest) status() string {
 	switch {
+	// The server withdraws a stale request that needed no approval, so the state does not say why it has ended.
+	case r.Stale:
+		return "is stale: " + cmp.Or(r.OvertakenBy.Detail, "something that it builds on has changed")
 	case r.isGuarded():
 		return "is applied, but guarded until " + r.Guard.EndsAt
 	case r.Guard.State == "undone":
@@ -87,16 +86,14 @@ func (r changeRequest) status() string {
 		return "has expired"
 	case !r.isOpen():
 		return "was " + r.State + ": " + r.Reason
-	case r.Stale:
-		return "is stale: something that it builds on has changed"
 	case r.Impact.ApprovalsNeeded == 1:
 		return "needs 1 approval"
 	case r.Impact.ApprovalsNeeded > 1:
 		return fmt.Sprintf("needs %d approvals", r.Impact.ApprovalsNeeded)
 	case r.LockedBy != 0:
 		return fmt.Sprintf("waits for the rollout of change request %d", r.LockedBy)
-	case r.rolloutsMax != 0:
-		return fmt.Sprintf("waits for a free place among the %d rollouts of its environment", r.rolloutsMax)
+	case r.WaitsFor != 0:
+		return fmt.Sprintf("is queued behind change request %d", r.WaitsFor)
 	}
 
 	for _, demand := range r.Impact.Policies {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -34,6 +35,8 @@ type config struct {
 	Ciphertexts map[string]any `tfsdk:"-"`
 	// HasCopies: it is a flag with copies of segments.
 	HasCopies bool `tfsdk:"-"`
+	// HasForeignKill: it is a flag that somebody else has killed. Content lacks that kill.
+	HasForeignKill bool `tfsdk:"-"`
 }
 
 type configBody struct {
@@ -107,16 +110,27 @@ var configKind = kind[config]{
 	},
 
 	remove: func(o *operation, prior config) error {
-		return despiteNewCopies(o, prior, func(current config) error {
+		seen, err := readConfig(o, prior)
+		if err != nil {
+			return err
+		}
+		seen.Version = prior.Version
+		return despiteNewCopies(o, seen, func(current config) error {
+			if err := refuseDeletion(o, prior); err != nil {
+				return err
+			}
 			return o.change(api.DeleteConfig(prior.Project, prior.Environment, prior.Key).IfVersion(current.Version), nil)
 		})
 	},
 }
 
 func readConfig(o *operation, known config) (config, error) {
+	return readConfigFrom(o, known, api.GetConfig(known.Project, known.Environment, known.Key))
+}
+
+func readConfigFrom(o *operation, known config, read api.Request) (config, error) {
 	var body configBody
-	read := api.GetConfig(known.Project, known.Environment, known.Key).WithQuery("layer", "own").WithQuery("reveal", "false")
-	if err := o.call(read, &body); err != nil {
+	if err := o.call(read.WithQuery("layer", "own").WithQuery("reveal", "false"), &body); err != nil {
 		return config{}, err
 	}
 
@@ -137,7 +151,10 @@ func readConfig(o *operation, known config) (config, error) {
 	if err := current.ignoreForeignSecrets(known); err != nil {
 		return current, err
 	}
-	err := current.ignoreCopies(o, known)
+	if err := current.ignoreCopies(o, known); err != nil {
+		return current, err
+	}
+	err := current.ignoreForeignKill(o, known)
 	return current, err
 }
 
@@ -147,6 +164,9 @@ func refreshConfig(o *operation, known config) (config, error) {
 	isDeleted := client.HasCode(readErr, client.ConfigNotFound)
 	if readErr != nil && !isDeleted {
 		return current, readErr
+	}
+	if current.HasForeignKill {
+		o.warn("the flag is killed, so it is left alone until `%s`", current.command("flag on"))
 	}
 	if !isSame(current.SecretsDigest, known.SecretsDigest) {
 		// The values are not those that the provider wrote, so it may write them again, but not remove them.
@@ -185,10 +205,26 @@ func writeConfig(o *operation, wanted, current config) error {
 	if err != nil {
 		return err
 	}
-	if err := refusePlainSecrets(o, wanted, body); err != nil {
+	if err := tryWrite(o, wanted, current, body); err != nil {
 		return err
 	}
 	return o.change(api.Transact(wanted.Project).WithBody(transaction(wanted.put(body, current.Version))), nil)
+}
+
+// tryWrite fails if the write would end a kill unasked, or if the server would seal a part of content.
+func tryWrite(o *operation, wanted, current config, body api.Object) error {
+	var tried configBody
+	put := api.PutConfig(wanted.Project, wanted.Environment, wanted.Key).WithQuery("overwrite", "true")
+	// With apply, it meets the secrets that the requests before it will write.
+	response, err := o.sendDryRun(put.WithQuery("apply", "when_ready").WithBody(body), &tried)
+	// The check of the plan, or the write itself, reports any other refusal.
+	if errors.Is(err, client.ErrUnavailable) {
+		return err
+	}
+	if err := refuseEndOfKill(wanted, current, response); err != nil {
+		return err
+	}
+	return refusePlainSecrets(wanted, tried.Secrets)
 }
 
 func checkConfig(o *operation, change plannedChange[config]) error {
@@ -212,12 +248,16 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 	if err != nil {
 		return err
 	}
-	if err := refusePlainSecrets(o, wanted, body); err != nil {
+	if err := tryWrite(o, wanted, current, body); err != nil {
 		return err
 	}
 	warnOfSecrets(o, current, wanted)
 
 	operations := []api.Object{wanted.put(body, "any")}
+	// Without a version, the server would say that the kill stays.
+	if current.hasKill() && change.replaced == nil {
+		operations[0] = wanted.put(body, current.Version)
+	}
 	// A layer that moves to another environment cannot build on its former self.
 	if old := change.replaced; old != nil && old.Project == wanted.Project && old.Key == wanted.Key {
 		operations = append(operations, api.Object{"op": "delete", "environment": old.Environment, "key": old.Key, "expected_version": "any"})
@@ -234,14 +274,34 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 }
 
 func checkConfigRemoval(o *operation, prior config) {
-	current, err := readConfig(o, prior)
-	if client.HasCode(err, client.ConfigNotFound) {
+	if _, err := readConfig(o, prior); client.HasCode(err, client.ConfigNotFound) {
 		return
 	}
-	for _, pointer := range current.foreignSecrets() {
-		o.warn("deleting it also deletes the secret %s, which the provider has not written", pointer)
+	if err := refuseDeletion(o, prior); err != nil {
+		o.warn("the apply will refuse to delete it: %v", err)
 	}
 	o.checkDeletion(api.DeleteConfig(prior.Project, prior.Environment, prior.Key).IfAnyVersion())
+}
+
+// refuseDeletion protects what the provider could not write again. It cannot tell a deletion from half of a replacement.
+// A deletion waits in the queue, so it reads the config as the requests before it will leave it.
+func refuseDeletion(o *operation, prior config) error {
+	queued := api.GetConfig(prior.Project, prior.Environment, prior.Key).WithQuery("queued", "true")
+	current, err := readConfigFrom(o, prior, queued)
+	switch {
+	case client.HasCode(err, client.ConfigNotFound):
+		return nil
+	case err != nil:
+		return err
+	case current.HasForeignKill:
+		return fmt.Errorf("that would end the kill of the flag. First run `%s`, or `%s`", prior.command("flag on"), prior.command("delete"))
+	}
+	return current.refuseLossOfSecrets()
+}
+
+// command is the command line that does something to this config.
+func (c config) command(verb string) string {
+	return fmt.Sprintf("guardian %s %s --project %s --env %s", verb, c.Key, c.Project, c.Environment)
 }
 
 func transaction(operations ...api.Object) api.Object {
@@ -262,6 +322,9 @@ func (c config) put(body api.Object, expectedVersion any) api.Object {
 func (c config) bodyOver(current config) (api.Object, error) {
 	if c.Mode == "hide" && strings.TrimSpace(c.Content) != "null" {
 		return nil, errors.New(`with the mode hide, content must be "null"`)
+	}
+	if err := current.refuseLossOfSecrets(); err != nil && c.Mode == "hide" {
+		return nil, err
 	}
 
 	document, err := c.documentWithSecrets(current)

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"guardian.example/terraform-provider-guardian/internal/api"
-	"guardian.example/terraform-provider-guardian/internal/client"
 	"guardian.example/terraform-provider-guardian/internal/exactjson"
 )
 
@@ -104,6 +104,16 @@ func (c config) foreignSecrets() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.Ciphertexts)), isOwn)
 }
 
+// refuseLossOfSecrets is for a change that leaves no document.
+func (c config) refuseLossOfSecrets() error {
+	foreign := c.foreignSecrets()
+	if len(foreign) == 0 {
+		return nil
+	}
+	return fmt.Errorf("that would lose the secret %s, which the provider has not written. To give it up, run `%s`",
+		strings.Join(foreign, " and "), c.command("delete"))
+}
+
 // keptSecrets returns the pointers of the current secrets that stay although secrets_wo lacks them.
 func (c config) keptSecrets(current config) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(current.Ciphertexts)), func(pointer string) bool {
@@ -163,21 +173,14 @@ func (c config) documentWithSecrets(current config) (any, error) {
 	return document, nil
 }
 
-// refusePlainSecrets fails if the server would seal a part of content, because of a schema, a base or an earlier version.
-func refusePlainSecrets(o *operation, wanted config, body api.Object) error {
-	var tried configBody
-	put := api.PutConfig(wanted.Project, wanted.Environment, wanted.Key).WithQuery("overwrite", "true")
-	err := o.dryRun(put.WithBody(body), &tried)
-	// The check of the plan, or the write itself, reports any other refusal.
-	if errors.Is(err, client.ErrUnavailable) {
-		return err
-	}
+// refusePlainSecrets fails if content has a value that the server seals, because of a schema, a base or an earlier version.
+func refusePlainSecrets(wanted config, sealed []string) error {
 	document, err := exactjson.Parse(wanted.Content)
 	if err != nil {
 		return err
 	}
 
-	for _, pointer := range tried.Secrets {
+	for _, pointer := range sealed {
 		if parent, name := exactjson.Locate(document, pointer); pointer == "" || parent[name] != nil {
 			return plainSecretError(pointer)
 		}

@@ -68,6 +68,10 @@ func (c config) hasCopies(o *operation) (bool, error) {
 	if _, segments := withoutCopies(c.Content); len(segments) == 0 {
 		return false, nil
 	}
+	return c.isFlag(o)
+}
+
+func (c config) isFlag(o *operation) (bool, error) {
 	if c.Schema != nil {
 		return *c.Schema == flagSchema, nil
 	}

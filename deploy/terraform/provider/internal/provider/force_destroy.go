@@ -65,6 +65,9 @@ func (o *operation) deleteWithConfigs(deletion api.Request, environments []envir
 
 	deleted := 0
 	stopped := func(cause error) error {
+		if len(configs) == 0 {
+			return cause
+		}
 		return fmt.Errorf("force_destroy has deleted %d of %d configs, and then stopped: %w", deleted, len(configs), cause)
 	}
 	for _, batch := range batchesByKey(configs, transactionOperationsMax) {

@@ -9,7 +9,7 @@ import (
 	"guardian.example/terraform-provider-guardian/internal/client"
 )
 
-// markerStart begins the marker in the message of a change request, as in
+// markerStart begins the marker in the message of a write, and so of its change request, as in
 // "Update guardian_config shop/prod/db [terraform:FINGERPRINT]". Later releases must find these messages too.
 const markerStart = " [terraform:"
 
@@ -76,7 +76,7 @@ func (o *operation) resume(list func() ([]changeRequest, error), fits func(chang
 			return false, err
 		}
 		if isOwn {
-			return true, o.await(request, o.deadline())
+			return true, o.await(request)
 		}
 	}
 	return false, nil
@@ -87,7 +87,7 @@ func (o *operation) awaitGuard(fits func(changeRequest) bool) error {
 	requests, err := o.listRequests()
 	for _, request := range requests {
 		if o.concerns(request) && fits(request) {
-			return o.await(request, o.deadline())
+			return o.await(request)
 		}
 	}
 	return err
@@ -107,7 +107,7 @@ func (o *operation) remindOfOpenRequests() {
 			}
 			command := "change withdraw"
 			if request.isRolling() {
-				command = "rollout abort"
+				command = "change undo"
 			}
 			o.diagnostics.AddWarning(
 				fmt.Sprintf("Change request %d of %s was pending at the time of the plan", request.ID, o.project),

@@ -79,14 +79,11 @@ func (o *operation) preview(request api.Request) error {
 	return err
 }
 
-// sendDryRun also works for a credential that may only propose the write. A lock for which the apply waits is no refusal.
+// sendDryRun tries the write as a proposal if the credential may only propose it, or if it will be queued at a lock.
 func (o *operation) sendDryRun(request api.Request, result any) (client.Response, error) {
 	request = request.WithQuery("dry_run", "true")
 	response, err := o.client.Do(o.ctx, request, result)
-	if o.awaitableLock(err) != nil {
-		return response, nil
-	}
-	if client.HasCode(err, client.Forbidden) {
+	if client.HasCode(err, client.Forbidden, client.RolloutInProgress) {
 		// Not every operation can be proposed.
 		proposed, other := o.client.Do(o.ctx, request.WithQuery("propose", "true"), result)
 		if !client.HasCode(other, client.Forbidden, client.UnknownParameter) {

@@ -64,7 +64,7 @@ var policyKind = kind[policy]{
 		"automatic": {isAdded: true, Attribute: schema.BoolAttribute{
 			Optional: true,
 			Description: "Whether the policy is [automatic](protection.md#automatic-policies). Switching it on loosens the policy. " +
-				"Default: the server keeps what it has, and a new policy is not automatic.",
+				"Default: the server keeps what it has, and a new policy is automatic.",
 		}},
 		"min_plan": optionalText("The minimum plan of a rollout as JSON, such as " +
 			"`jsonencode({ stages = [{ percent = 10, bake_seconds = 60 }], guard_seconds = 300 })`.").spelled(canonicalPlan),

@@ -25,55 +25,60 @@ type outcome struct {
 	revision int64
 }
 
-// change makes a write that a policy may cover: directly if it can, and else through a change request, which it awaits.
-// Only the response to a direct write is decoded into result.
+// change makes a write that a policy may cover. The server makes it directly, or as a change request that starts by
+// itself, which change then follows. Only the response to a direct write is decoded into result.
 func (o *operation) change(write api.Request, result any) error {
-	deadline := o.deadline()
-	for {
-		err := o.attempt(write, result, deadline)
-		if lock := o.awaitableLock(err); lock != nil {
-			if err := o.outlast(*lock, deadline); err != nil {
-				return err
-			}
-			continue
-		}
-
-		// A request goes stale when the rollout for which it waits is applied. The precondition of the write still holds.
-		stale, isStale := errors.AsType[*replaceableError](err)
-		if !isStale || !time.Now().Before(deadline) {
-			return err
-		}
-		if err := o.withdraw(stale.request, "stale, so the apply proposes it again"); err != nil {
-			return err
-		}
-	}
-}
-
-func (o *operation) deadline() time.Time {
-	return time.Now().Add(o.waitTimeout)
-}
-
-func (o *operation) attempt(write api.Request, result any, deadline time.Time) error {
 	open, err := o.findOpenRequest(true)
 	if err != nil {
 		return err
 	}
 	if open != nil {
-		return o.await(*open, deadline)
+		return o.await(*open)
 	}
 
+	response, err := o.submit(write)
+	if err != nil {
+		return err
+	}
+	if response.Status == http.StatusAccepted {
+		var request changeRequest
+		if err := json.Unmarshal(response.Body, &request); err != nil {
+			return fmt.Errorf("the change request in the response is invalid: %w", err)
+		}
+		o.warnOfRepetition(request)
+		return o.await(request)
+	}
+
+	o.outcome = outcome{}
+	if response.Status == http.StatusNoContent {
+		return nil
+	}
 	var written struct {
 		Revision int64 `json:"revision"`
 	}
-	response, err := o.send(write.WithQuery("message", o.intent.verb+" "+o.subject), &written)
-	if client.HasCode(err, client.ApprovalRequired, client.Frozen, client.Forbidden) {
-		return o.propose(write, err, deadline)
+	if err := json.Unmarshal(response.Body, &written); err != nil {
+		return fmt.Errorf("the response to the write is invalid: %w", err)
 	}
-	o.outcome = outcome{revision: written.Revision}
-	if err != nil || result == nil {
-		return err
+	o.outcome.revision = written.Revision
+	if result == nil {
+		return nil
 	}
 	return json.Unmarshal(response.Body, result)
+}
+
+// submit sends the write. The server makes a request for a credential that may only propose only if it is asked to.
+func (o *operation) submit(write api.Request) (client.Response, error) {
+	write = write.WithQuery("apply", "when_ready").WithQuery("message", o.markedMessage())
+	response, refusal := o.send(write, nil)
+	if !client.HasCode(refusal, client.Forbidden) {
+		return response, refusal
+	}
+
+	response, err := o.send(write.WithQuery("propose", "true"), nil)
+	if client.HasCode(err, client.Forbidden) {
+		err = fmt.Errorf("%w\nIt cannot be proposed either: %w", refusal, err)
+	}
+	return response, err
 }
 
 // findOpenRequest returns the own request with this intent, if there is one, and withdraws those that it supersedes.
@@ -97,7 +102,7 @@ func (o *operation) findOpenRequest(willWrite bool) (*changeRequest, error) {
 		case request.Message == o.markedMessage() && !request.Stale:
 			found = &request
 		case request.isRolling() && request.Impact.Automatic && willWrite:
-			// The write waits for this lock, or is a kill that aborts the rollout.
+			// The write is queued behind it, or is a kill that aborts the rollout.
 		case request.isRolling():
 			return nil, fmt.Errorf("change request %d is rolling out other content; wait for its end, or abort it", request.ID)
 		default:
@@ -117,52 +122,41 @@ func (o *operation) withdraw(request changeRequest, reason string) error {
 	return nil
 }
 
-func (o *operation) propose(write api.Request, refusal error, deadline time.Time) error {
-	earlier, err := o.earlierRequests()
-	if err != nil {
-		return err
+// warnOfRepetition warns if the previous request for the resource had the same intent, and has failed.
+func (o *operation) warnOfRepetition(request changeRequest) {
+	// Without the list, only a warning is lost.
+	earlier, _ := o.earlierRequests()
+	i := slices.IndexFunc(earlier, func(other changeRequest) bool { return other.ID < request.ID && o.concerns(other) })
+	if i < 0 {
+		return
 	}
-	if i := slices.IndexFunc(earlier, o.concerns); i >= 0 {
-		if last := earlier[i]; last.Message == o.markedMessage() && !last.isPending() && !last.hasSucceeded() {
-			o.warn("proposing the same again, although %s", last)
-		}
+	if last := earlier[i]; last.Message == o.markedMessage() && !last.isPending() && !last.hasSucceeded() {
+		o.warn("proposing the same again, although %s", last)
 	}
-
-	var request changeRequest
-	response, err := o.send(write.WithQuery("propose", "true").WithQuery("message", o.markedMessage()), &request)
-	if client.HasCode(err, client.Forbidden) {
-		return fmt.Errorf("%w\nIt cannot be proposed either: %w", refusal, err)
-	}
-	// A write that changes nothing opens no request.
-	if err != nil || response.Status != http.StatusAccepted {
-		return err
-	}
-	return o.await(request, deadline)
 }
 
-// await applies the request once it is ready, and follows it until it has succeeded. It outlasts outages.
-func (o *operation) await(request changeRequest, deadline time.Time) error {
+// await follows the request until it has succeeded. It outlasts outages.
+func (o *operation) await(request changeRequest) error {
+	deadline := time.Now().Add(o.waitTimeout)
 	if err := o.recoverAutomatic(&request); err != nil {
 		return err
 	}
 
 	link := o.client.Server() + request.ConsolePath
 	pending := func(cause string) error {
-		return fmt.Errorf("%s. %s, and the next apply continues with this request.\n  %s", request, cause, link)
+		return fmt.Errorf("%s. %s. The request goes on by itself, and the next apply continues with it.\n  %s", request, cause, link)
 	}
 	o.log("waiting for change request %d: %s", request.ID, link)
 
 	logged := ""
 	for pause := pollPauseMin; ; pause = min(2*pause, pollPauseMax) {
-		err := o.advance(&request)
+		err := o.update(&request)
 		isOverdue := !time.Now().Before(deadline)
 		switch {
 		case request.hasSucceeded():
 			o.outcome = outcome{request: request.ID, revision: request.AppliedRevision}
 			o.noteSkippedBakes(request)
 			return nil
-		case request.isReplaceable():
-			return &replaceableError{request: request, link: link}
 		case !request.isPending():
 			return fmt.Errorf("%s\n  %s", request, link)
 		case o.ctx.Err() != nil:
@@ -183,35 +177,25 @@ func (o *operation) await(request changeRequest, deadline time.Time) error {
 	}
 }
 
-// advance reads the request again, and applies it if it is ready.
-func (o *operation) advance(request *changeRequest) error {
-	replace := func(call api.Request) error {
-		var next changeRequest
-		err := o.call(call, &next)
-		if err != nil {
-			return err
-		}
-		if next.isGuarded() {
-			next.Impact.Automatic = request.Impact.Automatic
-		}
-		*request = next
-		return nil
+// update reads the request again. One that a provider before 0.6.0 has left open must be told to start by itself.
+func (o *operation) update(request *changeRequest) error {
+	call := api.GetChange(o.project, request.number()).WithQuery("brief", "true")
+	if request.isOpen() && !request.Stale && !request.StartsByItself {
+		call = api.ApplyChange(o.project, request.number()).WithQuery("apply", "when_ready")
 	}
 
-	err := replace(api.GetChange(o.project, request.number()).WithQuery("brief", "true"))
-	if err != nil || !request.isOpen() || !request.Ready || request.Stale {
+	var next changeRequest
+	err := o.call(call, &next)
+	if client.HasCode(err, client.ChangeStale, client.ChangeClosed, client.RolloutState, client.RolloutInProgress) {
+		// It has started or ended since it was listed.
+		err = o.call(api.GetChange(o.project, request.number()).WithQuery("brief", "true"), &next)
+	}
+	if err != nil {
 		return err
 	}
-
-	err = replace(api.ApplyChange(o.project, request.number()))
-	if problem, is := errors.AsType[*client.Problem](err); is && problem.Limit == "rollouts" && request.Impact.Automatic {
-		request.rolloutsMax = problem.Max
-		return nil
+	if next.isGuarded() {
+		next.Impact.Automatic = request.Impact.Automatic
 	}
-	// Something has changed since the read, or holds the request. The next read says what.
-	if client.HasCode(err, client.ChangeStale, client.ChangeClosed, client.RolloutState, client.RolloutInProgress,
-		client.ApprovalRequired, client.Frozen) {
-		return nil
-	}
-	return err
+	*request = next
+	return nil
 }
