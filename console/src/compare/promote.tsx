@@ -105,7 +105,7 @@ function reviewPromotion(project: string, body: Promotion, onDone: () => void): 
 /** What taking the value of the source does to a kill. */
 function killNote({ from, to }: Promotion, { killed_in = [] }: Schemas['PromotionConflict']): string {
   if (killed_in.includes(from) === killed_in.includes(to)) return '';
-  return killed_in.includes(to) ? `, which ends the kill in ${to}` : `, which kills the flag in ${to}`;
+  return killed_in.includes(to) ? `, for when the kill in ${to} has ended` : `, which kills the flag in ${to}`;
 }
 
 export async function promote(project: string, body: Promotion, onDone: () => void): Promise<void> {

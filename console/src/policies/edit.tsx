@@ -94,7 +94,7 @@ function MinPlanFields({ policy }: { policy?: Policy }): ReactElement {
       />
       {isDemanded && <PlanFields value={plan} onChange={setPlan} />}
       <div>
-        <Checkbox name="automatic" defaultChecked={policy?.automatic} label="Automatic" />
+        <Checkbox name="automatic" defaultChecked={!policy || policy.automatic} label="Automatic" />
         <small>
           A change that needs no approval starts its rollout by itself. Kills, and rollbacks of the last change, skip
           the stages.
