@@ -1,13 +1,13 @@
 // The audit of a project or of the platform: filters in the URL, export and verification.
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { subjectOf } from '../access/fields';
 import { POLL_MS, usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { pretty } from '../json/text';
-import { useQueryString } from '../shell/links';
+import { changeHref, useQueryString } from '../shell/links';
 import { fetchFile } from '../transfer/fetchFile';
 import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
@@ -36,6 +36,19 @@ function showRecord(record: Schemas['AuditRecord']): void {
       <Copyable label="Detail" text={pretty(JSON.stringify(detail))} />
     </>,
     'wide',
+  );
+}
+
+/** For a change that a request has made: that request, whose page names the approvers. */
+function Approval({ record: { project, detail } }: { record: Schemas['AuditRecord'] }): ReactNode {
+  const { change_request: id, approvers } = detail;
+  if (!project || typeof id !== 'number' || !Array.isArray(approvers)) return null;
+  return (
+    <small>
+      {' '}
+      <Link href={changeHref(project, id)}>request #{id}</Link>
+      {approvers.length > 0 && ` with ${counted(approvers.length, 'approval')}`}
+    </small>
   );
 }
 
@@ -129,7 +142,12 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
               {author({ created_by: actor, created_by_email: actor_email })}
             </Link>
           ),
-          Action: ({ action }) => <code>{action}</code>,
+          Action: (record) => (
+            <>
+              <code>{record.action}</code>
+              <Approval record={record} />
+            </>
+          ),
           Resource: ({ resource }) => <code>{resource}</code>,
           Outcome: ({ outcome }) => <Badge tone={outcome === 'success' ? undefined : 'bad'}>{outcome}</Badge>,
           Actions: (record) => (
