@@ -63,11 +63,9 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
     content: { items: 20 },
   });
   await demo.api('POST', `${root}/changes/${id}/apply`);
+  await expect(dialog).toContainText(`It comes after #${id}`);
   await field(dialog, 'Message').fill('Carts fail');
-  await button(dialog, 'Save to prod').click();
-  await expect(link(dialog, `Open the rollout of #${id}`)).toBeVisible();
-  await button(dialog, 'Review as an emergency change').click();
-  expect((await demo.api('GET', `${root}/changes?state=open`)).items).toMatchObject([{ id }]);
+  await field(dialog, 'As an emergency change').check();
   await field(dialog, 'Reason for the emergency').fill('It cannot wait');
   await confirm(page, 'Make emergency change');
   expect(await items()).toBe(30);
@@ -79,7 +77,7 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
 
   // During a rollout of the key, a rollback only aborts that rollout.
   await edit(40);
-  await expectAnnounced(page, `The rollout of #${id + 2} has started. It should take about 2m.`, () =>
+  await expectAnnounced(page, `The rollout of #${id + 1} has started. It should take about 2m.`, () =>
     confirm(page, 'Save to prod', 'More'),
   );
   await page.goto(`${demo.url}/ui${root}/config?env=prod&key=limits&tab=history`);
@@ -92,7 +90,10 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
   expect(await items()).toBe(10);
 });
 
-test('a kill aborts the rollout of its flag, and a full environment keeps no request', async ({ page, demo }) => {
+test('a kill aborts the rollout of its flag, and a change waits for a place in a full environment', async ({
+  page,
+  demo,
+}) => {
   const dialog = page.getByRole('dialog');
   const root = '/projects/busy';
   const prod = `${root}/environments/prod`;
@@ -114,17 +115,13 @@ test('a kill aborts the rollout of its flag, and a full environment keeps no req
   const flag = `${root}/flags?env=prod&key=sale`;
   await openAs(page, demo, ADMIN, flag);
   await button(page, 'Turn on').click();
-  await accepted(page);
-  await button(dialog, 'Turn on').click();
-  await expect(dialog.getByRole('alert')).toContainText('prod has 8 rollouts in progress');
-  expect(await open()).toBe(8);
+  await expectAnnounced(page, '#9 is queued behind #1, and starts by itself.', () => confirm(page, 'Turn on'));
   await demo.api('POST', `${root}/changes/1/abort`);
-  await confirm(page, 'Turn on');
-  await expect(page).toHaveURL(/changes\/10$/);
+  await expect(heading(page)).toContainText('tage 1');
 
   await page.goto(`${demo.url}/ui${flag}`);
   await button(page, 'Kill switch').click();
-  await expect(dialog).toContainText('aborts the rollout of change request 10');
+  await expect(dialog).toContainText('aborts the rollout of change request 9');
   await expectAnnounced(page, 'The rollout is aborted. sale is killed in prod. Everyone gets off.', () =>
     confirm(page, 'Kill flag'),
   );
@@ -133,7 +130,7 @@ test('a kill aborts the rollout of its flag, and a full environment keeps no req
   // The end of a kill takes stages. A second kill changes no document, and still aborts them.
   await button(page, 'Turn on').click();
   await confirm(page, 'Turn on');
-  await expect(page).toHaveURL(/changes\/11$/);
+  await expect(page).toHaveURL(/changes\/10$/);
   await page.goto(`${demo.url}/ui${flag}`);
   await button(page, 'Kill switch').click();
   await confirm(page, 'Abort the rollout');

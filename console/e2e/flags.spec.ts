@@ -158,7 +158,7 @@ test('steps are scheduled and withdrawn, a rollout cannot kill an unread flag, a
   await expect(page.getByRole('heading', { name: 'Steps that will not run' })).toBeVisible();
 
   const min_plan = { stages: [{ percent: 100, bake_seconds: 1 }], untested: 'refuse' };
-  await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 0, min_plan });
+  await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 0, automatic: false, min_plan });
   await link(page, 'All flags').click();
   const rows = page.getByRole('table', { name: 'Flags' }).locator('tbody tr');
   const toggle = page.getByRole('switch', { name: 'a/search in prod' });

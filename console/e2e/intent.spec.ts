@@ -6,7 +6,10 @@ const FLAG = { state: 'ENABLED', variants: { on: true, off: false }, defaultVari
 const inDays = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString();
 const words = (scope: Page | Locator): Locator => scope.getByRole('list', { name: 'In words' });
 
-test('steps that an edit of a flag or its segment stops return with one click', async ({ page, demo }) => {
+test('steps that an edit of their flag stops return with one click, and outlast that of a segment', async ({
+  page,
+  demo,
+}) => {
   const root = '/projects/renewal';
   const config = (environment: string, key: string) => `${root}/environments/${environment}/configs/${key}`;
   const open = async () => (await demo.api('GET', `${root}/changes?state=open`)).items;
@@ -53,17 +56,6 @@ test('steps that an edit of a flag or its segment stops return with one click', 
   await expect(dialog).toContainText('This stops 2 scheduled steps');
   await field(dialog, 'Message').fill('Add Ben');
   await button(dialog, 'Save to default').click();
-  await renew();
-
-  const { id } = await demo.api('PUT', `${config('default', 'beta')}?overwrite=true&propose=true`, {
-    content: { users: ['cy', 'dee'] },
-  });
-  await page.goto(`${demo.url}/ui${root}/changes/${id}`);
-  await expect(words(page)).toContainText(['Adds “dee”.', 'The segment beta has other members.']);
-  await expect(page.getByText('This stops 2 scheduled steps')).toBeVisible();
-  await expect(page.getByRole('group', { name: 'Differences' })).toHaveCount(0);
-  await button(page, 'Apply').click();
-  await button(dialog, 'Apply').click();
   await button(dialog, 'Not now').click();
   await page.goto(`${demo.url}/ui${root}`);
   const attention = page.getByRole('region', { name: 'Needs attention' });
@@ -71,8 +63,20 @@ test('steps that an edit of a flag or its segment stops return with one click', 
   await button(attention, 'Schedule again').first().click();
   await renew();
   await expect(attention).toBeHidden();
+
+  const { id } = await demo.api('PUT', `${config('default', 'beta')}?overwrite=true&propose=true`, {
+    content: { users: ['cy', 'dee'] },
+  });
+  await page.goto(`${demo.url}/ui${root}/changes/${id}`);
+  await expect(words(page)).toContainText(['Adds “dee”.', 'The segment beta has other members.']);
+  await expect(page.getByText('This stops')).toBeHidden();
+  await expect(page.getByRole('group', { name: 'Differences' })).toHaveCount(0);
+  await button(page, 'Apply').click();
+  await button(dialog, 'Apply').click();
+  await expect(dialog).toBeHidden();
+  expect(await open()).toMatchObject(terms);
   const last = await demo.text('GET', `${config('prod', 'sale')}?scheduled_at=${inDays(9)}`);
-  expect(last).toMatch(/\["ann","ben"\].*\["cy","dee"\].*\["on",100\]/);
+  expect(last).toMatch(/\["ann","ben"\].*\["on",100\]/);
 });
 
 test('a promotion over a kill and its history are sentences, and an edit keeps its terms', async ({ page, demo }) => {
@@ -92,9 +96,9 @@ test('a promotion over a kill and its history are sentences, and an edit keeps i
   await field(page, 'Choose all').check();
   await button(page, 'Promote 1 key to prod').click();
   await expect(dialog.getByRole('radio').last()).toHaveAccessibleName(/^Keep in prod: The flag is killed/);
-  await dialog.getByRole('radio', { name: 'which ends the kill in prod: Everyone gets 20% on' }).check();
+  await dialog.getByRole('radio', { name: 'for when the kill in prod has ended: Everyone gets 20% on' }).check();
   await button(dialog, 'Review').click();
-  await expect(dialog).toContainText('This ends the kill of sale in prod');
+  await expect(dialog).toContainText('prod/sale stays killed');
   await confirm(page, 'Promote', 'Release');
   await page.goto(`${demo.url}/ui${root}/flags?env=prod&key=sale`);
   await link(page, 'History').click();
@@ -121,9 +125,7 @@ test('a promotion over a kill and its history are sentences, and an edit keeps i
   await button(page, 'Review and propose').click();
   await expect(dialog).toContainText(/frozen/);
   await expect(dialog).not.toContainText('This stops');
-  await field(dialog, 'As a change request').check();
-  await expect(dialog).toContainText('This change gives up that time.');
-  await field(dialog, 'At a later time').check();
+  await expect(field(dialog, 'At a later time')).toBeChecked();
   await confirm(page, 'Schedule');
   expect(await demo.api('GET', `${root}/changes/2`)).toMatchObject({ ...terms, plan, replaces: 1 });
 });

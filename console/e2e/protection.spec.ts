@@ -132,12 +132,11 @@ test('two users protect production, propose, approve and schedule, and a webhook
   await expect(head(ana)).toContainText('Applied');
   await expect.poll(content).toEqual({ items: 20, seconds: 5 });
 
-  // The window has begun, so the cluster applies the request once it is approved.
   await ben.goto(`${demo.url}/ui${editor('prod')}`);
   await reviewItems(ben, 30);
   await field(ben, 'Apply when approved').check();
   await confirm(ben, 'Propose', 'For the festival');
-  await expect(ben.getByText('Scheduled for')).toBeVisible();
+  await expect(ben.getByText('This request starts by itself once it is approved.')).toBeVisible();
   await link(ana, 'Change requests').click();
   await link(ana, 'For the festival').click();
   await button(ana, 'Approve').click();
@@ -269,7 +268,7 @@ test('a user who may only propose replaces a stale request, which is rejected on
   await button(ben, 'Add comment').click();
   await expect(field(ben, 'Comment')).toHaveValue('');
 
-  await demo.api('PUT', `${config('default')}?overwrite=true`, { content: { items: 10, seconds: 9 } });
+  await demo.api('PUT', `${config('default')}?overwrite=true`, { content: { items: 11, seconds: 9 } });
   await expect(ben.getByText('This request is stale, and can never be applied')).toBeVisible();
   await expect(button(ben, 'Apply')).toHaveAccessibleDescription('The request is stale.');
   await link(ben, 'Edit').click();

@@ -57,6 +57,7 @@ test('an approver has to acknowledge what is not in view', { tag: '@firefox' }, 
   await demo.api('PUT', `${root}/members/${ana?.id}`, { role: 'admin' });
   await demo.api('PUT', `${root}/environments/prod/policy`, {
     approvals: 1,
+    automatic: false,
     min_plan: { stages: [{ bake_seconds: 5 }] },
   });
   for (const length of [400, 160_000])

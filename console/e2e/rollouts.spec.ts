@@ -97,6 +97,7 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   const query = 'max(\n  errors{instance=~"${instances}"})';
   const { min_plan } = await own.api('PUT', policy, {
     approvals: 0,
+    automatic: false,
     min_plan: {
       stages: [{ percent: 25, bake_seconds: 0, environments: ['prod'] }, { bake_seconds: 3601 }],
       checks: [{ name: 'errors', server: 'main', query, max: 0.01, interval_seconds: 1 }],
@@ -141,10 +142,10 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   await expectFitsDarkPhone(page);
   await choose(page, 'Resume');
 
-  // The rollout locks its key.
+  // Another change to the key would wait for the rollout.
   await page.goto(`${own.url}/ui${editor}`);
   await reviewItems(page, 30);
-  await link(page.getByRole('dialog'), 'Open the rollout of #1').click();
+  await link(page.getByRole('dialog'), /^#1 /).click();
   await expect(rollout(page)).toContainText('Rolling out in stage 2 of 2');
   prometheus.value = '0.25';
   await expect(rollout(page)).toContainText(/Stopped in stage 2 of 2.*errors.*Guardian aborted the rollout/s);

@@ -132,8 +132,9 @@ export function useProjects(): UseQueryResult<Schemas['Project'][]> {
   return useAll(request('get', '/projects', { query: { page_size: 1000 } }));
 }
 
-export function useEnvironmentList(project: string): UseQueryResult<Schemas['Environment'][]> {
-  return useAll(request('get', '/projects/{project}/environments', { path: { project }, query: { page_size: 1000 } }));
+export function useEnvironmentList(project = ''): UseQueryResult<Schemas['Environment'][]> {
+  const call = request('get', '/projects/{project}/environments', { path: { project }, query: { page_size: 1000 } });
+  return useAll(project ? call : undefined);
 }
 
 /** The environments in the order of the matrix. */
@@ -154,6 +155,12 @@ export function useAutomaticEnvironments(project: string | undefined): string[] 
     .map(({ environment }) => environment);
 }
 
+/** The requests of a project that are open or rolling, and the ends of its temporary changes. */
+export function useOpenRequests(project = ''): UseQueryResult<Schemas['ChangeRequest'][]> {
+  const call = request('get', '/projects/{project}/changes', { path: { project }, query: { state: 'open' } });
+  return useAll(project ? call : undefined, POLL_MS);
+}
+
 /** A list of the requests of all projects has at most so many, and does not say whether more exist. */
 export const INBOX_MAX = 200;
 
@@ -162,9 +169,15 @@ export function useInbox(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> 
   return useRead(useActor().startsWith('user:') ? request('get', '/changes') : undefined, POLL_MS);
 }
 
-/** The user's own requests in all projects that can be applied now, and that no schedule will apply. */
+/** The user's own requests in all projects that can be applied now, and that do not start by themselves. */
 export function useReadyRequests(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
   const call = request('get', '/changes', { query: { select: 'to_apply' } });
+  return useRead(useActor().startsWith('user:') ? call : undefined, POLL_MS);
+}
+
+/** The user's own requests of the last week in all projects that were rejected or are stale, and were not repeated. */
+export function useStoppedRequests(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
+  const call = request('get', '/changes', { query: { select: 'stopped' } });
   return useRead(useActor().startsWith('user:') ? call : undefined, POLL_MS);
 }
 

@@ -3,10 +3,11 @@ import { Fragment, Suspense, lazy, useState, type ReactElement, type ReactNode }
 import { Link } from 'wouter';
 import { messageOf } from '../alerts/kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from '../alerts/parts';
-import { POLL_MS, useAll, useEnvironmentList, useRead, useReviewRefusals } from '../api/queries';
+import { useIsAcrossProjects } from '../api/grants';
+import { POLL_MS, useEnvironmentList, useOpenRequests, useRead, useReviewRefusals } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
 import { authorsOf, isProposal } from '../changes/assistant';
-import { CHANGE, CHANGES, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
+import { CHANGE, StateBadge, pathOf, stopReason, subject, titleOf, type ChangeRequest } from '../changes/change';
 import type { Rejection } from '../fleet/readers';
 import { chainOf } from '../matrix/cells';
 import { changeHref, configHref, fleetHref } from '../shell/links';
@@ -73,7 +74,7 @@ function Company({ place, rejection: { role, group } }: { place: ConfigPlace; re
 
 /** The open requests that change the config, since one of them may be the fix. */
 function Pending({ place: { project, environment, key } }: { place: ConfigPlace }): ReactNode {
-  const open = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open' } }), POLL_MS);
+  const open = useOpenRequests(project);
   const layers = chainOf(environment, useEnvironmentList(project).data ?? []);
   const isNear = (one: ChangeRequest['targets'][number]): boolean =>
     one.kind === 'config' && one.name === key && layers.includes(one.environment ?? '');
@@ -183,27 +184,31 @@ export function RolloutRow({ change }: { change: ChangeRequest }): ReactElement 
 }
 
 export function RequestRow({ change, isOwn }: { change: ChangeRequest; isOwn?: boolean }): ReactElement {
+  const isAcrossProjects = useIsAcrossProjects();
   const [state, step] = !isOwn
     ? [isProposal(change) ? 'Unconfirmed' : 'Waits for your approval', 'Review']
-    : change.stale
-      ? ['Stale: it can no longer be applied', 'Edit or withdraw']
-      : ['Ready for you to apply', 'Review and apply'];
+    : change.state === 'rejected'
+      ? ['Rejected', 'See why']
+      : change.stale
+        ? ['Stale: it can no longer be applied', change.state === 'open' ? 'Edit or withdraw' : 'See why']
+        : ['Ready for you to apply', 'Review and apply'];
   return (
     <Row
       icon="request"
       tone="accent"
       head={
         <RequestHead change={change}>
-          <Badge tone={change.stale ? 'warn' : 'accent'}>{state}</Badge>
+          <Badge tone={change.stale || change.state === 'rejected' ? 'warn' : 'accent'}>{state}</Badge>
         </RequestHead>
       }
       detail={
         <>
           {subject(change)} · {authorsOf(change)} · <When at={change.created_at} />
+          {stopReason(change) && ` · ${stopReason(change)}`}
         </>
       }
     >
-      {change.stale && (
+      {change.stale && !isAcrossProjects && (
         <Suspense>
           <StepOffer change={change} />
         </Suspense>

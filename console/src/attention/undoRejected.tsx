@@ -8,6 +8,7 @@ import { send } from '../api/session';
 import { CHANGE, subject, type ChangeRequest } from '../changes/change';
 import { isHeldBack } from '../fleet/blame';
 import { INSTANCES } from '../fleet/useFleets';
+import { askToEnd } from '../changes/Temporary';
 import { review } from '../review/Review';
 import { configHref, editorHref } from '../shell/links';
 import { Button, Field, When } from '../ui/controls';
@@ -60,6 +61,7 @@ function Origin({ place, change, whole }: { place: ConfigPlace; change: Change; 
 
 /** The approval of a plan covers an undo during its guard, so that needs no review. */
 function undoRequest(place: ConfigPlace, change: Change, whole: ChangeRequest): void {
+  if (whole.for_seconds) return askToEnd(whole);
   const call = request('post', `${CHANGE}/undo`, { path: { project: place.project, change: whole.id } });
   const texts = { title: `Undo request #${whole.id}`, submit: 'Undo the change', done: `#${whole.id} is undone.` };
   const note = <Origin key="origin" place={place} change={change} whole={whole} />;

@@ -1,9 +1,9 @@
 // Reads what may need attention in a project, and says which parts of it are unknown.
-import { INBOX_MAX, POLL_MS, useAll, useEnvironmentList, useInbox, useRead } from '../api/queries';
+import { INBOX_MAX, POLL_MS, useEnvironmentList, useInbox, useOpenRequests, useRead } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { useActor } from '../api/session';
 import { ALERTS, rejectingIn } from '../alerts/kinds';
-import { CHANGES, type ChangeRequest } from '../changes/change';
+import type { ChangeRequest } from '../changes/change';
 import { useFleets, type FleetCounts } from '../fleet/useFleets';
 import { isProduction } from '../ui/format';
 
@@ -78,7 +78,7 @@ export function useTrouble(project: string): Trouble {
   const inbox = useInbox();
   const actor = useActor();
   const fleets = useFleets(project, watched(environments.data ?? [], alerts.rejecting));
-  const open = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open' } }), POLL_MS);
+  const open = useOpenRequests(project);
   const changes = open.data ?? [];
   const waiting = inbox.data?.body.items ?? [];
   const unknown = {
@@ -94,8 +94,8 @@ export function useTrouble(project: string): Trouble {
     changes,
     toApprove: waiting.filter((change) => change.project === project),
     toFinish: changes.filter(
-      ({ state, created_by, stale, ready, locked_by, not_before }) =>
-        state === 'open' && created_by === actor && (stale || (ready && !locked_by && !not_before)),
+      ({ state, created_by, stale, ready, locked_by, starts_by_itself }) =>
+        state === 'open' && created_by === actor && (stale || (ready && !locked_by && !starts_by_itself)),
     ),
     alerts,
     gaps: [...fleetGaps(fleets), ...gaps],

@@ -2,10 +2,11 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { changeHref } from '../shell/links';
+import { duration } from '../rollout/plan';
 import { At, EnvironmentBadges, When } from '../ui/controls';
 import { counted } from '../ui/format';
 import { authorsOf } from './assistant';
-import { StateBadge, subject, titleOf, type ChangeRequest } from './change';
+import { StateBadge, stopReason, subject, titleOf, type ChangeRequest } from './change';
 import './changes.css';
 
 export function ChangeList({
@@ -33,6 +34,8 @@ export function ChangeList({
                   · scheduled for <At time={change.not_before} />
                 </>
               )}
+              {change.for_seconds && ` · temporary, for ${duration(change.for_seconds)}`}
+              {stopReason(change) && ` · ${stopReason(change)}`}
               {change.state === 'aborted' && change.reason && ` · ${change.reason}`}
               {change.guard?.reason && ` · ${change.guard.reason}`}
               {change.comment_count > 0 && ` · ${counted(change.comment_count, 'comment')}`}

@@ -12,12 +12,13 @@ import { Bindings, Diffs, Gaps, foldedCount } from '../review/Effects';
 import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
 import { Warnings } from '../review/Warnings';
+import { duration } from '../rollout/plan';
 import { Rollout } from '../rollout/Rollout';
 import { SecretWarnings } from '../secrets/notices';
-import { changeHref, configHref, href } from '../shell/links';
+import { changeHref, configHref } from '../shell/links';
 import { At, Button, EnvironmentBadges, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
-import { actorName, sentence } from '../ui/format';
+import { sentence } from '../ui/format';
 import { Facts, PageHead, Section } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Ending } from './actions';
@@ -27,6 +28,8 @@ import { Approvals, Checks } from './Checks';
 import { ProposalNotice } from './Confirmation';
 import { Discussion } from './Discussion';
 import { Sequel } from './Sequel';
+import { EndNotice, EndNow, InForce } from './Temporary';
+import { Stale, Waiting } from './Turn';
 import './changes.css';
 
 // The event stream reports only changes to what a request builds on, and none to the request itself.
@@ -53,6 +56,9 @@ function useChange(
       one.state,
       one.stale,
       one.ready,
+      one.waits_for,
+      one.starts_by_itself,
+      one.not_before,
       one.approvals,
       one.comment_count,
       one.impact.environments,
@@ -80,36 +86,15 @@ function useChange(
   return [full, live, isRolling && !full.error ? polled.error : null];
 }
 
-/** The editor, for the author of a request that changes one config. */
-function useRevision({
-  project,
-  id,
-  state,
-  created_by,
-  targets: [only],
-  target_count,
-}: ChangeRequest): string | undefined {
-  if (useActor() !== created_by || state !== 'open' || target_count > 1 || only?.kind !== 'config') return undefined;
-  return configHref({ project, environment: only.environment ?? '', key: only.name }, { replaces: id }, 'edit');
-}
-
-function Stale({ change }: { change: ChangeRequest }): ReactElement {
-  const revision = useRevision(change);
-  const { project, targets, target_count } = change;
-  const prefix = target_count === 1 && targets[0]?.kind === 'config' ? targets[0].name : undefined;
-  return (
-    <Notice tone="warn">
-      <strong>This request is stale, and can never be applied</strong>
-      <p>
-        Since it was proposed, something that it builds on has changed. The result would not be what was reviewed, and
-        Guardian never merges silently.{' '}
-        <Link href={href(`/projects/${project}/activity`, { prefix })}>See what changed</Link>.{' '}
-        {revision
-          ? 'You can propose it again on the present document.'
-          : `${isProposal(change) ? 'The assistant' : actorName(change.created_by, change.names)} can propose it again.`}
-      </p>
-    </Notice>
-  );
+/** The editor, for the author of a request that changes one config. One that has ended as stale gives it a draft. */
+function useRevision(change: ChangeRequest): string | undefined {
+  const { project, id, state, stale, created_by, targets, target_count } = change;
+  const [only] = targets;
+  if (useActor() !== created_by || target_count > 1 || only?.kind !== 'config') return undefined;
+  const start = state === 'open' ? { replaces: id } : stale && { from: id };
+  return start
+    ? configHref({ project, environment: only.environment ?? '', key: only.name }, start, 'edit')
+    : undefined;
 }
 
 interface DifferencesProps {
@@ -156,8 +141,12 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
       ),
     ...(not_before
       ? { 'Scheduled for': <At time={not_before} /> }
-      : isOpen && !isProposal(change) && { Schedule: 'None: it is applied by hand' }),
-    ...((isOpen || not_after) && {
+      : isOpen &&
+        !isProposal(change) && {
+          Schedule: `None: it ${change.starts_by_itself ? 'starts by itself' : 'is applied by hand'}`,
+        }),
+    ...(change.for_seconds && { Temporary: `For ${duration(change.for_seconds)} once it is applied` }),
+    ...(((isOpen && !change.ends) || not_after) && {
       [not_after ? 'Not after' : 'Expires']: <At time={not_after ?? change.expires_at} />,
     }),
     ...(applied_revision && { Revision: applied_revision }),
@@ -192,12 +181,16 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
         <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
         <StepOffer change={change} />
         {revision && <Button to={revision}>Edit</Button>}
+        {change.ends && <EndNow end={change} />}
         {change.state === 'open'
           ? isOwn && <Ending change={change} />
           : !isTakenBack(change) && <Sequel change={change} />}
       </PageHead>
       <ProposalNotice change={change} />
-      {change.stale && <Stale change={change} />}
+      {change.stale && <Stale change={change} isEditable={!!revision} />}
+      <Waiting change={change} />
+      {change.ends && !change.closed_at && <EndNotice end={change} />}
+      {change.for_seconds && <InForce change={change} />}
       {change.plan && !change.confirmed_as && <Rollout change={change} plan={change.plan} />}
       <div className="request">
         <Differences change={change} gaps={gaps} onWhole={() => setUnfolded(true)} />

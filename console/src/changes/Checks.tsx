@@ -8,7 +8,7 @@ import { Icon } from '../ui/Icon';
 import { Failures, Violations } from '../ui/states';
 import { Advancing } from './actions';
 import { isProposal } from './assistant';
-import type { ChangeRequest } from './change';
+import { overtakingText, type ChangeRequest } from './change';
 import { Confirming } from './Confirmation';
 
 const NAMES: Record<string, string> = {
@@ -75,10 +75,14 @@ export function Checks({ change, isPartial }: { change: ChangeRequest; isPartial
       <h2>Checks</h2>
       <ul className="marks">
         {checks?.map((check) => (
-          <Check key={check.name} {...check} />
+          <Check
+            key={check.name}
+            {...check}
+            detail={(check.name === 'current' && overtakingText(change)) || check.detail}
+          />
         ))}
       </ul>
-      {!isUnconfirmed && <Advancing change={change} isPartial={isPartial} />}
+      {!isUnconfirmed && !change.ends && <Advancing change={change} isPartial={isPartial} />}
     </section>
   );
 }

@@ -5,7 +5,7 @@ import { Link, useLocation } from 'wouter';
 import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
 import { offerStoppedSteps } from '../flags/offers';
-import { commit, randomKey, start } from '../review/commit';
+import { commit, randomKey } from '../review/commit';
 import { expectation } from '../rollout/expectation';
 import { cohortText } from '../rollout/plan';
 import { changeHref } from '../shell/links';
@@ -16,6 +16,7 @@ import { Failure, Loading, Notice } from '../ui/states';
 import { Ending } from './actions';
 import { isProposal, nextStep, type NextStep } from './assistant';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+import { progressOf } from './progress';
 
 const SUBMIT: Record<NextStep, string> = {
   apply: 'Confirm and apply',
@@ -49,16 +50,18 @@ export function ProposalNotice({ change }: { change: ChangeRequest }): ReactNode
 
 /** `next` is the request that the confirmation would make. */
 function Forecast({ next }: { next: ChangeRequest }): ReactElement {
-  const { impact, plan, locked_by } = next;
+  const { impact, plan } = next;
+  const ahead = next.waits_for ?? next.locked_by;
+  const when = ahead ? `after #${ahead}` : 'now';
   if (nextStep(next) !== 'wait') {
     return plan ? (
       <p>
-        <strong>Its rollout starts now.</strong> It changes {subject(next)} in stages:{' '}
+        <strong>Its rollout starts {when}.</strong> It changes {subject(next)} in stages:{' '}
         {plan.stages.map(cohortText).join(' → ')}. {expectation(plan, impact)}
       </p>
     ) : (
       <p>
-        <strong>It is applied now.</strong> That changes {subject(next)} at once, without stages.
+        <strong>It is applied {when}.</strong> That changes {subject(next)} at once, without stages.
       </p>
     );
   }
@@ -81,7 +84,6 @@ function Forecast({ next }: { next: ChangeRequest }): ReactElement {
             </p>
           ),
       )}
-      {locked_by && <p>The rollout of #{locked_by} locks what it changes.</p>}
     </>
   );
 }
@@ -92,18 +94,18 @@ function ConfirmDialog({ change }: { change: ChangeRequest }): ReactElement {
   const call = request('post', `${CHANGE}/confirm`, { path: pathOf(change) });
   const { data: next, error } = useQuery({
     queryKey: ['dry run', key],
-    queryFn: async () => (await send(withQuery(call, { dry_run: true }))).body,
+    queryFn: async () => (await send(withQuery(call, { dry_run: true, apply: 'if_ready' }))).body,
     staleTime: Infinity,
     gcTime: 0,
   });
   const announced = next ? nextStep(next) : 'wait';
   const confirming = useMutation({
     mutationFn: async () => {
-      const own = (await commit(call, key)).body as ChangeRequest;
-      // A policy may have changed since the dry run. The user has agreed only to what the dialog said.
-      const goesOn = announced !== 'wait' && nextStep(own) === announced;
-      // The proposal has ended, so a request that cannot start stays open.
-      await conclude(goesOn ? await start(own) : `#${change.id} is confirmed as #${own.id}. Nothing is live yet.`);
+      // A freeze may have ended since the dry run. The user has agreed only to what the dialog said.
+      const apply = announced === 'wait' ? undefined : 'if_ready';
+      const own = (await commit(withQuery(call, { apply }), key)).body as ChangeRequest;
+      const goesOn = !!own.starts_by_itself;
+      await conclude(goesOn ? progressOf(own) : `#${change.id} is confirmed as #${own.id}. Nothing is live yet.`);
       navigate(changeHref(own.project, own.id));
       if (goesOn) offerStoppedSteps(change);
     },

@@ -1,14 +1,9 @@
-// The change requests of all projects that wait for the user: to be approved, confirmed, applied, or scheduled again.
-import { useQueries } from '@tanstack/react-query';
+// The change requests of all projects that wait for the user: to be approved, confirmed, applied, or made again.
 import type { ReactElement } from 'react';
-import { INBOX_MAX, allOf, useInbox, useProjects, useProposals, useReadyRequests } from '../api/queries';
-import { request } from '../api/request';
+import { INBOX_MAX, useInbox, useProposals, useReadyRequests, useStoppedRequests } from '../api/queries';
 import { useActor } from '../api/session';
-import { hasCode } from '../api/transport';
-import { ownStopped } from '../flags/stopped';
 import { PageHead, Section } from '../ui/layout';
 import { Empty, Failure, Loaded, Notice } from '../ui/states';
-import { CHANGES } from './change';
 import { ChangeList } from './ChangeList';
 
 export default function InboxPage(): ReactElement {
@@ -17,24 +12,12 @@ export default function InboxPage(): ReactElement {
   const toApply = ready.data?.body.items ?? [];
   const proposals = useProposals();
   const toConfirm = proposals.data?.body.items ?? [];
-  const actor = useActor();
-  const isUser = actor.startsWith('user:');
-  const projects = useProjects();
-  // This takes one request for each project, so it is not polled.
-  const lists = useQueries({
-    queries: (isUser ? (projects.data ?? []) : []).map(({ name: project }) =>
-      allOf(request('get', CHANGES, { path: { project }, query: { state: 'open' } })),
-    ),
-  });
-  const stopped = lists.flatMap(({ data = [] }) => ownStopped(data, actor));
-  const reads = [projects, ...lists];
-  const failure = reads.find(({ error }) => error && !hasCode(error, 'forbidden'))?.error;
-  const hasNoOwn =
-    ready.isSuccess &&
-    proposals.isSuccess &&
-    toConfirm.length + toApply.length + stopped.length === 0 &&
-    reads.every(({ isLoading }) => !isLoading);
-  const isCut = [inbox, proposals, ready].some(({ data }) => (data?.body.items.length ?? 0) >= INBOX_MAX);
+  const isUser = useActor().startsWith('user:');
+  const stops = useStoppedRequests();
+  const stopped = stops.data?.body.items ?? [];
+  const own = [proposals, ready, stops];
+  const hasNoOwn = own.every(({ data }) => data?.body.items.length === 0);
+  const isCut = [inbox, ...own].some(({ data }) => (data?.body.items.length ?? 0) >= INBOX_MAX);
   return (
     <>
       <PageHead
@@ -53,7 +36,7 @@ export default function InboxPage(): ReactElement {
               hasNoOwn && (
                 <Empty title="Nothing waits for you">
                   A request appears here while your approval would count, when your assistant proposes it, and when one
-                  of yours is ready or its schedule has stopped.
+                  of yours is ready, rejected or stale.
                 </Empty>
               )
             )
@@ -80,11 +63,11 @@ export default function InboxPage(): ReactElement {
           <ChangeList changes={toApply} namesProject />
         </Section>
       )}
-      {failure && <Notice tone="warn">Stopped schedules may be missing here: {failure.message}</Notice>}
+      {stops.error && <Failure error={stops.error} retry={stops.refetch} />}
       {stopped.length > 0 && (
         <Section
-          title="Your stopped schedules"
-          summary="These requests will not run. Open one to schedule it again or to withdraw it."
+          title="Your stopped requests"
+          summary="These are stale, or were rejected in the last week. Open one to see why, and to make it again."
         >
           <ChangeList changes={stopped} namesProject />
         </Section>

@@ -1,4 +1,4 @@
-// The open requests that change a config. Another change to it would make them stale.
+// The open requests that change a config. Another change to their values would make them stale.
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { POLL_MS, useAll } from '../api/queries';
@@ -12,14 +12,15 @@ export function OpenRequests({ place: { project, environment, key } }: { place: 
   if (open.error)
     return <Notice tone="warn">Open requests and rollouts could not be read: {open.error.message}</Notice>;
   const near = (open.data ?? []).filter(
-    ({ stale, targets }) => !stale && targets.some(({ kind, name }) => kind === 'config' && name === key),
+    ({ stale, ends, targets }) =>
+      !stale && !ends && targets.some(({ kind, name }) => kind === 'config' && name === key),
   );
   if (near.length === 0) return null;
   return (
     <Notice>
       {near.map((change) => (
         <p key={change.id}>
-          {change.state === 'rolling' ? 'A rollout locks this config:' : 'An open request changes this config:'}{' '}
+          {change.state === 'rolling' ? 'A rollout changes this config:' : 'An open request changes this config:'}{' '}
           <Link href={changeHref(project, change.id)}>
             #{change.id} {titleOf(change)}
           </Link>{' '}

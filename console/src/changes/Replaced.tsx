@@ -21,7 +21,7 @@ export function Replaced({ project, id }: { project: string; id: number }): Reac
                 #{id} {titleOf(body)}
               </Link>
               . It starts from the present document, so repeat what you still want of these differences. Its time, its
-              rollout plan, its reason and its comments carry over; approvals do not.
+              rollout plan, its duration, its reason and its comments carry over; approvals do not.
             </p>
           </Notice>
           <Gaps gaps={gapsOf(body.effects ?? [])} />

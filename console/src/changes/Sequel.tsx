@@ -2,10 +2,9 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { useLocation } from 'wouter';
-import { useAutomaticEnvironments } from '../api/queries';
+import { useAutomaticEnvironments, useOpenRequests } from '../api/queries';
 import { request, withQuery, type ApiRequest } from '../api/request';
 import { send } from '../api/session';
-import { startOrWithdraw } from '../review/commit';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { keptTerms } from '../review/terms';
@@ -16,7 +15,10 @@ import { ask, conclude } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Loading, Notice } from '../ui/states';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+import { endOf } from './ends';
 import { IntendedEffects } from './IntendedEffects';
+import { progressOf } from './progress';
+import { EndNow, askToEnd } from './Temporary';
 
 /** The undo of a creation removes a key, which may be in use. It is urgent, so its button does not wait for this. */
 function UndoWarnings({ call }: { call: ApiRequest }): ReactElement {
@@ -28,6 +30,7 @@ function UndoWarnings({ call }: { call: ApiRequest }): ReactElement {
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
 export function undoRequest(change: ChangeRequest): void {
   const { id, guard } = change;
+  if (change.for_seconds) return askToEnd(change);
   const call = request('post', `${CHANGE}/undo`, { path: pathOf(change) });
   const texts = { title: `Undo #${id}?`, submit: 'Undo', done: `#${id} is undone.` };
   if (guard?.state !== 'watching') return review({ ...texts, message: `Undo change request ${id}`, call: () => call });
@@ -75,14 +78,14 @@ export function Retry({ change }: { change: ChangeRequest }): ReactElement {
       ),
       action: async ({ all }) => {
         const call = request('post', `${CHANGE}/retry`, { path: pathOf(change) });
-        const { body } = await send(withQuery(call, { ignore: all('ignore'), ignore_route: all('ignore_route') }));
-        const starts = mayStart && body.impact.automatic && body.ready;
-        await conclude(starts ? await startOrWithdraw(body) : `The change of #${change.id} is proposed again.`);
+        const ignored = { ignore: all('ignore'), ignore_route: all('ignore_route') };
+        const { body } = await send(withQuery(call, { ...ignored, apply: mayStart ? 'if_ready' : undefined }));
+        await conclude(progressOf(body));
         navigate(changeHref(body.project, body.id));
       },
     });
   };
-  const refusal = 'A retry needs the right to propose this change, and nothing that it builds on may have changed.';
+  const refusal = 'A retry needs the right to propose this change, and no other change may have changed its values.';
   return (
     <Button icon="restart" refusal={!change.actions?.includes('retry') && refusal} onClick={retry}>
       Retry
@@ -92,9 +95,12 @@ export function Retry({ change }: { change: ChangeRequest }): ReactElement {
 
 /** A rollout that was taken back has its buttons among its next steps. */
 export function Sequel({ change }: { change: ChangeRequest }): ReactNode {
+  const end = endOf(useOpenRequests(change.for_seconds ? change.project : undefined).data ?? [], change);
+  if (end) return <EndNow end={end} />;
   if (change.actions?.includes('retry')) return <Retry change={change} />;
-  if (change.state !== 'applied' || change.targets.some(({ kind }) => kind !== 'config')) return null;
-  const refusal = 'An undo needs the right to change these configs, and they must not have changed since.';
+  if (change.state !== 'applied' || change.for_seconds || change.targets.some(({ kind }) => kind !== 'config'))
+    return null;
+  const refusal = 'An undo needs the right to change these configs, and its values must not have changed since.';
   return (
     <Button tone="danger" refusal={!change.actions?.includes('undo') && refusal} onClick={() => undoRequest(change)}>
       Undo

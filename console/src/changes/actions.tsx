@@ -6,11 +6,12 @@ import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
 import { offerStoppedSteps } from '../flags/offers';
 import { Button, Checkbox, EnvironmentBadges, Field } from '../ui/controls';
-import { announce, ask } from '../ui/dialogs';
+import { announce, ask, conclude } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Failure } from '../ui/states';
 import { isProposal } from './assistant';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+import { progressOf } from './progress';
 
 const NO_APPROVER = 'You need the right to approve changes, which the role admin has.';
 const STALE = 'The request is stale.';
@@ -31,6 +32,7 @@ function approvalRefusal(change: ChangeRequest, actor: string): string | undefin
 }
 
 function applyRefusal(change: ChangeRequest): string | undefined {
+  if (change.waits_for) return `It starts by itself after #${change.waits_for}.`;
   if (change.actions?.includes('apply')) return undefined;
   const failed = change.checks?.find(({ passed }) => !passed);
   return change.stale
@@ -41,21 +43,26 @@ function applyRefusal(change: ChangeRequest): string | undefined {
 }
 
 function apply(change: ChangeRequest): void {
-  const { id, plan } = change;
+  const { id, plan, locked_by } = change;
   ask({
     title: plan ? `Start the rollout of #${id}?` : `Apply #${id}?`,
     submit: plan ? 'Start rollout' : 'Apply',
-    done: plan ? `The rollout of #${id} has started.` : `#${id} is applied.`,
     content: (
       <>
         <p>
-          This changes {subject(change)} {plan ? 'stage by stage, and locks it until the end' : 'now'}.
+          This changes {subject(change)} {plan ? 'stage by stage, and locks it until the end' : 'at once'}.
+          {locked_by && ` It first waits for the rollout of #${locked_by}, and then starts by itself.`}
         </p>
         <EnvironmentBadges names={change.impact.environments} />
       </>
     ),
-    action: () => send(request('post', `${CHANGE}/apply`, { path: pathOf(change) })),
-    onDone: () => offerStoppedSteps(change),
+    action: async () => {
+      const { body } = await send(
+        request('post', `${CHANGE}/apply`, { path: pathOf(change), query: { apply: 'if_ready' } }),
+      );
+      await conclude(progressOf(body));
+      offerStoppedSteps(change);
+    },
   });
 }
 

@@ -11,10 +11,9 @@ test('an assistant is never named like a person', () => {
   expect(authorsOf({ created_by: 'user:1', names })).toBe('ben@example.com');
 });
 
-test('a confirmed request goes on only if nothing holds it', () => {
+test('a confirmed request goes on only if it is ready', () => {
   const plan = { stages: [] };
   expect(nextStep({ ready: true })).toBe('apply');
   expect(nextStep({ ready: true, plan })).toBe('start');
   expect(nextStep({ ready: false, plan })).toBe('wait');
-  expect(nextStep({ ready: true, locked_by: 3 })).toBe('wait');
 });

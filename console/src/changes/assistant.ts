@@ -13,6 +13,7 @@ export const assistantName = ({ name }: Schemas['Assistant']): string => `assist
 /** The author of a request, with the assistant whose proposal it was. */
 export function authorsOf(change: Authorship): string {
   const { assistant, created_by, names } = change;
+  if (created_by === 'system') return 'Guardian';
   if (!assistant) return actorName(created_by, names);
   if (isProposal(change)) return `The ${assistantName(assistant)}`;
   return `${actorName(created_by, names)} with the ${assistantName(assistant)}`;
@@ -20,12 +21,8 @@ export function authorsOf(change: Authorship): string {
 
 export type NextStep = 'apply' | 'start' | 'wait';
 
-/** What the console does with the request that a confirmation makes. */
-export function nextStep({
-  ready,
-  locked_by,
-  plan,
-}: Pick<Schemas['ChangeRequest'], 'ready' | 'locked_by' | 'plan'>): NextStep {
-  if (!ready || locked_by) return 'wait';
+/** What the server does with the request that a confirmation makes, in its turn. */
+export function nextStep({ ready, plan }: Pick<Schemas['ChangeRequest'], 'ready' | 'plan'>): NextStep {
+  if (!ready) return 'wait';
   return plan ? 'start' : 'apply';
 }

@@ -2,7 +2,7 @@
 import type { ReactElement } from 'react';
 import type { Schemas } from '../api/request';
 import { Badge } from '../ui/controls';
-import { counted } from '../ui/format';
+import { actorName, counted, sentence } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { isProposal } from './assistant';
 
@@ -31,11 +31,13 @@ function statusOf(change: ChangeRequest): [text: string, icon: IconName, tone?: 
   if (state === 'rolling')
     return [`Rolling out: stage ${change.stage} of ${change.plan?.stages.length}`, 'rollout', 'accent'];
   if (change.confirmed_as) return [`Confirmed as request #${change.confirmed_as}`, 'request'];
+  if (change.stale && ['open', 'withdrawn'].includes(state)) return ['Stale', 'alert', 'warn'];
   if (state !== 'open') return [state.charAt(0).toUpperCase() + state.slice(1), 'hidden'];
-  if (change.stale) return ['Stale', 'alert', 'warn'];
   if (isProposal(change)) return ['Unconfirmed', 'user', 'warn'];
-  if (change.locked_by) return [`Locked by #${change.locked_by}`, 'lock', 'warn'];
-  if (change.ready) return ['Ready', 'request', 'accent'];
+  if (change.waits_for) return [`Queued behind #${change.waits_for}`, 'clock', 'accent'];
+  if (change.ends) return ['Scheduled', 'clock', 'accent'];
+  if (change.locked_by && !change.starts_by_itself) return [`Locked by #${change.locked_by}`, 'lock', 'warn'];
+  if (change.ready) return [change.starts_by_itself ? 'Queued' : 'Ready', 'request', 'accent'];
   if (impact.approvals_needed > 0) return [`Needs ${counted(impact.approvals_needed, 'approval')}`, 'request', 'warn'];
   if (change.not_before) return ['Scheduled', 'clock', 'accent'];
   return impact.policies.some(({ freeze }) => freeze) ? ['Frozen', 'lock', 'warn'] : ['Open', 'request', 'accent'];
@@ -61,4 +63,17 @@ export function subject({ targets: [first], target_count }: ChangeRequest): stri
   return (first ? targetText(first) : 'nothing') + (target_count > 1 ? ` and ${target_count - 1} more` : '');
 }
 
-export const titleOf = (change: ChangeRequest): string => change.message || `Change ${subject(change)}`;
+export function titleOf(change: ChangeRequest): string {
+  if (change.ends) return `End the temporary change of ${subject(change)}`;
+  return change.message || `Change ${subject(change)}`;
+}
+
+/** What has made a request stale, with the name of its author. */
+export function overtakingText({ overtaken_by: by, names }: ChangeRequest): string | undefined {
+  const actor = by?.created_by;
+  return by && sentence(actor ? by.detail.replace(` by ${actor}`, () => ` by ${actorName(actor, names)}`) : by.detail);
+}
+
+/** Why a request was rejected, or is stale. */
+export const stopReason = (change: ChangeRequest): string | undefined =>
+  change.state === 'rejected' ? (change.reason ?? undefined) : overtakingText(change);

@@ -4,6 +4,7 @@ import { Link } from 'wouter';
 import { useEnvironments, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
+import { TemporaryNotices } from '../changes/Temporary';
 import { stringOf } from '../json/lines';
 import { masked } from '../json/secret';
 import { pretty } from '../json/text';
@@ -158,6 +159,7 @@ export default function ConfigPage({ place }: { place: ConfigPlace }): ReactElem
         {source.data && <Actions place={place} source={source.data} />}
       </PageHead>
       <Rejections place={place} />
+      <TemporaryNotices place={place} />
       <OpenRequests place={place} />
       <Loaded query={source}>{(data) => <Content place={place} source={data} />}</Loaded>
     </>

@@ -1,16 +1,18 @@
 // The values of the effective document: the layer that each comes from, and who set it, when and why.
-import { useState, type ReactElement } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useRead, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
+import { overlaps, temporaryValues } from '../changes/ends';
 import { Passage } from '../changes/Passage';
+import { useEnds } from '../changes/Temporary';
 import { excerpt } from '../json/lines';
 import { isSealed } from '../json/secret';
 import { SecretActions } from '../secrets/actions';
 import { SecretValue } from '../secrets/SecretValue';
 import { Withheld } from '../secrets/Withheld';
 import { configHref, editorHref, useQueryString } from '../shell/links';
-import { Button, EnvironmentBadge, When } from '../ui/controls';
+import { At, Button, EnvironmentBadge, When } from '../ui/controls';
 import { author } from '../ui/format';
 import { Loaded, Notice } from '../ui/states';
 import type { ConfigSource } from './source';
@@ -50,6 +52,19 @@ export function Values({ place, source }: { place: ConfigPlace; source: ConfigSo
     reveal: useRefusals(place)('config:secret:read'),
   };
   const secrets = source.effective?.meta.secrets ?? [];
+  const ends = useEnds(place);
+  const until = (environment: string, pointer: string): ReactNode => {
+    const end = ends.find((one) =>
+      temporaryValues(one, [environment], place.key).some((value) => overlaps(value.pointer, pointer)),
+    );
+    return (
+      end?.not_before && (
+        <small>
+          Temporary until <At time={end.not_before} />
+        </small>
+      )
+    );
+  };
   const [rows, setRows] = useState(ROWS_STEP);
   return (
     <Loaded query={isFar ? part : whole}>
@@ -100,6 +115,7 @@ export function Values({ place, source }: { place: ConfigPlace; source: ConfigSo
                       ) : (
                         <code>{excerpt(preview)}</code>
                       )}
+                      {until(environment, pointer)}
                     </td>
                     <td>
                       <EnvironmentBadge name={environment} />

@@ -27,13 +27,19 @@ export interface WritableLayer {
   text: string;
   mode: 'merge' | 'replace';
   precondition: Record<string, string>;
+  /** What a draft needs to outlive a deletion: the schema, and the effective document of a merging layer. */
+  schema?: string;
+  effective?: string;
 }
 
 export function writableLayer({ own, effective, precondition }: ConfigSource): WritableLayer {
-  if (own && own.meta.mode !== 'hide')
-    return { text: own.text, mode: own.meta.mode === 'merge' ? 'merge' : 'replace', precondition };
-  const merges = effective?.text.startsWith('{');
-  return { text: merges ? '{}' : (effective?.text ?? '{}'), mode: merges ? 'merge' : 'replace', precondition };
+  const hasOwn = own && own.meta.mode !== 'hide';
+  const merges = hasOwn ? own.meta.mode === 'merge' : effective?.text.startsWith('{');
+  const text = hasOwn ? own.text : merges ? '{}' : (effective?.text ?? '{}');
+  const schema = effective?.meta.schema?.name;
+  return merges
+    ? { text, mode: 'merge', precondition, schema, effective: effective?.text }
+    : { text, mode: 'replace', precondition, schema };
 }
 
 export async function readLayer(

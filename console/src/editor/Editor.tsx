@@ -23,18 +23,20 @@ import {
   discard,
   draftId,
   draftsHref,
+  isDeleted,
   isStale,
   messageId,
   useConfigDraft,
   writeOf,
   type Draft,
 } from './configDraft';
+import { recreated } from './deleted';
 import { DocumentForm } from './DocumentForm';
 import { draftIds, useDraft } from './draft';
 import { unfinished, type Fields } from './fields';
 import { FromRequest } from './FromRequest';
 import { LayerChoices } from './LayerChoices';
-import { Merge } from './Merge';
+import { Deleted, Merge } from './Merge';
 import { OnlyOverrides, Unbinding } from './notices';
 import { SecretNotes } from './SecretNotes';
 
@@ -85,6 +87,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const [isPasting, setPasting] = useState(false);
 
   const isOutdated = isStale(draft, source);
+  const isGone = isDeleted(draft, source);
   /** Why the draft is not what the user sees. */
   const flaw = fault ? 'Correct the syntax first.' : unfinished(draft.entries);
   const put = (): ApiRequest =>
@@ -118,7 +121,11 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
 
   const blocker =
     refusal ??
-    (isOutdated ? 'Merge the other change first.' : flaw) ??
+    (isGone
+      ? 'The config was deleted. Keep your draft as a new config first.'
+      : isOutdated
+        ? 'Merge the other change first.'
+        : flaw) ??
     (hasCode(verdict.error, 'validation_failed')
       ? 'Correct what the schema refuses first.'
       : !hasDraft && source.effective && 'Change something first.');
@@ -215,7 +222,8 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         <Notice tone="warn">The draft of a large document with secrets is not stored. A reload would lose it.</Notice>
       )}
       {!fault && <SecretNotes draft={draft} source={source} />}
-      {isOutdated && (
+      {isGone && <Deleted place={place} refusal={flaw} onKeep={() => setDraft(recreated(draft, latest))} />}
+      {isOutdated && !isGone && (
         <Merge
           key={JSON.stringify(latest.precondition)}
           place={place}

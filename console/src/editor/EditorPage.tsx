@@ -5,6 +5,7 @@ import { CHECKING, useAll, useEnvironmentList, useRefusals, useReviewRefusals } 
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
 import { Replaced } from '../changes/Replaced';
+import { TemporaryNotices } from '../changes/Temporary';
 import { Rejections } from '../config/instances';
 import { readBase, useSource } from '../config/source';
 import { withBuiltIn } from '../schemas/builtIn';
@@ -48,6 +49,7 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
       {isReady && refusal && refusal !== CHECKING && <Notice tone="warn">{refusal}</Notice>}
       <Rejections place={place} />
       <LocksFromAbove place={place} />
+      <TemporaryNotices place={place} />
       {replaces ? <Replaced project={project} id={replaces} /> : <OpenRequests place={place} />}
       {isReady ? (
         <Editor

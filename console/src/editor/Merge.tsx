@@ -1,16 +1,17 @@
 // Shown when the config changed during an edit: the other change, and a choice for each value that both touched.
 import { useMemo, type ReactElement } from 'react';
-import { useRead } from '../api/queries';
-import { CONFIG, request, type ConfigPlace } from '../api/request';
+import type { ConfigPlace } from '../api/request';
 import { excerpt } from '../json/lines';
 import { threeWay, type Conflict } from '../json/merge';
 import { MASK, concealed, plainSecrets } from '../json/secret';
 import { stepsOf, textAt } from '../json/text';
 import type { Secrecy } from '../secrets/secrecy';
+import { Button } from '../ui/controls';
 import { Form } from '../ui/dialogs';
-import { author, counted } from '../ui/format';
+import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
 import { TextConflict } from '../ui/TextConflict';
+import { OtherChange } from './OtherChange';
 
 interface Side<Mode> {
   text: string;
@@ -36,10 +37,6 @@ function shortened(value = '(absent)'): string {
 
 export function Merge<Mode>(props: Props<Mode>): ReactElement {
   const { place, origin, mine, theirs, hasFault, from, secrecy, onMerged } = props;
-  const history = useRead(
-    request('get', `${CONFIG}/history`, { path: place, query: { layer: 'effective', page_size: 1 } }),
-  );
-  const change = history.data?.body.items[0];
   // A merging layer and a whole document have no values in common, so the choice is between the two.
   const isWhole = mine.mode !== theirs.mode;
   const documents = useMemo(
@@ -53,14 +50,13 @@ export function Merge<Mode>(props: Props<Mode>): ReactElement {
   const unseen = concealed(mine.text, plainSecrets(mine.text, secrecy.pointers, secrecy.shape));
   const mineOf = ({ pointer, mine: value }: Conflict): string | undefined =>
     unseen === mine.text ? value : value && (textAt(unseen, stepsOf(pointer)) ?? MASK);
-  const who = change ? author(change) : 'Someone';
   return (
     <section className="panel merge stack" aria-label="Merge">
       <Notice tone="warn">
-        <strong>
-          {who} changed this config {from ? `after #${from} was proposed` : 'while you were editing'}
-          {change?.message ? `: ${change.message}` : '.'}
-        </strong>
+        <OtherChange
+          place={place}
+          deed={`changed this config ${from ? `after #${from} was proposed` : 'while you were editing'}`}
+        />
         <p>
           {hasFault
             ? 'Your draft is kept. Correct it, and then merge.'
@@ -102,6 +98,29 @@ export function Merge<Mode>(props: Props<Mode>): ReactElement {
           ))}
         </Form>
       )}
+    </section>
+  );
+}
+
+interface DeletedProps {
+  place: ConfigPlace;
+  refusal?: string;
+  onKeep: () => void;
+}
+
+/** A deleted config has no values to merge with, so the draft is kept whole or not at all. */
+export function Deleted({ place, refusal, onKeep }: DeletedProps): ReactElement {
+  return (
+    <section className="panel merge stack" aria-label="Merge">
+      <Notice tone="warn">
+        <OtherChange place={place} deed="deleted this config while you were editing" />
+        <p>Your draft is kept, with all its values and its schema. Discard it, or create the config again.</p>
+      </Notice>
+      <div>
+        <Button tone="primary" refusal={refusal} onClick={onKeep}>
+          Keep my draft as a new config
+        </Button>
+      </div>
     </section>
   );
 }

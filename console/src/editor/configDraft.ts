@@ -74,6 +74,10 @@ export function isStale({ origin }: Draft, source: ConfigSource): boolean {
   return JSON.stringify(origin.precondition) !== JSON.stringify(source.precondition);
 }
 
+/** Whether the config that the edit began with is gone. */
+export const isDeleted = (draft: Draft, source: ConfigSource): boolean =>
+  !source.effective && !!draft.origin.precondition['If-Match'] && isStale(draft, source);
+
 /** The pointers of the secrets that a reload has lost, and that the user has not typed again. */
 export function lostSecrets(draft: Draft): string[] {
   return draft.lost?.filter((pointer) => !isEdited(draft, pointer)) ?? [];
@@ -117,7 +121,15 @@ export function useConfigDraft(
   const bound = draft.schema === null ? undefined : (source.effective?.meta.schema ?? undefined);
   const schema = chosen ? { name: chosen.name, version: chosen.version } : bound;
   const shape = useShape(place.project, schema);
-  const sealed = useMemo(() => sealedIn(source, base), [source, base]);
+  const { origin } = draft;
+  // A deleted config no longer says which values of its draft are secret.
+  const sealed = useMemo(
+    () =>
+      source.effective
+        ? sealedIn(source, base)
+        : [...sealedIn(source, base), ...sealedValues(origin.effective ?? origin.text).keys()],
+    [source, base, origin],
+  );
   const secrecyOf = ({ seal = [], found = [] }: Draft): Secrecy => {
     const pointers = [...sealed, ...seal, ...found];
     const hasSecrets = pointers.length > 0 || (schema !== undefined && (shape.data?.hasSecrets ?? true));

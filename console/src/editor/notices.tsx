@@ -59,7 +59,7 @@ export function LocksFromAbove({ place: { project, environment, key } }: { place
     return (
       <Notice key={change.id}>
         <p>
-          A rollout in {above.join(', ')} locks this config:{' '}
+          A rollout in {above.join(', ')} comes before a change to this config:{' '}
           <Link href={changeHref(project, change.id)}>
             #{change.id} {titleOf(change)}
           </Link>

@@ -6,7 +6,7 @@ import { StateBadge, titleOf, type ChangeRequest } from '../changes/change';
 import type { Layer } from '../config/source';
 import { changeHref } from '../shell/links';
 import { At, Button, EnvironmentBadge } from '../ui/controls';
-import { counted, isProduction } from '../ui/format';
+import { absolute, counted, isProduction, timeOrDay } from '../ui/format';
 import { Empty, Failure, Loaded, Loading, Notice } from '../ui/states';
 import { useBoundConfigs, type BoundColumn } from './listing';
 import { PendingGaps, usePending } from './pending';
@@ -51,6 +51,16 @@ function Coming({ changes }: { changes: ChangeRequest[] }): ReactNode {
         {next.stale ? 'The schedule has stopped.' : next.not_before && <At time={next.not_before} />}
         {live.length > 1 && ` and ${live.length - 1} more`}
       </small>
+    </div>
+  );
+}
+
+function Temporary({ end: { project, id, not_before = '' } }: { end: ChangeRequest }): ReactElement {
+  return (
+    <div className="coming">
+      <Link href={changeHref(project, id)} title={absolute(not_before)}>
+        Temporary until {timeOrDay(not_before)}
+      </Link>
     </div>
   );
 }
@@ -101,6 +111,7 @@ export function BoundTable({ kind, project, names, filter, facts = {}, notice, e
         {columns.map((column) => {
           const { environment } = column;
           const config = column.configs.get(key);
+          const changes = pending.of(environment, key);
           return (
             <td key={environment}>
               <span className="on-phone">
@@ -112,7 +123,8 @@ export function BoundTable({ kind, project, names, filter, facts = {}, notice, e
                 ) : (
                   <span className="muted">{absence(column, key, noun)}</span>
                 )}
-                <Coming changes={pending.of(environment, key)} />
+                {changes.map((end) => end.ends && <Temporary key={end.id} end={end} />)}
+                <Coming changes={changes.filter(({ ends }) => !ends)} />
               </div>
             </td>
           );

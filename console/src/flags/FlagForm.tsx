@@ -139,6 +139,7 @@ export function FlagForm({ place, source, draft, refusal }: Props): ReactElement
         {loss}
         {isStale && (
           <MergeOffer
+            place={place}
             noun="flag"
             theirs={flagInWords(document)}
             hasConflict={merge?.hasConflict}

@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useEnvironmentList, useEnvironments, useRefusals, useReviewRefusals, useWriteRefusal } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
+import { TemporaryNotices } from '../changes/Temporary';
 import { useSource, type Layer } from '../config/source';
 import { FLAG_SCHEMA, isFlag } from '../schemas/builtIn';
 import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
@@ -146,6 +147,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
         </Button>
         {flag && <SwitchButton {...switching} shown={flag.text} />}
       </PageHead>
+      <TemporaryNotices place={place} />
       <Loaded query={source}>
         {(data) => {
           if (!flag) {

@@ -1,15 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ChangeRequest } from '../changes/change';
-import { isBestLeftToAuthor, ownStopped } from './stopped';
+import { isBestLeftToAuthor } from './stopped';
 import { reachInWords, servingInFull } from './words';
 
 const step = { id: 1, created_by: 'ann', stale: true, not_before: '2030-01-01' } as ChangeRequest;
-
-test('a stopped step waits for its author until it is scheduled again', () => {
-  expect(ownStopped([step, { ...step, id: 2, not_before: undefined }], 'ann')).toEqual([step]);
-  expect(ownStopped([step], 'ben')).toEqual([]);
-  expect(ownStopped([step, { ...step, id: 2, stale: false }], 'ann')).toEqual([]);
-});
 
 test('a step that needs approval is left to its author', () => {
   expect(isBestLeftToAuthor(step, 'ben', 1)).toBe(true);

@@ -2,7 +2,8 @@
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useRead } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { request, type ConfigPlace, type Schemas } from '../api/request';
+import { OtherChange } from '../editor/OtherChange';
 import { isBuiltIn } from '../schemas/builtIn';
 import { useQueryString } from '../shell/links';
 import { Badge, Button } from '../ui/controls';
@@ -37,6 +38,7 @@ export function Elsewhere({ all, others }: { all: string; others: string[] }): R
 }
 
 interface MergeProps {
+  place: ConfigPlace;
   noun: string;
   /** What is saved now, in sentences. */
   theirs: string[];
@@ -45,12 +47,12 @@ interface MergeProps {
   onMerge: () => void;
 }
 
-export function MergeOffer({ noun, theirs, hasConflict, refusal, onMerge }: MergeProps): ReactNode {
+export function MergeOffer({ place, noun, theirs, hasConflict, refusal, onMerge }: MergeProps): ReactNode {
   return (
     <Notice tone="warn">
       <div className="stack">
         <div className="flag-words">
-          <strong>This {noun} was changed while you were editing</strong>
+          <OtherChange place={place} deed={`changed this ${noun} while you were editing`} />
           {theirs.map((words, at) => (
             <p key={at}>{words}</p>
           ))}

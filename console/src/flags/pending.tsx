@@ -2,10 +2,10 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
-import { POLL_MS, useAll, useEnvironments, useRead } from '../api/queries';
+import { useEnvironments, useOpenRequests, useRead } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
 import { send, useActor } from '../api/session';
-import { CHANGE, CHANGES, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
+import { CHANGE, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
 import { changeHref } from '../shell/links';
 import { At, Button } from '../ui/controls';
 import { ask } from '../ui/dialogs';
@@ -26,7 +26,7 @@ const timeOf = ({ not_before }: ChangeRequest): number => (not_before ? Date.par
 
 export function usePending(project: string): Pending {
   const environments = useEnvironments(project);
-  const query = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open' } }), POLL_MS);
+  const query = useOpenRequests(project);
   // A stale step stays listed, because its author still expects it.
   const open = (query.data ?? [])
     .filter(({ stale, not_before }) => !stale || not_before)
@@ -103,7 +103,7 @@ function Step({
       <div className="row">
         <strong>{not_before ? <At time={not_before} /> : 'Not scheduled'}</strong>
         <StateBadge change={change} />
-        {state === 'open' && !detail.error && (
+        {state === 'open' && !change.ends && !detail.error && (
           <span className="push">
             <Button
               aria-label={`${verb} #${id}`}
@@ -144,10 +144,10 @@ export function ComingChanges({ place, actions }: { place: ConfigPlace; actions:
       actions={actions}
       summary={
         changes.some(({ state }) => state === 'rolling')
-          ? 'A rollout locks the flag until it ends or is aborted.'
-          : live.length > 0
-            ? 'Any other change to the flag or its segments stops these, also a kill. You can then schedule them again.'
-            : pending.query.data && 'No change is scheduled or proposed.'
+          ? 'Other changes to the flag wait until its rollout ends or is aborted.'
+          : live.some(({ ends }) => !ends)
+            ? 'A kill, or another change to the same values, stops these. You can then schedule them again.'
+            : live.length === 0 && pending.query.data && 'No change is scheduled or proposed.'
       }
     >
       <PendingGaps pending={pending} />

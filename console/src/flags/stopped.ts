@@ -22,11 +22,6 @@ export function stoppedSteps(open: Request[], keys: string[]): Request[] {
     .toSorted((a, b) => Date.parse(a.not_before ?? '') - Date.parse(b.not_before ?? '') || a.id - b.id);
 }
 
-/** An author's stale scheduled requests, without those that somebody has scheduled again. */
-export function ownStopped(open: Request[], actor: string): Request[] {
-  return open.filter((one) => one.created_by === actor && one.stale && one.not_before && !isRenewed(one, open));
-}
-
 /** Whoever schedules the step of another author again can no longer approve it. */
 export function isBestLeftToAuthor(old: Request, actor: string, approvalsNeeded = 0): boolean {
   return old.created_by !== actor && approvalsNeeded > 0;

@@ -59,7 +59,7 @@ function RejectionAlertRow({ alert }: { alert: Alert }): ReactElement {
 }
 
 export function Pending({ overview }: { overview: Overview }): ReactElement {
-  const { harms, rejections, otherAlerts, rolling, toApprove, toConfirm, toApply, gaps, isLoading } = overview;
+  const { harms, rejections, otherAlerts, rolling, toApprove, toConfirm, toApply, stopped, gaps, isLoading } = overview;
   const alertRow = (alert: Alert): ReactElement => (
     <AlertRow key={keyOf(alert)} project={alert.project} alert={alert} />
   );
@@ -87,6 +87,12 @@ export function Pending({ overview }: { overview: Overview }): ReactElement {
           ...[...toApprove, ...toConfirm].map((one) => <RequestRow key={keyOf(one)} change={one} />),
           ...toApply.map((one) => <RequestRow key={`own ${keyOf(one)}`} change={one} isOwn />),
         ]}
+      />
+      <Rows
+        title="Your stopped requests"
+        rows={stopped.map((one) => (
+          <RequestRow key={keyOf(one)} change={one} isOwn />
+        ))}
       />
     </>
   );

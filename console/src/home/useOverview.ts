@@ -1,6 +1,15 @@
 // Reads the alerts and the requests of all projects, with one request for each list.
 import { rejectingIn } from '../alerts/kinds';
-import { INBOX_MAX, POLL_MS, useAll, useInbox, useProposals, useRead, useReadyRequests } from '../api/queries';
+import {
+  INBOX_MAX,
+  POLL_MS,
+  useAll,
+  useInbox,
+  useProposals,
+  useRead,
+  useReadyRequests,
+  useStoppedRequests,
+} from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import type { Gap } from '../attention/useTrouble';
 import type { ChangeRequest } from '../changes/change';
@@ -20,6 +29,7 @@ export interface Overview {
   toApprove: ChangeRequest[];
   toConfirm: ChangeRequest[];
   toApply: ChangeRequest[];
+  stopped: ChangeRequest[];
   gaps: Gap[];
   isLoading: boolean;
 }
@@ -34,6 +44,7 @@ export function useOverview(): Overview {
   const toApprove = useInbox();
   const toConfirm = useProposals();
   const toApply = useReadyRequests();
+  const stopped = useStoppedRequests();
 
   const stillRejecting = (acknowledged.data ?? []).filter(
     (alert) =>
@@ -50,6 +61,7 @@ export function useOverview(): Overview {
     'the requests that wait for your approval': gapOf(toApprove),
     'the proposals of your assistants': gapOf(toConfirm),
     'your requests that are ready': gapOf(toApply),
+    'your stopped requests': gapOf(stopped),
   };
   return {
     harms: alerts.filter(({ harm }) => harm),
@@ -59,7 +71,8 @@ export function useOverview(): Overview {
     toApprove: toApprove.data?.body.items ?? [],
     toConfirm: toConfirm.data?.body.items ?? [],
     toApply: toApply.data?.body.items ?? [],
+    stopped: stopped.data?.body.items ?? [],
     gaps: Object.entries(unknown).flatMap(([subject, reason]) => (reason ? { subject, reason } : [])),
-    isLoading: [open, acknowledged, rolling, toApprove, toConfirm, toApply].some(({ isLoading }) => isLoading),
+    isLoading: [open, acknowledged, rolling, toApprove, toConfirm, toApply, stopped].some(({ isLoading }) => isLoading),
   };
 }

@@ -6,7 +6,7 @@ import type { ChangeRequest } from '../changes/change';
 import { readersOf } from '../fleet/readers';
 import type { FleetCounts } from '../fleet/useFleets';
 import { configHref } from '../shell/links';
-import { counted } from '../ui/format';
+import { absolute, counted, timeOrDay } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import type { CellField, CellFields } from './cells';
 
@@ -37,12 +37,15 @@ interface Props {
   words?: string[];
   fleet?: FleetCounts;
   change?: ChangeRequest;
+  /** When a temporary change to it ends. */
+  until?: string;
 }
 
-function marksOf({ place, cell, fleet, change }: Props, unshown: number): Mark[] {
+function marksOf({ place, cell, fleet, change, until }: Props, unshown: number): Mark[] {
   const readers = fleet?.counts && cell.preview !== undefined ? readersOf(fleet.counts, place.key) : 0;
   const isRolling = change?.state === 'rolling';
   const marks: (Mark | false | undefined)[] = [
+    !!until && { icon: 'clock', text: `until ${timeOrDay(until)}`, meaning: `Temporary until ${absolute(until)}` },
     change && {
       icon: isRolling ? 'rollout' : 'request',
       text: `#${change.id}`,

@@ -3,6 +3,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useEffect, useLayoutEffect, useRef, type CSSProperties, type ReactElement } from 'react';
 import type { Schemas } from '../api/request';
 import type { ChangeRequest } from '../changes/change';
+import { temporaryValues } from '../changes/ends';
 import type { FleetCounts } from '../fleet/useFleets';
 import { EnvironmentBadge } from '../ui/controls';
 import { Icon, type IconName } from '../ui/Icon';
@@ -24,12 +25,18 @@ interface Props {
   changes: ChangeRequest[];
 }
 
+/** The end of a temporary change to what an environment gets for a key. */
+function endOf({ columns, changes }: Props, environment: string, key: string): ChangeRequest | undefined {
+  return changes.find((end) => end.ends && temporaryValues(end, chainOf(environment, columns), key).length > 0);
+}
+
 /** The request that changes what an environment gets for a key. A rollout comes first. */
 function changeOf({ columns, changes }: Props, environment: string, key: string): ChangeRequest | undefined {
   const layers = chainOf(environment, columns);
   const all = changes.filter(
-    ({ stale, targets, impact }) =>
+    ({ state, stale, ends, targets, impact }) =>
       !stale &&
+      (!ends || state === 'rolling') &&
       impact.environments.includes(environment) &&
       targets.some((one) => one.kind === 'config' && one.name === key && layers.includes(one.environment ?? '')),
   );
@@ -65,6 +72,7 @@ const Row = memo(function Row(props: RowProps): ReactElement {
             words={flagWords[`${environment}/${row.key}`]}
             fleet={fleets.find((fleet) => fleet.environment === environment)}
             change={changeOf(props, environment, row.key)}
+            until={endOf(props, environment, row.key)?.not_before}
           />
         );
       })}
@@ -79,7 +87,8 @@ function Legend({ columns, fleets, changes }: Props): ReactElement {
     ['differs', 'differs from its base, or from the first column'],
     ['inherited', columns.some(({ base }) => base) && 'inherited'],
     ['fleet', `instances that read it${isPartial ? ', not counted in every environment' : ''}`],
-    ['request', changes.some(({ state }) => state === 'open') && 'open request'],
+    ['request', changes.some(({ state, ends }) => state === 'open' && !ends) && 'open request'],
+    ['clock', changes.some(({ ends }) => ends) && 'temporary value'],
     ['rollout', changes.some(({ state }) => state === 'rolling') && 'rollout'],
   ];
   return (

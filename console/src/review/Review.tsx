@@ -1,5 +1,5 @@
 // The review of a change: the server's dry run with its differences and verdict, a message, and the change itself.
-// Where a policy demands it, the change is proposed instead. Under an automatic policy, its rollout starts too.
+// It sends one request. The server makes the change, or answers with the change request that it has become.
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
@@ -8,8 +8,9 @@ import { usePolicies } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { useActor } from '../api/session';
 import { ApiError, hasCode } from '../api/transport';
+import { progressOf } from '../changes/progress';
 import { offerStoppedSteps } from '../flags/offers';
-import type { Plan } from '../rollout/plan';
+import { duration, type Plan } from '../rollout/plan';
 import { LeftOut } from '../secrets/notices';
 import { ProjectName, changeHref, useProjectName } from '../shell/links';
 import { Button, Field, ProtectedEnvironments } from '../ui/controls';
@@ -17,8 +18,8 @@ import { Commands } from '../ui/CopyAs';
 import { Dialog, closeDialog, conclude, goBack, showStep } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
-import { FIRST_CHOICE, type Choice } from './choice';
-import { StartRefusal, commit, randomKey, start, startOrWithdraw } from './commit';
+import { FIRST_CHOICE, forSeconds, type Choice } from './choice';
+import { commit, randomKey } from './commit';
 import { dryRun, startsByItself, type Bypass, type DryRun, type Verdict } from './dryRun';
 import { Effects, isNothing } from './Effects';
 import { OriginTerms, useOrigin } from './origin';
@@ -29,7 +30,7 @@ import { Staging } from './Staging';
 import { abortsRollout } from './stops';
 import { firstChoice } from './terms';
 import { Unread } from './Unread';
-import { Demands, WayFields, useWay } from './ways';
+import { Ahead, Demands, WayFields, useWay } from './ways';
 import { WayWarnings } from './WayWarnings';
 
 export interface Change {
@@ -94,8 +95,6 @@ function useEntered(
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
   const { title, submit, done, call, note, replaces, from, onDone, onConflict } = change;
   const [key] = useState(randomKey);
-  // With the same idempotency key, the server would answer with the request that was withdrawn.
-  const [withdrawals, setWithdrawals] = useState(0);
   const [, navigate] = useLocation();
   const origin = useOrigin(replaces ?? from?.id);
   const kept = { plan: from?.plan, ...(origin.change && origin.kept) };
@@ -125,7 +124,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   });
   const way = useWay(dryRunQuery.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, kept });
   const described = dryRunQuery.data && change.describe?.(dryRunQuery.data.result);
-  const isPlain = way.isPlain && !hasAllWays;
+  const isPlain = way.isPlain && !hasAllWays && chosen.duration === undefined;
   const isEmpty = !!dryRunQuery.data && isNothing(dryRunQuery.data.result);
   const aborts = abortsRollout(dryRunQuery.data?.result.impact);
   const exact = withQuery(call(dryRunQuery.data?.revision, dryRunQuery.data?.result), {
@@ -150,14 +149,13 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     mutationFn: async (mayBeMade: boolean) => {
       // The dry run of a change that is already made would fail, and hide its outcome.
       if (!mayBeMade && (await findNewWarnings())) return undefined;
-      const { status, body } = await commit(exact, `${key}-${withdrawals}`).catch(handOver);
+      const { status, body } = await commit(exact, key).catch(handOver);
       const proposed = status === 202 ? (body as Schemas['ChangeRequest']) : undefined;
-      if (!proposed) {
-        const written = isEmpty ? 'The stable documents stay as they are.' : (described?.done ?? done);
-        return { text: aborts ? `The rollout is aborted. ${written}` : written };
-      }
-      if (way.choice.name !== 'start') return { proposed, text: `The change is proposed as #${proposed.id}.` };
-      return { proposed, text: await (way.isAutomatic ? startOrWithdraw : start)(proposed) };
+      if (proposed) return { proposed, text: progressOf(proposed) };
+      const written = isEmpty ? 'The stable documents stay as they are.' : (described?.done ?? done);
+      const seconds = way.mayBeTemporary && forSeconds(way.choice.duration);
+      const end = seconds ? ` The change ends in ${duration(seconds)}.` : '';
+      return { text: `${aborts ? 'The rollout is aborted. ' : ''}${written}${end}` };
     },
     onSuccess: async (outcome) => {
       if (!outcome) return;
@@ -172,7 +170,6 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       else if (dryRunQuery.data) offerStoppedSteps(dryRunQuery.data.result);
     },
     onError: async (error) => {
-      if (error instanceof StartRefusal) setWithdrawals(withdrawals + 1);
       // A policy, a freeze, a contract or a rollout has begun since the dry run.
       if (hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress'))
         await dryRunQuery.refetch();
@@ -220,6 +217,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         ) : dryRunQuery.data ? (
           <Effects result={dryRunQuery.data.result} diff={change.diff} purpose={change.purpose} above={removals}>
             <Unread impact={dryRunQuery.data.result.impact} way={way} />
+            <Ahead way={way} />
             <Demands verdict={dryRunQuery.data} bypass={bypass} />
             {way.plan && startsByItself(dryRunQuery.data) && (
               <Staging impact={dryRunQuery.data.result.impact} plan={way.plan} />
@@ -235,7 +233,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         ) : (
           <Loading />
         )}
-        {!refusal && isPlain && way.offered.length > 1 && (
+        {!refusal && isPlain && (way.offered.length > 1 || way.mayBeTemporary) && (
           <div>
             <Button onClick={showAllWays}>More ways to make this change</Button>
           </div>
@@ -245,12 +243,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         )}
         <details>
           <summary>Show command</summary>
-          <div className="stack">
-            {change.commands?.(exact, dryRunQuery.data?.result) ?? <Commands call={exact} />}
-            {way.choice.name === 'start' && (
-              <small>This only proposes the change. To start it, apply its request.</small>
-            )}
-          </div>
+          <div className="stack">{change.commands?.(exact, dryRunQuery.data?.result) ?? <Commands call={exact} />}</div>
         </details>
         <footer className="row saving">
           {saving.error && !dryRunQuery.error && <Failure error={saving.error} />}

@@ -29,10 +29,15 @@ export interface Bypass {
   secrets?: 'keep' | 'restore';
 }
 
-/** A change that the caller may not make is tried again as a proposal. */
+/**
+ * A change that the caller may not make is tried again as a proposal. Any other is tried behind the queue of its keys,
+ * unless it is an emergency change.
+ */
 export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verdict> {
+  const isEmergency = new URLSearchParams(call.url.split('?')[1]).has('emergency');
+  const route = isProposal ? { propose: true } : isEmergency ? {} : { apply: 'when_ready' };
   try {
-    const { body, revision } = await send(withQuery(call, { dry_run: true, propose: isProposal || undefined }));
+    const { body, revision } = await send(withQuery(call, { dry_run: true, ...route }));
     return { result: body as DryRun, revision, isProposal };
   } catch (error) {
     if (isProposal || !hasCode(error, 'forbidden')) throw error;
@@ -40,11 +45,17 @@ export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verd
   }
 }
 
-/** Whether an automatic policy demands stages, and nothing else: saving then proposes the change, and starts it. */
+/** Whether an automatic policy demands stages, and nothing else: saving then starts a rollout. */
 export function startsByItself({ result: { impact }, isProposal }: Verdict): boolean {
   return (
     !isProposal && !!impact?.automatic && impact.approvals_needed === 0 && !impact.policies.some(({ freeze }) => freeze)
   );
+}
+
+/** Whether the change writes configs and nothing else, so that it can be temporary. */
+export function writesOnlyConfigs({ effects = [] }: DryRun): boolean {
+  const written = effects.filter(({ kind, action }) => kind !== 'change_request' && action !== 'unchanged');
+  return written.length > 0 && written.every(({ kind }) => kind === 'config');
 }
 
 /** Whether the user has to ask for a change request. */

@@ -49,7 +49,7 @@ export function OriginTerms({ origin: { change, kept, error }, way, bypass, onBy
   const others = bypass.waive.filter((consumer) => !waive.includes(consumer));
   return (
     <>
-      {not_before && way.choice.name !== 'schedule' && (kept.not_before || !way.isScheduled) && (
+      {not_before && !way.isScheduled && (
         <Notice tone="warn">
           #{id} was scheduled for <At time={not_before} />
           {kept.not_before ? '. This change gives up that time.' : ', which has passed. This change is not scheduled.'}

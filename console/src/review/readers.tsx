@@ -72,7 +72,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
           </span>
         }
         checked={plan !== undefined}
-        disabled={demanding.length > 0}
+        disabled={demanding.length > 0 || !!way.fixed.plan}
         onChange={({ target }) => choose({ isStaged: target.checked, name: withStages(choice.name, target.checked) })}
       />
       {plan && (

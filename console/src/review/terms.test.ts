@@ -15,3 +15,10 @@ test('a time that has passed schedules nothing', () => {
   expect(choiceOn('2027-03-02')).toMatchObject({ name: 'propose', from: '' });
   expect(choiceOn('2027-04-01')).toMatchObject({ from: '', until: '' });
 });
+
+test('an edit of a request keeps its duration, and starts by itself unless only its time did that', () => {
+  const choiceOf = (terms: object) =>
+    firstChoice(keptTerms({ starts_by_itself: true, ...terms }, Date.parse('2027-04-01')));
+  expect(choiceOf({ for_seconds: 5400 })).toMatchObject({ startsByItself: true, duration: '1h 30m' });
+  expect(choiceOf(TERMS).startsByItself).toBeFalsy();
+});

@@ -1,14 +1,19 @@
 // The ways in which a reviewed change can be made: now, as a change request, or in an emergency.
 import type { ReactElement, ReactNode } from 'react';
-import { useRefusals } from '../api/queries';
+import { Link } from 'wouter';
+import { useEnvironmentList, useOpenRequests, useRefusals } from '../api/queries';
+import { StateBadge, titleOf, type ChangeRequest } from '../changes/change';
 import { FIRST_PLAN, type Plan } from '../rollout/plan';
 import { otherReaders } from '../rollout/Untested';
-import { useProjectName } from '../shell/links';
+import { changeHref, useProjectName } from '../shell/links';
 import { At, Checkbox, Field } from '../ui/controls';
 import { counted, localTime } from '../ui/format';
 import { Notice } from '../ui/states';
-import { heldWay, offeredWays, type Choice, type WayName } from './choice';
-import { mustPropose, startsByItself, waitsAsRequest, type Bypass, type Verdict } from './dryRun';
+import { IN_TURN, forSeconds, heldWay, offeredWays, type Choice, type WayName } from './choice';
+import { mustPropose, startsByItself, waitsAsRequest, writesOnlyConfigs, type Bypass, type Verdict } from './dryRun';
+import { DurationField, TemporaryBox } from './Duration';
+import { requestsAhead } from './queue';
+import { abortsRollout } from './stops';
 import { exactTime, type Terms } from './terms';
 
 const WAYS = {
@@ -26,10 +31,14 @@ export interface Way {
   /** The parameters that the change gets. */
   query: object;
   replaces?: number;
-  /** Whether the change is proposed, and has to wait for an approval. */
-  awaitsApproval: boolean;
-  /** Whether the cluster will apply the request by itself. */
+  /** The terms of the replaced request that the change cannot give up. */
+  fixed: Terms;
+  /** The label of the box that lets a request start by itself, if it is offered. */
+  selfStart?: string;
   isScheduled: boolean;
+  mayBeTemporary: boolean;
+  /** The requests that are rolling out or queued for its configs. */
+  ahead: ChangeRequest[];
   /** Whether the change can have a plan. */
   isPlannable: boolean;
   plan?: Plan;
@@ -71,6 +80,11 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
   const [, environment, ...key] = first?.name.split('/') ?? [];
   const project = useProjectName();
   const refusals = useRefusals({ project, environment, key: key.join('/') });
+  const open = useOpenRequests(project).data ?? [];
+  const environments = useEnvironmentList(project).data ?? [];
+  const others = abortsRollout(impact) ? [] : open.filter(({ id }) => id !== replaces);
+  const ahead = requestsAhead(others, verdict?.result.effects ?? [], environments);
+  const fixed = replaces ? kept : {};
   const isGated = verdict !== undefined && mustPropose(verdict);
   // The edit of a request stays a request, because its author has chosen that.
   const isAutomatic = verdict !== undefined && startsByItself(verdict) && !replaces;
@@ -80,13 +94,14 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     needsRequest: isGated || !!replaces,
     mayPropose: !!impact && !refusals('change:request:propose'),
     isReady: !verdict?.isProposal && impact?.approvals_needed === 0 && !impact.policies.some(({ freeze }) => freeze),
-    mayUseEmergency: isGated && !verdict.isProposal && !refusals('change:emergency:write'),
+    mayUseEmergency: (isGated || ahead.length > 0) && !verdict?.isProposal && !refusals('change:emergency:write'),
     isStaged: wantsStages,
+    keepsTime: !!fixed.not_before,
   };
   const offered: WayName[] = bypass.isEmergency ? ['emergency'] : offeredWays(situation, chosen.name);
   const name = bypass.isEmergency ? 'emergency' : heldWay(offered, chosen.name, isAutomatic);
   const choice: Choice = { ...chosen, name };
-  const isPlannable = !!impact?.readers && offered.includes('propose') && choice.name !== 'emergency';
+  const isPlannable = !!impact?.readers && offered.includes('schedule') && choice.name !== 'emergency';
   const isStaged = isPlannable && wantsStages;
   // Without a plan of its own, a request gets that of the policy.
   const own = isStaged ? (choice.plan ?? kept.plan ?? (demands.length > 0 ? undefined : FIRST_PLAN)) : undefined;
@@ -98,11 +113,13 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
   };
   const proposal = { propose: true, replaces, ...terms, not_after: kept.not_after };
   const awaitsApproval = name === 'propose' && (!!verdict?.isProposal || !!impact?.approvals_needed);
-  const appliesFrom = awaitsApproval ? choice.appliesFrom : undefined;
-  const query = {
-    now: {},
-    start: proposal,
-    propose: { ...proposal, not_before: appliesFrom },
+  const wasQueued = name === 'propose' && fixed.starts_by_itself;
+  const selfStart = awaitsApproval ? 'Apply when approved' : wasQueued ? 'Apply when ready' : undefined;
+  const mayBeTemporary = !!verdict && writesOnlyConfigs(verdict.result);
+  const route = {
+    now: IN_TURN,
+    start: isAutomatic && !own ? { ...IN_TURN, not_after: kept.not_after } : { ...proposal, apply: 'if_ready' },
+    propose: { ...proposal, apply: selfStart && choice.startsByItself ? 'when_ready' : undefined },
     schedule: { ...proposal, ...times },
     emergency: { emergency: choice.reason.trim() },
   }[choice.name];
@@ -110,10 +127,13 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     offered,
     choice,
     choose: (next) => onChoice({ ...choice, ...next }),
-    query,
+    query: { ...route, for_seconds: mayBeTemporary ? forSeconds(choice.duration) : undefined },
     replaces,
-    awaitsApproval,
-    isScheduled: name === 'schedule' || !!appliesFrom,
+    fixed,
+    selfStart,
+    isScheduled: name === 'schedule',
+    mayBeTemporary,
+    ahead,
     isPlannable,
     plan,
     demanding: demands.map(({ environment }) => environment),
@@ -122,7 +142,7 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     isAutomatic,
     isStagedByChoice: isStaged && demands.length === 0,
     skipped: [...(wantsStages ? ['the stages'] : []), ...(chosen.from ? ['the time that you chose'] : [])],
-    isPlain: !!verdict && choice.name === 'now' && isUnreadCreation(verdict),
+    isPlain: !!verdict && choice.name === 'now' && ahead.length === 0 && isUnreadCreation(verdict),
   };
 }
 
@@ -161,10 +181,31 @@ export function Demands({ verdict, bypass: { waive } }: { verdict: Verdict; bypa
   );
 }
 
+/** What the change would wait for. */
+export function Ahead({ way: { ahead, choice, isScheduled } }: { way: Way }): ReactNode {
+  if (ahead.length === 0 || isScheduled || choice.name === 'emergency') return null;
+  return (
+    <Notice tone="warn">
+      <strong>This change waits for its turn</strong>
+      {ahead.map((change) => (
+        <p key={change.id}>
+          It comes after{' '}
+          <Link href={changeHref(change.project, change.id)}>
+            #{change.id} {titleOf(change)}
+          </Link>{' '}
+          <StateBadge change={change} />
+        </p>
+      ))}
+    </Notice>
+  );
+}
+
 export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): ReactElement | null {
   const { offered, choice, choose } = way;
   const isEmergencyBarred = way.isStagedByChoice && offered.includes('emergency');
-  if (offered.length < 2 && choice.name !== 'emergency') return null;
+  const temporary = { value: choice.duration, onChange: (duration?: string) => choose({ duration }) };
+  const now = localTime(new Date().toISOString());
+  if (offered.length < 2 && choice.name === 'now' && !way.mayBeTemporary) return null;
   return (
     <fieldset className="ways" disabled={isLocked}>
       <legend className="unseen">How to make the change</legend>
@@ -181,13 +222,19 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
             {WAYS[name].label}
           </label>
         ))}
+        {way.mayBeTemporary && <TemporaryBox {...temporary} isFixed={!!way.fixed.for_seconds} />}
       </div>
-      {way.awaitsApproval && (
+      {way.selfStart && (
         <Checkbox
-          label="Apply when approved"
-          checked={!!choice.appliesFrom}
-          onChange={({ target }) => choose({ appliesFrom: target.checked ? new Date().toISOString() : undefined })}
+          label={way.selfStart}
+          checked={!!choice.startsByItself}
+          onChange={({ target }) => choose({ startsByItself: target.checked })}
         />
+      )}
+      {way.mayBeTemporary && choice.duration !== undefined && (
+        <div className="filters">
+          <DurationField {...temporary} />
+        </div>
       )}
       {isEmergencyBarred && <small>An emergency change has no stages. To make one, turn the stages off first.</small>}
       {choice.name === 'emergency' && way.skipped.length > 0 && (
@@ -199,6 +246,7 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
             label="Not before"
             type="datetime-local"
             required
+            min={now}
             hint="Applied then, or once it is approved. Your time zone."
             value={choice.from}
             onChange={(event) => choose({ from: event.target.value })}
@@ -206,7 +254,7 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
           <Field
             label="Not after"
             type="datetime-local"
-            min={choice.from || localTime(new Date().toISOString())}
+            min={choice.from || now}
             hint="It expires then. Empty for 7 days after the start."
             value={choice.until}
             onChange={(event) => choose({ until: event.target.value })}

@@ -13,8 +13,10 @@ export const PLACEHOLDER = '<secret>';
 /** The flags of `guardian set` for the parameters of a request; nothing if one has no flag. */
 function flagsOf({ url }: ApiRequest): string[] | undefined {
   const parameters = [...new URLSearchParams(url.split('?')[1])];
-  if (parameters.some(([name]) => !['message', 'propose', 'emergency'].includes(name))) return undefined;
-  return parameters.map(([name, value]) => (name === 'propose' ? '--propose' : `--${name}=${value}`));
+  // The command makes a change in its turn without a flag.
+  const chosen = parameters.filter(([name, value]) => name !== 'queue' && !(name === 'apply' && value === 'if_ready'));
+  if (chosen.some(([name]) => !['message', 'propose', 'emergency'].includes(name))) return undefined;
+  return chosen.map(([name, value]) => (name === 'propose' ? '--propose' : `--${name}=${value}`));
 }
 
 export function writeCommands(place: ConfigPlace, source: ConfigSource, secrecy: Secrecy): Change['commands'] {

@@ -57,6 +57,7 @@ export function SegmentForm({ place, source: { precondition }, document, refusal
         </fieldset>
         {isStale && (
           <MergeOffer
+            place={place}
             noun="segment"
             theirs={[...audienceChangeInWords(origin, document), `Now: ${segmentInWords(document)}`]}
             hasConflict={merge?.hasConflict}

@@ -4,6 +4,7 @@ import { Link, useLocation } from 'wouter';
 import { useEnvironmentList, useEnvironments, useReviewRefusals, useWriteRefusal } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
+import { TemporaryNotices } from '../changes/Temporary';
 import { History } from '../config/History';
 import { useSource, type Layer } from '../config/source';
 import { BoundTable, type TableKind } from '../flags/BoundTable';
@@ -103,6 +104,7 @@ function Segment({ place }: { place: ConfigPlace }): ReactElement {
           Open in the editor
         </Button>
       </PageHead>
+      <TemporaryNotices place={place} />
       <OpenRequests place={place} />
       <Loaded query={source}>
         {(data) => {

@@ -7,8 +7,10 @@ import { reload, useWriteRefusal } from '../api/queries';
 import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { open } from '../api/session';
 import { ApiError, read } from '../api/transport';
-import { StartRefusal, startOrWithdraw } from '../review/commit';
-import { dryRun, mustPropose, startsByItself } from '../review/dryRun';
+import { progressOf } from '../changes/progress';
+import { IN_TURN, forSeconds } from '../review/choice';
+import { dryRun, mustPropose, startsByItself, writesOnlyConfigs } from '../review/dryRun';
+import { DurationField, TemporaryBox } from '../review/Duration';
 import { removalWarnings } from '../review/removal';
 import { Staging } from '../review/Staging';
 import { Warnings } from '../review/Warnings';
@@ -82,6 +84,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const [typed, setTyped] = useState('');
   const { project: origin, environment, revision } = file.header;
   const id = useId();
+  const [duration, setDuration] = useState<string>();
   const denial = useWriteRefusal(project, environment);
   const query = { mode, bases: changesBases ? 'change' : undefined };
   const headers = { 'Content-Type': 'application/x-ndjson' };
@@ -102,21 +105,20 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const deletes = !!report && [report.environments, report.schemas, report.configs].some(({ deleted }) => deleted > 0);
   const isGated = !!verdict && mustPropose(verdict);
   const isAutomatic = !!verdict && startsByItself(verdict);
+  const mayBeTemporary = writesOnlyConfigs({ effects });
+  const for_seconds = mayBeTemporary ? forSeconds(duration) : undefined;
   const importing = useMutation({
     mutationFn: async (propose: boolean) => {
       // An import has no precondition, and the page may have been open for long.
       const fresh = await dryRun(call);
       if (JSON.stringify(fresh.result.effects) !== JSON.stringify(effects)) throw OVERTAKEN;
       if (removalWarnings(fresh.result, removalWarnings(verdict?.result ?? {})).length > 0) throw NEWLY_WARNED;
-      const exact = withQuery(call, { message: message.trim(), propose: propose || undefined });
+      const exact = withQuery(call, { message: message.trim(), for_seconds, ...(propose ? { propose } : IN_TURN) });
       const { status, body } = await read<Schemas['ChangeRequest']>(
         await open(exact, AbortSignal.timeout(IMPORT_MS_MAX)),
       );
       if (status !== 202) return { text: `${name} is imported.` };
-      return {
-        proposed: body,
-        text: isAutomatic ? await startOrWithdraw(body) : `The import is proposed as #${body.id}.`,
-      };
+      return { proposed: body, text: progressOf(body) };
     },
     onSuccess: ({ proposed, text }) => {
       announce(text);
@@ -134,7 +136,9 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       ? 'The server is checking the file.'
       : effects.length === 0
         ? 'There is nothing to change.'
-        : deletes && typed.trim() !== project && `Type ${project} to confirm the deletions.`;
+        : for_seconds === 0
+          ? 'Give a duration such as 30m, 1h or 2d.'
+          : deletes && typed.trim() !== project && `Type ${project} to confirm the deletions.`;
   return (
     <Section
       title={name}
@@ -176,7 +180,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       {importing.error && (
         <>
           <Refusal error={importing.error} />
-          {![OVERTAKEN, NEWLY_WARNED].includes(importing.error) && !(importing.error instanceof StartRefusal) && (
+          {![OVERTAKEN, NEWLY_WARNED].includes(importing.error) && (
             <Notice tone="warn">
               {importing.variables
                 ? 'The proposal may have been made. Look at the change requests before you try again.'
@@ -185,6 +189,8 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           )}
         </>
       )}
+      {mayBeTemporary && <TemporaryBox value={duration} onChange={setDuration} />}
+      {for_seconds !== undefined && <DurationField value={duration} onChange={setDuration} />}
       <footer className="row import-actions">
         {deletes && (
           <Field
@@ -198,7 +204,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           tone={deletes ? 'danger' : 'primary'}
           refusal={denial ?? obstacle}
           aria-busy={importing.isPending}
-          onClick={() => importing.isPending || importing.mutate(isGated)}
+          onClick={() => importing.isPending || importing.mutate(isGated && !isAutomatic)}
         >
           {isGated && !isAutomatic ? 'Propose' : 'Import'}
         </Button>

@@ -22,6 +22,13 @@ export function absolute(time: string): string {
   return new Date(time).toLocaleString(undefined, { ...parts, timeZoneName: 'short' });
 }
 
+/** A short form of a time: the hour if it is today, and else the day. */
+export function timeOrDay(time: string): string {
+  const date = new Date(time);
+  const isToday = date.toDateString() === new Date().toDateString();
+  return date.toLocaleString(undefined, isToday ? { timeStyle: 'short' } : { month: 'short', day: 'numeric' });
+}
+
 /** A time as the local time that an input shows; empty if it is no time. */
 export function localTime(time: string): string {
   const date = new Date(time);

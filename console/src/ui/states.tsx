@@ -107,6 +107,11 @@ export function Failure({ error, retry }: { error: Error; retry?: () => unknown 
             <Link href={changeHref(project, rolling)}>Open the rollout of #{rolling}</Link>
           </p>
         )}
+        {project && problem?.limit === 'queued_changes' && (
+          <p>
+            <Link href={`/projects/${project}/changes`}>Show the queued requests</Link>
+          </p>
+        )}
         {project && problem?.limit === 'rollouts' && (
           <p>
             <Link href={href(`/projects/${project}/changes`, { state: 'rolling' })}>Show the rollouts in progress</Link>
