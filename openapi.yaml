@@ -751,7 +751,7 @@ paths:
           `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and do not start by themselves.
           `stopped`: the caller's own requests of the last week that were rejected or are stale, and were not repeated.
           `rolling`: the running rollouts that the caller may read. `to_confirm`: the proposals of the caller's assistants.
-        schema: {type: string, pattern: '^(to_approve|to_apply|stopped|rolling|to_confirm)$'}
+        schema: {type: string}
         example: to_apply
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
@@ -9224,8 +9224,8 @@ components:
         automatic:
           type: [boolean, 'null']
           description: |-
-            Whether clients start the demanded rollouts by themselves, and kills, rollbacks of the last change and changes
-            that no instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has.
+            Whether `apply=if_ready` starts the demanded rollouts, and kills, rollbacks of the last change and changes that no
+            instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has; `true` for a new one.
           x-omitempty: true
         exceptions:
           type: [array, 'null']

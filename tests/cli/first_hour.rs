@@ -120,7 +120,7 @@ async fn protect_gives_the_policy_of_init_and_changes_no_other() {
     }
 
     shell.run_line("env create staging").ok();
-    shell.run_line("policy set staging --approvals 0 --min-stages 50%").ok();
+    shell.run_line("policy set staging --approvals 0 --min-stages 50% --no-automatic").ok();
     let before = policy(&shell, "staging");
     let again = shell.run_line("env protect staging");
     check(&again.err, "guardian policy set staging --automatic --propose --wait");
@@ -134,7 +134,10 @@ async fn only_its_own_options_change_whether_a_policy_is_automatic() {
     let shell = Shell::new().await;
     let is_automatic = || policy(&shell, "default")["automatic"] == true;
     let advice = "policy set default --automatic --propose --wait";
-    check(&shell.run_line("policy set default --approvals 0 --min-stages 10%").fails(0), advice);
+    assert!(!shell.run_line("policy set default --approvals 0 --min-stages 10%").fails(0).contains(advice));
+    assert!(is_automatic(), "a new policy");
+    shell.run_line("policy set default --no-automatic").ok();
+    check(&shell.run_line("policy set default --min-bake 1m").fails(0), advice);
     shell.run_line(advice).ok();
 
     assert!(!shell.run_line("policy set default --min-bake 2m").fails(0).contains(advice));

@@ -228,23 +228,26 @@ async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
 }
 
 #[tokio::test]
-async fn what_ends_a_kill_is_named() {
+async fn only_flag_on_ends_a_kill() {
     let shell = Shell::new().await;
     shell.run_line("flag set cart --on").ok();
-    shell.write("flags.json", format!(r#"{{"flags":{{"cart":{}}}}}"#, shell.run_line("get cart").ok()));
+    let cart = shell.run_line("get cart").ok();
+    shell.write("flags.json", format!(r#"{{"flags":{{"cart":{cart}}}}}"#));
+    shell.write("cart.json", cart);
     shell.run_line("flag kill cart").ok();
-    assert!(
-        shell
-            .run_line("import --from flagd flags.json --yes")
-            .fails(0)
-            .contains("this ends the kill of cart")
-    );
-    for command in ["flag kill cart", "flag off cart"] {
+    for line in ["import --from flagd flags.json --yes", "set cart @cart.json"] {
+        let notes = shell.run_line(line).fails(0);
+        assert_eq!(shell.run_line("flag evaluate cart -o raw").ok(), "false", "{line}");
+        assert!(notes.contains("cart stays killed"), "{line}: {notes}");
+    }
+    for (command, note) in
+        [("flag kill cart", "can no longer be applied"), ("flag off cart", "change withdraw 2")]
+    {
         shell.run_line(command).ok();
         let id = shell.run_line("flag on cart --at 1h -o name").ok();
-        let withdraw = format!("change withdraw {id}");
-        assert!(shell.run_line(command).fails(0).contains(&withdraw), "{command}");
-        shell.run_line(&withdraw).ok();
+        let notes = shell.run_line(command).fails(0);
+        assert!(notes.contains(note), "{command}: {notes}");
+        shell.run_line(&format!("change withdraw {id}")).ok();
     }
 }
 

@@ -52,6 +52,7 @@ mod spring;
 mod stale_start;
 mod stops;
 mod supervision;
+mod temporary;
 mod terminal;
 mod texts;
 mod times;

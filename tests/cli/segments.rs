@@ -98,18 +98,19 @@ async fn an_undo_passes_over_changes_of_a_segment() {
     run(&shell, &["flag set cart --split on=100 --propose", "change apply 1", "segment set beta --add bob"]);
     run(&shell, &["change undo 1"]);
     assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
-    assert!(shell.run_line("change undo 1").fails(12).contains("was changed after"));
+    assert!(shell.run_line("change undo 1").fails(4).contains("is already undone"));
 }
 
 #[tokio::test]
-async fn the_steps_of_a_launch_are_retried_with_the_new_segment() {
+async fn the_steps_of_a_launch_outlast_a_new_segment_and_are_retried_after_a_stop() {
     let shell = with_beta().await;
     run(
         &shell,
         &["flag set cart --split on=50 --propose --at 2h", "flag set cart --split on=100 --propose --at 4h"],
     );
-    assert!(shell.run_line("change retry 1").fails(4).contains("nothing to retry"));
     run(&shell, &["segment set beta --add bob"]);
+    assert!(shell.run_line("change retry 1").fails(4).contains("nothing to retry"));
+    run(&shell, &["flag kill cart"]);
 
     assert!(shell.run_line("change retry 2").fails(12).contains("is stale"), "it builds on the first step");
     run(&shell, &["change retry 1", "change retry 2"]);
@@ -120,19 +121,18 @@ async fn the_steps_of_a_launch_are_retried_with_the_new_segment() {
         assert_eq!((&new["not_before"], &new["stale"]), (&old["not_before"], &Value::Bool(false)));
     }
     assert_eq!(request(&shell, 4)["follows"], serde_json::json!([3]));
-    shell.run_line("change retry 1").fails(12);
 }
 
 #[tokio::test]
-async fn a_retry_overwrites_no_change_but_that_of_a_segment() {
+async fn a_request_takes_the_new_segment_and_its_retry_ends_no_kill() {
     let shell = with_beta().await;
-    run(&shell, &["flag set cart --split on=0 --propose", "segment set beta --add bob"]);
-    run(&shell, &["change retry 1"]);
+    run(&shell, &["flag set cart --split on=0 --propose", "segment set beta --add bob", "change apply 1"]);
     assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
 
     run(&shell, &["flag set cart --split on=100 --propose", "flag kill cart", "segment set beta --add cy"]);
-    let refused = shell.run_line("change retry 3").fails(12);
-    assert!(refused.contains("is stale") && refused.contains("--replaces 3"), "{refused}");
+    assert!(shell.run_line("change apply 2").fails(12).contains("is stale"));
+    run(&shell, &["change retry 2"]);
+    assert!(served(&shell, "cart").is_empty());
 }
 
 #[tokio::test]

@@ -75,11 +75,6 @@ async fn a_plan_is_shown_before_the_question() {
 #[tokio::test]
 async fn a_likely_slip_about_time_is_a_question_only_on_a_terminal() {
     let shell = Shell::new().await;
-    shell.run_line("set price 2 --at 5h").ok();
-    let early = on_terminal(&shell, "n\n", "set price 3 --propose --replaces 1 --wait");
-    assert!(early.status == 1 && early.out.contains("--replaces 2 --at"), "{early:?}");
-    shell.run_line("get price").fails(3);
-
     let add = "policy weekly-freeze add --time-zone UTC --reason night";
     let long = on_terminal(&shell, "n\n", &format!("{add} --from 'mon 22:00' --until 'mon 06:00'"));
     assert!(long.status == 1 && long.out.contains("lasts 152"), "{long:?}");

@@ -39,8 +39,8 @@ const PLACES: &[(&str, &[&str])] = &[
 /// The old rules, and where a request is declared and stored.
 const REQUEST_PLACES: &[&str] = &[
     "domain/src/upgrade/",
-    "domain/src/entities/change/commands.rs",
     "domain/src/entities/change/mod.rs",
+    "domain/src/entities/change/submission.rs",
     "domain/src/entities/change/submit.rs",
 ];
 

@@ -14,7 +14,7 @@ const ORDER: &[&[&str]] = &[
     // State.
     &["documents", "node_ports"],
     &["layers"],
-    &["replica"],
+    &["edits", "replica"],
     &["commit"],
     // Shared services.
     &["last_use"],

@@ -180,13 +180,13 @@ codes! {
     WebhookNotFound = 404 "webhook_not_found" "Webhook not found"
         "The project has no webhook with this id.",
     ApprovalRequired = 409 "approval_required" "Approval required"
-        "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `propose=true` (`--propose`) to submit it as a change request, and apply that once it is approved. With `automatic`, it needs only stages and no approval, so a client may do both at once.",
+        "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `apply=when_ready` to make it a change request that starts once it is approved, or with `propose=true` (`--propose`) for one that somebody must apply. With `automatic`, it needs only stages and no approval.",
     ChangeClosed = 409 "change_closed" "Change request has ended"
         "The request was applied, aborted, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
     ChangeNotDue = 409 "change_not_due" "Window has not begun"
         "The request may not be applied before `not_before`, or before the `change_request` that it follows. The cluster applies it then, if it is approved.",
-    ChangeRepeated = 409 "change_repeated" "Guardian has stopped this change before"
-        "The write sets all values of `change_request`, whose rollout Guardian has aborted or undone. Correct a value. If the application has been repaired, retry that request.",
+    ChangeRepeated = 409 "change_repeated" "This change was stopped before"
+        "The write sets all values of `change_request`, whose rollout Guardian or a person has aborted or undone. Correct a value. To make the change all the same, retry that request.",
     ChangeStale = 409 "change_stale" "Change request is stale"
         "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`. An undo gets this code if a config has changed since the request was applied.",
     DigestMismatch = 409 "digest_mismatch" "Approval of other content"

@@ -6,19 +6,20 @@ use crate::{
     AccessRolePut, ApiKeyGrantBody, ApiKeyRequestBody, AuditRetentionChange, BindingBody, BindingField,
     BindingsBody, BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut,
     ContractPut, CopyBody, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
-    EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody,
-    InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeptValueBody,
-    KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MeasuresBody, MemberChange,
-    MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody,
-    NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject,
-    NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OffboardingRequestBody,
-    OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody,
-    PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange,
-    ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange,
-    RollbackBody, RolloutPlanBody, RotateSecretKeyBody, RouteBody, RoutePastBody, RouteRunBody, RoutesBody,
-    RunKindBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, SecretPolicyChange,
-    SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody, TransactionOperationBody,
-    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody, WeeklyFreezeBody, WorkBody,
+    EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FolderChangeBody, FolderFileBody,
+    FreezeBody, GroupPut, HealthStateBody, InstanceAssertionBody, InstanceHealthBody, InstanceReportBody,
+    InvitationRole, KeptValueBody, KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody,
+    MeasuresBody, MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody,
+    NewApprovalBody, NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody,
+    NewJoinTokenBody, NewMemberBody, NewProject, NewSchema, NewSecurityKeyBody, NewTrustRuleBody,
+    NewUserBody, NewWebhookBody, OffboardingRequestBody, OrganisationPut, PasswordBody, PasswordProofBody,
+    PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody,
+    PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
+    RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, RotateSecretKeyBody, RouteBody,
+    RoutePastBody, RouteRunBody, RoutesBody, RunKindBody, SchemaChange, SecondFactorBody,
+    SecondFactorCodeBody, Secret, SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut,
+    TokenExchangeBody, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
+    UserChangeBody, WebhookChangeBody, WeeklyFreezeBody, WorkBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -59,6 +60,8 @@ constructors! {
     EnrolBody(token: Secret, instance: String, public_key: String;)
     EnrolmentRequestBody(; password)
     EnvironmentChange(; base, is_abstract, description)
+    FolderChangeBody(operations: Vec<TransactionOperationBody>, files: Vec<FolderFileBody>; message)
+    FolderFileBody(environment: String, key: String; digest)
     FreezeBody(from: String, until: String, reason: String;)
     GroupPut(display_name: String; parent)
     InstanceAssertionBody(assertion: Secret;)

@@ -33,8 +33,8 @@ pub struct PolicyPut {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_items = 14))]
     pub weekly_freezes: Option<Vec<WeeklyFreezeBody>>,
-    /// Whether clients start the demanded rollouts by themselves, and kills, rollbacks of the last change and changes
-    /// that no instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has.
+    /// Whether `apply=if_ready` starts the demanded rollouts, and kills, rollbacks of the last change and changes that no
+    /// instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has; `true` for a new one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub automatic: Option<bool>,
 }

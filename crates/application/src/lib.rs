@@ -80,7 +80,6 @@ pub use documents::{
     difference_between,
 };
 pub use domain::{EffectAction, KeyFilter, ResourceKind};
-pub use edits::NamedValue;
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
     FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal, StepFailure,
@@ -102,7 +101,7 @@ pub use request::{
     AtRevision, BlockingThreads, ChangeRoute, DetachedWork, EnrolledCaller, Env, INLINE_BYTES_MAX, Origin,
     Page, PageRequest, RequestContext,
 };
-pub use request::{QueueManner, WriteOptions, WriteTurn};
+pub use request::{NamedValue, QueueManner, WriteOptions, WriteTurn};
 pub use review::{
     Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, InboxSelection,
     IntendedEffects, Policies, RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm,

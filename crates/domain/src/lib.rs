@@ -65,8 +65,8 @@ pub use entities::api_key::{
 };
 pub use entities::change::consequences::WriteConsequences;
 pub use entities::change::edit::{
-    EditTerms, EditedValue, FileMarkChange, LayerEdit, OvertakeKind, OvertakingChange, RebaseMark,
-    RequestEdit, RequestStart, TemporaryValue, TemporaryValues,
+    EditTerms, FileMarkChange, OvertakeKind, OvertakingChange, RebaseMark, RequestEdit, RequestStart,
+    TemporaryValue, TemporaryValues,
 };
 pub use entities::change::exemption::StageExemption;
 pub use entities::change::outcome::{ExemptionKind, ProposingAssistant, ReviewOutcome};
@@ -80,6 +80,7 @@ pub use entities::change::{
     ChangeRequest, ChangeWindow, Ending, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
+pub use entities::config::edit::{EditedValue, LayerEdit};
 pub use entities::config::segments::SegmentStamp;
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeferredUnseal, DeletionRequest, NewConfigVersion,

@@ -30,7 +30,7 @@ async fn an_emergency_change_mentions_its_alert_once() {
         ("schema set any true --dry-run", 0),
         ("set web 2", 1),
         ("edit web", 1),
-        ("apply -f config --yes", 1),
+        ("apply -f config --yes --overwrite", 1),
         ("import prod.ndjson --mode merge --dry-run", 0),
         ("import prod.ndjson --mode merge", 1),
     ] {

@@ -50,7 +50,7 @@ async fn a_plain_change_exits_with_the_verdict_of_its_rollout() {
 }
 
 #[tokio::test]
-async fn a_repeated_command_follows_its_rollout_and_another_waits_for_the_lock() {
+async fn an_interrupted_command_leaves_its_request_and_another_waits_for_the_lock() {
     let fleet = PlayedFleet::new().await;
     let shell = &fleet.shell;
     shell.run_line(PROTECT).ok();
@@ -60,28 +60,18 @@ async fn a_repeated_command_follows_its_rollout_and_another_waits_for_the_lock()
     first.prints("Rolling out change request 1").await;
     let message = first.terminate().await.fails(TERMINATED);
     assert!(message.ends_with("the rollout goes on; to wait again: guardian change wait 1\n"), "{message}");
-    assert!(shell.run_line("set web 1").fails(0).contains("change request 1 still changes web"));
 
-    let mut other = Background::start(shell, "set web 3");
-    other
-        .prints("which locks this change; see `guardian change show 1`. If it cannot wait, use --emergency")
-        .await;
-    assert!(other.terminate().await.fails(TERMINATED).contains("this change was not made"));
-    shell.run_line("set web 3 --wait-timeout 0").fails(15);
+    let mut other = Background::start(shell, "set web 4");
+    other.prints("see `guardian change show 1`. If it cannot wait, use --emergency").await;
+    assert!(other.terminate().await.fails(TERMINATED).contains("guardian change withdraw 2"));
+    shell.run_line("change withdraw 2").ok();
 
-    let mut repeated = Background::start(shell, "set web 2 --wait");
-    repeated.prints("Following change request 1").await;
     let mut next = Background::start(shell, "set web 3");
-    next.prints("waiting for the rollout of change request 1").await;
-    assert_eq!(requests(shell, "all"), "1");
-
+    next.prints("waits for change request 1").await;
     fleet.report("web-1", applied("a", 1));
-    repeated.prints("guard: ").await;
-    next.prints("Rolling out change request 2").await;
+    next.prints("Rolling out change request 3").await;
     shell.run_line("set web 3 --emergency outage").ok();
     next.end().await.fails(13);
-    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
-    assert_eq!(repeated.end().await.ok(), "web has version 2.\nApplied by 1 instance.");
 }
 
 #[tokio::test]
@@ -95,12 +85,12 @@ async fn a_change_waits_for_a_place_among_the_rollouts() {
     }
 
     let mut abandoned = Background::start(shell, "set web 2");
-    abandoned.prints("one of the 8 rollouts").await;
+    abandoned.prints("waits for change request 1").await;
     abandoned.terminate().await.fails(TERMINATED);
-    assert_eq!(requests(shell, "withdrawn"), "9");
+    shell.run_line("change withdraw 9").ok();
 
     let mut set = Background::start(shell, "set web 2");
-    set.prints("one of the 8 rollouts").await;
+    set.prints("waits for change request 1").await;
     shell.run_line("rollout abort 1").ok();
     assert_eq!(set.end().await.ok(), "web has version 2.");
 }
@@ -192,7 +182,7 @@ async fn a_key_that_may_only_write_learns_which_permission_it_lacks() {
     };
 
     let message = with_key("").await.run_line("set web 1").fails(6);
-    assert!(message.contains("also needs the permission change:request:propose"), "{message}");
+    assert!(message.contains("lacks the permission change:request:propose"), "{message}");
 
     let proposer = with_key(" --permission change:request:propose").await;
     assert_eq!(Background::start(&proposer, "set web 1").end().await.ok(), "web has version 1.");

@@ -17,8 +17,11 @@ fn hinted<'a>(text: &'a str, words: &str) -> &'a str {
 #[tokio::test]
 async fn a_config_without_readers_gets_advice_at_once_that_runs_as_printed() {
     let shell = Shell::new().await;
-    for line in ["flag set sale --on", "set old 1", "policy set --approvals 0 --min-stages 10% --min-bake 0"]
-    {
+    for line in [
+        "flag set sale --on",
+        "set old 1",
+        "policy set --approvals 0 --min-stages 10% --min-bake 0 --no-automatic",
+    ] {
         shell.run_line(line).ok();
     }
     let elsewhere = Shell::without_project().await;
@@ -28,7 +31,7 @@ async fn a_config_without_readers_gets_advice_at_once_that_runs_as_printed() {
         .fails(15);
     assert!(text.contains("Untested: no instance uses default/sale."), "{text}");
     assert!(text.contains(&format!("again: guardian change wait 1 --project {project}\n")), "{text}");
-    for words in ["change abort 1", "policy exception set"] {
+    for words in ["change undo 1", "policy exception set"] {
         elsewhere.run_line(hinted(&text, words)).ok();
     }
     shell.run_line("flag off sale").ok();
@@ -53,7 +56,7 @@ async fn the_advice_of_a_folder_names_its_project() {
     elsewhere.run(&["pull", "-p", fleet.shell.variable("GUARDIAN_PROJECT"), "-f", "config"]).ok();
     elsewhere.write("config/default/web.json", "2");
     let text = elsewhere.run_line("apply -f config --yes --stages 5%").fails(0);
-    elsewhere.run_line(hinted(&text, "change abort")).ok();
+    elsewhere.run_line(hinted(&text, "change undo")).ok();
     assert_eq!(fleet.json("rollout show 1")["state"], "aborted");
 }
 

@@ -89,7 +89,7 @@ async fn the_rollback_of_one_key_names_the_undo_of_its_change() {
 
 #[tokio::test]
 async fn a_policy_that_is_not_automatic_refuses_a_kill_and_names_the_quick_way() {
-    let fleet = fleet_after(&["policy set default --approvals 0 --min-stages 5%"]).await;
+    let fleet = fleet_after(&["policy set default --approvals 0 --min-stages 5% --no-automatic"]).await;
     let said = fleet.shell.run_line("flag kill cart").fails(4);
     for advice in ["--emergency REASON", "guardian policy set default --automatic"] {
         assert!(said.contains(advice), "{said}");

@@ -42,7 +42,7 @@ async fn the_options_and_the_file_make_one_plan() {
     assert!(started.err.contains("no instance is in the first stage"), "{started:?}");
     assert_eq!(started.ok(), "Change request 1 is rolling out in stage 1 of 3.");
     assert!(shell.run_line("change apply 1").fails(4).contains("see its progress: guardian change follow 1"));
-    assert!(shell.run_line("set web 3 --stages 5%").fails(4).contains("run `guardian change apply 6`"));
+    assert!(shell.run_line("set web 3 --stages 5%").ok().contains("waits in the queue for change request 1"));
     assert!(shell.run_line("set db 1 --stages region=a").fails(0).contains("`guardian change undo 7`"));
 }
 
@@ -142,7 +142,8 @@ async fn a_policy_decides_which_measures_may_be_ignored() {
     let unknown = shell.run_line("set web 1 --stages 5% --ignore memory").fails(2);
     assert!(unknown.contains("errors, hang, 4xx, cpu, duration, traffic"), "{unknown}");
 
-    let policy = shell.run_line("policy set default --approvals 0 --min-stages 5% --ignore cpu").ok();
+    let policy =
+        shell.run_line("policy set default --approvals 0 --min-stages 5% --ignore cpu --no-automatic").ok();
     assert!(policy.contains("Ignores cpu"), "{policy}");
     shell.run_line("policy set default --no-ignore").ok();
     let refused = shell.run_line("set web 1 --stages 5% --ignore cpu");

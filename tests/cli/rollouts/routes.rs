@@ -41,19 +41,14 @@ async fn the_option_that_a_hold_prints_passes_through_a_shell_into_a_retry() {
     assert!(shown.contains(&format!("`guardian change undo 1 --project {project}`")), "{shown}");
     change.prints(&shown).await;
 
-    let repeated = shell.run(&["set", "web", "2", "--ignore-route", ROUTE, "--wait-timeout", "0"]).fails(15);
-    assert!(repeated.starts_with("Following change request 1"), "{repeated}");
-    assert!(repeated.contains("that plan does not ignore all"), "{repeated}");
     shell.run_line("rollout abort 1").ok();
     assert_eq!(change.end().await.fails(13).matches("--ignore-route").count(), 1);
 
     let option = shown[shown.find("--ignore-route").expect("the option")..].trim_end_matches('.');
     let line = format!("{} change retry 1 --ignore cpu --wait-timeout 0 {option}", guardian().display());
-    for first_words in ["Rolling out change request 2", "Following change request 2"] {
-        let output = shell.command("sh".as_ref(), &["-c", &line]).output().expect("sh can be run");
-        let message = CommandOutput::new(&output, line.clone()).fails(15);
-        assert!(message.contains(first_words), "{message}");
-    }
+    let output = shell.command("sh".as_ref(), &["-c", &line]).output().expect("sh can be run");
+    let message = CommandOutput::new(&output, line).fails(15);
+    assert!(message.contains("Rolling out change request 2"), "{message}");
     let plan = fleet.json("change show 2")["plan"].take();
     assert_eq!((&plan["ignore"], &plan["ignore_routes"]), (&json!(["cpu"]), &json!([ROUTE])));
     assert!(!shell.path("ran").exists());
@@ -63,7 +58,7 @@ async fn the_option_that_a_hold_prints_passes_through_a_shell_into_a_retry() {
 async fn a_policy_decides_which_routes_may_be_ignored() {
     let shell = Shell::new().await;
     shell
-        .run_line("policy set default --approvals 0 --min-stages 5% --ignore-route a,b --ignore-route job")
+        .run_line("policy set default --approvals 0 --min-stages 5% --ignore-route a,b --ignore-route job --no-automatic")
         .ok();
     let policy = shell.run_line("policy set default --min-bake 2m").ok();
     assert!(policy.contains("Ignores the route a,b\n  Ignores the route job"), "{policy}");

@@ -101,7 +101,7 @@ async fn a_rollout_outlives_its_wait_and_locks_its_key() {
     shell.write("config/default/web.json", "3");
     for line in ["set web 3", "apply -f config --yes"] {
         let message = shell.run_line(line).fails(4);
-        assert!(message.contains("undo it with `guardian change undo 1`"), "{line}: {message}");
+        assert!(message.contains("to stop the rollout: guardian change undo 1"), "{line}: {message}");
     }
     let aborted = shell.run(&["change", "abort", "1", "-m", "too slow"]).ok();
     assert!(
@@ -115,7 +115,7 @@ async fn a_rollout_outlives_its_wait_and_locks_its_key() {
 async fn a_minimum_plan_says_what_to_type_and_survives_other_changes() {
     let fleet = PlayedFleet::new().await;
     let shell = &fleet.shell;
-    let set = shell.run_line("policy set --approvals 0 --min-stages 50% --min-bake 0").ok();
+    let set = shell.run_line("policy set --approvals 0 --min-stages 50% --min-bake 0 --no-automatic").ok();
     assert!(set.contains("  Stages  50%+0s,100%+0s"), "{set}");
     let plan = fleet.json("policy show")["min_plan"].clone();
     shell.run_line("policy freeze --from 10d --until 11d --reason sale").ok();

@@ -130,9 +130,8 @@ async fn the_status_and_the_advice_fit_the_state_and_an_undo_names_its_request()
     says("set web 2 --stages 100%", "Started");
     says("set web 3 --propose", "It is locked by the rollout of change request 1.");
     says("change list", "2   locked");
-    advises("change undo 1", "back: guardian change undo 1");
     advises("change abort 2", "back: guardian change withdraw 2");
-    says("change abort 1", "aborted");
+    says("change undo 1", "aborted");
     advises("change abort 1", "state: guardian change show 1");
     says("change list", "2   ready");
     says("change apply 2", "applied");

@@ -38,7 +38,7 @@ async fn plaintext_at_a_sealed_pointer_is_not_printed() {
 
     // Only the server remembers the pointer now. It also stays hidden in a refused plan, and in a new layer.
     shell.run_line(r#"patch db --merge {"host":null,"pin":null}"#).ok();
-    check(&shell, "plan -f c", 0, &["(secret)"]);
+    check(&shell, "plan -f c --overwrite", 0, &["(secret)"]);
     shell.run_line("schema set never false").ok();
     let project = shell.variable("GUARDIAN_PROJECT");
     let environments = "{default: {}, prod: {base: default}}";
@@ -48,7 +48,7 @@ async fn plaintext_at_a_sealed_pointer_is_not_printed() {
     );
     shell.write("c/default/bad.json", "1");
     shell.write("c/prod/.merge/db.json", r#"{"pin":"hunter3"}"#);
-    check(&shell, "plan -f c", 5, &["(secret)", "(hidden)"]);
+    check(&shell, "plan -f c --overwrite", 5, &["(secret)", "(hidden)"]);
 }
 
 #[tokio::test]

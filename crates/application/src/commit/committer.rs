@@ -76,7 +76,7 @@ impl Committer {
 
     /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is
     /// needed, because activation is permanent.
-    async fn require_version(&self, needed: u32) -> Result<(), Error> {
+    pub(crate) async fn require_version(&self, needed: u32) -> Result<(), Error> {
         let mut active = FORMAT_VERSION_MIN;
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             if needed <= active {

@@ -1,7 +1,7 @@
 //! The state that a scheduled or queued change will meet: the present one, after the earlier requests on its configs.
 
 use super::planned_archive::PlannedArchive;
-use crate::edits::{EditBasis, LayerDocument, merged_document, record_edit, records_edit};
+use crate::edits::{EditBasis, KillHandling, LayerDocument, merged_document, record_edit, records_edit};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{ChangeRoute, QueueManner, RequestContext};
@@ -88,6 +88,7 @@ impl ScheduledView {
         write: &mut ConfigWrite,
         given: Precondition,
         may_be_skipped: bool,
+        kill: KillHandling,
     ) -> Result<(), Error> {
         if !records_edit(ctx, &self.view.state, &write.id, &write.content) {
             return Ok(());
@@ -99,8 +100,8 @@ impl ScheduledView {
             || ctx.route.after_others().is_some_and(|terms| terms.schedule_revision.is_some());
         let present =
             self.present.as_ref().filter(|present| !has_read_ahead && present.state.meets(&write.id, given));
-        Box::pin(record_edit(ctx, EditBasis { ahead: &self.view, present, given }, write, may_be_skipped))
-            .await
+        let basis = EditBasis { ahead: &self.view, present, given, keeps_kill: kill == KillHandling::Kept };
+        Box::pin(record_edit(ctx, basis, write, may_be_skipped)).await
     }
 }
 
@@ -154,7 +155,7 @@ fn earlier_requests<'a>(
         who: ctx.principal(),
         near: &state.layers_near(layers.iter().copied()),
         replaces: terms.replaces,
-        is_from_folder: !ctx.write_options().files.is_empty(),
+        of_folder: if ctx.write_options().files.is_empty() { &[] } else { layers },
     };
     state.queue_before(selection, now)
 }

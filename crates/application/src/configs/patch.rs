@@ -196,7 +196,10 @@ impl Configs {
         let mut named = None;
         if records_edit(ctx, &view.state, id, &put.content) {
             let (patch, is_merge) = (patch.clone(), matches!(request.patch, Patch::Merge(_)));
-            let values = ctx.work(patch.as_str().len(), move || named_by_patch(&patch, is_merge)).await?;
+            let has_read = !matches!(request.expected, Precondition::Any | Precondition::Present)
+                || ctx.route.after_others().is_some_and(|terms| terms.schedule_revision.is_some());
+            let values =
+                ctx.work(patch.as_str().len(), move || named_by_patch(&patch, is_merge, has_read)).await?;
             named = Some(Box::new(ctx.with_write_options(|options| options.named.extend(values))));
         }
 

@@ -4,9 +4,9 @@
 use super::Configs;
 use crate::documents::history;
 use crate::error::Error;
+use crate::layers::is_flag_layer;
 use crate::ports::{Freshness, View};
 use crate::request::{RequestContext, yield_now};
-use crate::write::is_flag_layer;
 use domain::{ConfigId, ConfigRevision, Content, FLAG_SCHEMA, Permission, Resource, Revision};
 
 /// Maximum size of the versions of one layer that are passed over, in bytes.

@@ -4,6 +4,7 @@
 use super::{Configs, PutConfig, WrittenConfig};
 use crate::checks::{CheckedChange, concerns_segments, keeps_same, resulting_binding};
 use crate::commit::{ChangeResult, CommitMode, LayerEffects, ScheduledView};
+use crate::edits::KillHandling;
 use crate::error::Error;
 use crate::layers::{Merger, ResolvedConfig, is_based, present};
 use crate::ports::{Freshness, View};
@@ -109,7 +110,11 @@ impl Configs {
             self.writer.create_seed(ctx, &id.project).await?;
             return Ok(Preparation::Again);
         }
-        ahead.add_edit(ctx, &mut write, request.expected, may_be_skipped).await?;
+        let kill = self.writer.keep_kill(ctx, view, &mut write, request.expected).await?;
+        if kill == KillHandling::Outdated {
+            return Ok(Preparation::Again);
+        }
+        ahead.add_edit(ctx, &mut write, request.expected, may_be_skipped, kill).await?;
         self.check(ctx, view, request, write).await.map(Preparation::Ready)
     }
 

@@ -1,9 +1,8 @@
 //! The own layer of an environment, as edits compare and merge it. Secrets stay ciphertext, so this needs no key.
 
 use crate::error::{DocumentFault, Error};
-use crate::layers::is_based;
+use crate::layers::{is_based, is_flag_layer};
 use crate::ports::View;
-use crate::write::is_flag_layer;
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{ChangeKind, ConfigId, ConfigRevision, ConfigWrite, Content, Digest, LayerMode, SecretPlace};
 use exact_json::{JsonNode, PlaceSet, parse};

@@ -1,5 +1,6 @@
 //! Merges the command of a request with the present documents.
 
+use super::kill::with_present_kill;
 use super::layer::LayerDocument;
 use super::overtaking::{overtaking_change, unknown_change};
 use super::{operations_of, with_operations};
@@ -81,7 +82,10 @@ pub(crate) fn merged_document(layer: &LayerDocument, write: &ConfigWrite) -> Res
     match &write.edit {
         Some(edit) if edit.base != layer.content.digest() && !domain::is_edit_ignored() => {
             let places: PlaceSet = edit.pointers().collect();
-            Ok(layer.with_values_of(&layer.after(write), &places, &edit.kept)?.content)
+            let merged = layer.with_values_of(&layer.after(write), &places, &edit.kept)?.content;
+            // It may have been built on the end of a kill that has then failed.
+            let own = Some(&layer.content).filter(|_| edit.keeps_kill);
+            Ok(with_present_kill(&merged, write.mode, own, None)?.unwrap_or(merged))
         }
         Some(_) | None => Ok(write.content.clone()),
     }

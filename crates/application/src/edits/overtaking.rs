@@ -11,8 +11,8 @@ use crate::error::Error;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use domain::{
-    ChangeRequest, Command, ConfigId, ConfigRevision, LayerMode, Operation, OvertakeKind, OvertakingChange,
-    ReviewOutcome, Revision,
+    ChangeRequest, Command, ConfigId, ConfigRevision, Ending, LayerMode, Operation, OvertakeKind,
+    OvertakingChange, ReviewOutcome, Revision, State,
 };
 use exact_json::{PlaceSet, parse};
 
@@ -48,7 +48,7 @@ pub(crate) async fn overtaking_change(
     command: &Command,
 ) -> Result<Option<OvertakingChange>, Error> {
     let state = &view.state;
-    let periods = foreign_periods(request, state.revision());
+    let periods = foreign_periods(state, request);
     for operation in operations_of(command).iter().filter(|_| !request.is_kill()) {
         let mut changed = state.layers_near([operation.id()]);
         changed.retain(|layer| state.layer_changed(layer) > Some(request.revision));
@@ -76,10 +76,15 @@ pub(crate) async fn overtaking_change(
     Ok(None)
 }
 
-/// The spans of revisions since the submission in which no predecessor was applied.
-fn foreign_periods(request: &ChangeRequest, now: Revision) -> Vec<(Revision, Revision)> {
-    let mut applied: Vec<_> = request.predecessors().filter_map(|step| step.applied).collect();
+/// The spans of revisions since the submission in which neither a predecessor was applied, nor the end of a temporary
+/// change. Such an end only brings back older values.
+fn foreign_periods(state: &State, request: &ChangeRequest) -> Vec<(Revision, Revision)> {
+    let ends = state.changes(&request.id.project).filter(|other| other.ends().is_some());
+    let ends = ends.filter_map(|end| end.end.as_ref().filter(|end| end.ending == Ending::Applied));
+    let ends = ends.map(|end| end.revision).filter(|revision| *revision > request.revision);
+    let mut applied: Vec<_> = request.predecessors().filter_map(|step| step.applied).chain(ends).collect();
     applied.sort();
+    let now = state.revision();
     let starts = [request.revision].into_iter().chain(applied.iter().copied());
     starts.zip(applied.iter().map(|revision| Revision(revision.0 - 1)).chain([now])).collect()
 }

@@ -4,7 +4,7 @@ use super::layer::LayerDocument;
 use crate::error::Error;
 use crate::layers::is_based;
 use crate::ports::View;
-use crate::request::{ChangeRoute, RequestContext};
+use crate::request::{ChangeRoute, NamedValue, RequestContext};
 use domain::{
     BindingChange, ChangeDirection, ChangeKind, ConfigId, ConfigWrite, Content, EditedValue, LayerEdit,
     Precondition, State,
@@ -15,14 +15,6 @@ use flag_rules::KILL_POINTER;
 /// Maximum number of values in the edit of one layer. Beyond that, their parents stand for them.
 pub(super) const EDITED_VALUES_MAX: usize = 1000;
 
-/// A value that a write sets, even if the document has it already.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct NamedValue {
-    pub pointer: String,
-    /// Whether the new value may have been made from the old one, as a list with one more item is.
-    pub may_be_derived: bool,
-}
-
 /// The documents that a write may have been made from.
 #[derive(Clone, Copy)]
 pub(crate) struct EditBasis<'a> {
@@ -32,6 +24,8 @@ pub(crate) struct EditBasis<'a> {
     pub(crate) present: Option<&'a View>,
     /// The precondition that the author gave.
     pub(crate) given: Precondition,
+    /// Whether any kill in the document is the present one, and not that of the author.
+    pub(crate) keeps_kill: bool,
 }
 
 /// Whether a write to this layer needs its edit. A plain write does not, and so reads no document for it.
@@ -43,14 +37,14 @@ pub(crate) fn records_edit(ctx: &RequestContext, state: &State, id: &ConfigId, c
             || content.as_str().contains("\"killed"))
 }
 
-/// The values that a merge patch or a list of operations names.
-pub(crate) fn named_by_patch(patch: &Content, is_merge: bool) -> Vec<NamedValue> {
+/// The values that a merge patch or a list of operations names. They `may_be_derived` if its author has read the document.
+pub(crate) fn named_by_patch(patch: &Content, is_merge: bool, may_be_derived: bool) -> Vec<NamedValue> {
     let Some(patch) = parse(patch.as_str()) else { return Vec::new() };
     if is_merge {
         let named = PlaceSet::between(Some(&JsonNode::Object(Vec::new())), Some(&patch), &[]);
         return named
             .iter()
-            .map(|pointer| NamedValue { pointer: pointer.to_owned(), may_be_derived: false })
+            .map(|pointer| NamedValue { pointer: pointer.to_owned(), may_be_derived })
             .collect();
     }
 
@@ -59,7 +53,7 @@ pub(crate) fn named_by_patch(patch: &Content, is_merge: bool) -> Vec<NamedValue>
         let text = |name| serde_json::from_str::<String>(&operation.place(name).ok()?.text()).ok();
         // The others read the document, and what they change shows in its differences.
         let sets_value = matches!(text("/op")?.as_str(), "add" | "remove" | "replace");
-        sets_value.then_some(NamedValue { pointer: text("/path")?, may_be_derived: false })
+        sets_value.then_some(NamedValue { pointer: text("/path")?, may_be_derived })
     };
     operations.iter().filter_map(named).collect()
 }
@@ -90,6 +84,7 @@ pub(crate) async fn record_edit(
             && write.kind == ChangeKind::Update
             && matches!(basis.given, Precondition::Any | Precondition::Present),
         is_step: ctx.route.schedule().is_some(),
+        keeps_kill: basis.keeps_kill,
     };
     let bytes = recording.read.bytes() + recording.ahead.bytes() + recording.new.bytes();
     let (edit, content) = ctx.work(bytes, move || recording.edit()).await??;
@@ -103,7 +98,7 @@ pub(crate) async fn record_edit(
         write.keep_same = false;
     }
     write.content = content;
-    write.edit = Some(Box::new(LayerEdit { may_be_skipped, ..edit }));
+    write.edit = Some(Box::new(LayerEdit { may_be_skipped, keeps_kill: basis.keeps_kill, ..edit }));
     Ok(())
 }
 
@@ -131,6 +126,7 @@ struct Recording {
     /// Whether the author has named no version, and so may never have seen the document.
     is_blind: bool,
     is_step: bool,
+    keeps_kill: bool,
 }
 
 impl Recording {
@@ -194,11 +190,14 @@ impl Recording {
     fn is_kill(&self, changed: &PlaceSet, named: &[NamedValue]) -> bool {
         let is_of_kill = |pointer: &str| [KILL_POINTER, "/state"].contains(&pointer);
         let is_killed = |layer: JsonNode<'_>| {
+            // A switch that turns a feature on for everyone must not outlast a real kill.
             flag_rules::has_kill_switch(&layer)
+                && !flag_rules::forces_on(&layer)
                 && !layer.place("/state").is_ok_and(|state| state.text() == r#""DISABLED""#)
         };
         self.new.is_flag
             && !self.is_from_folder
+            && !self.keeps_kill
             && changed.iter().all(is_of_kill)
             && named.iter().all(|named| is_of_kill(&named.pointer) || named.pointer == "/targeting")
             && parse(self.new.content.as_str()).is_some_and(is_killed)

@@ -9,9 +9,11 @@ use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext, yield_now};
 use domain::{
     BindingChange, ChangeDirection, ChangeKind, ChangeRequest, Command, ConfigId, ConfigWrite, Digest,
-    LayerEdit, Message, Operation, Precondition, SealTerms, TemporaryEnd, TemporaryValue,
+    Ending, LayerEdit, Message, Operation, Precondition, Revision, SealTerms, TemporaryEnd, TemporaryValue,
+    Timestamp,
 };
 use exact_json::PlaceSet;
+use flag_rules::KILL_POINTER;
 
 /// Maximum number of values of one temporary change. The state has them all.
 const TEMPORARY_VALUES_MAX: usize = 4000;
@@ -26,6 +28,14 @@ pub(crate) struct TemporaryEffects {
     pub(crate) end: Option<TemporaryEnd>,
 }
 
+#[derive(Clone, Copy)]
+pub(crate) struct TemporaryTerms {
+    /// Makes the write itself temporary.
+    pub(crate) duration_ms: Option<u64>,
+    pub(crate) is_rollback: bool,
+    pub(crate) now: Timestamp,
+}
+
 /// A layer with the ends that are still to come for it.
 struct TemporaryLayer {
     id: ConfigId,
@@ -38,13 +48,13 @@ struct TemporaryLayer {
     pending: Vec<(TemporaryValue, Operation)>,
 }
 
-/// `own` is the request that is applied, and `duration_ms` makes the write itself temporary.
+/// `own` is the request that is applied.
 pub(crate) async fn temporary_effects(
     ctx: &RequestContext,
     view: &View,
     command: &Command,
     own: Option<&ChangeRequest>,
-    duration_ms: Option<u64>,
+    TemporaryTerms { duration_ms, is_rollback, now }: TemporaryTerms,
 ) -> Result<TemporaryEffects, Error> {
     // A folder and a way back take over only the values that they change.
     let names_values = ctx.write_options().files.is_empty()
@@ -54,7 +64,25 @@ pub(crate) async fn temporary_effects(
 
     let mut effects = TemporaryEffects::default();
     let (mut operations, mut values) = (Vec::new(), Vec::new());
+    let mut remaining_ms = None;
     for operation in operations_of(command) {
+        let restored = restored_revision(view, &operation)?;
+        if let Some(restored) = restored.filter(|_| duration_ms.is_none())
+            && let Some(revived) = Box::pin(revived_end(ctx, view, &operation, restored)).await?
+        {
+            let left_ms = u64::try_from(revived.time.0.saturating_sub(now.0)).unwrap_or_default();
+            remaining_ms = Some(left_ms.min(remaining_ms.unwrap_or(u64::MAX)));
+            operations.push(revived.back);
+            values.extend(revived.values);
+        }
+        // A rollback decides on all values, so no later end may take one of them back. It keeps a kill as it is.
+        let newer = view.state.temporary_values(operation.id()).filter(|(end, value)| {
+            is_rollback
+                && restored.is_some_and(|restored| restored < end.revision)
+                && value.pointer != KILL_POINTER
+        });
+        effects.released.extend(newer.map(|(_, value)| value.clone()));
+
         let is_concerned =
             duration_ms.is_some() || view.state.temporary_values(operation.id()).next().is_some();
         let layer = is_concerned.then(|| TemporaryLayer::of(view, &operation, own, names_values));
@@ -84,12 +112,70 @@ pub(crate) async fn temporary_effects(
     }
     let message = Message::parse("end a temporary change").unwrap_or_default();
     let command = Box::new(Command::Transact { operations, message });
-    effects.end = duration_ms.filter(|_| !values.is_empty()).map(|duration_ms| TemporaryEnd {
-        duration_ms,
-        command,
-        values,
-    });
+    effects.end = duration_ms
+        .or(remaining_ms)
+        .filter(|_| !values.is_empty())
+        .map(|duration_ms| TemporaryEnd { duration_ms, command, values });
     Ok(effects)
+}
+
+/// The revision of the version to which the operation returns, if it is a way back.
+fn restored_revision(view: &View, operation: &Operation) -> Result<Option<Revision>, Error> {
+    let Operation::Put(write) = operation else { return Ok(None) };
+    let (ChangeKind::Rollback { from } | ChangeKind::Undelete { from }) = write.kind else { return Ok(None) };
+    Ok(view.archive.config_revision(&write.id, from)?.map(|version| version.revision))
+}
+
+/// What is left of an end whose values a later change had taken over.
+struct RevivedEnd {
+    time: Timestamp,
+    back: Operation,
+    values: Vec<TemporaryValue>,
+}
+
+/// A way back brings temporary values back only with their end. `restored` is the revision to which it returns.
+async fn revived_end(
+    ctx: &RequestContext,
+    view: &View,
+    operation: &Operation,
+    restored: Revision,
+) -> Result<Option<RevivedEnd>, Error> {
+    let Operation::Put(write) = operation else { return Ok(None) };
+    let own_values = |end: &ChangeRequest| -> Vec<TemporaryValue> {
+        end.ends()
+            .iter()
+            .flat_map(|ends| &ends.values)
+            .filter(|value| value.layer == write.id)
+            .cloned()
+            .collect()
+    };
+    let was_pending = |end: &&ChangeRequest| {
+        let withdrawn = end.end.as_ref().filter(|closed| closed.ending == Ending::Withdrawn);
+        withdrawn.is_some_and(|closed| (end.revision..closed.revision).contains(&restored))
+            && !own_values(end).is_empty()
+    };
+
+    let ends: Vec<_> = view.state.changes(&write.id.project).filter(was_pending).cloned().collect();
+    for end in ends {
+        let present = LayerDocument::present(view, &write.id)?;
+        let (new, values) = (present.after(write), own_values(&end));
+        let bytes = present.bytes() + new.bytes();
+        let returning = move || {
+            let [before, after] = [present, new]
+                .map(|layer| layer.compared().digests(values.iter().map(|value| value.pointer.as_str())));
+            let compared = values.into_iter().zip(before.into_iter().zip(after));
+            let returns =
+                compared.filter(|(value, (before, after))| value.digest == *after && before != after);
+            returns.map(|(value, _)| value).collect::<Vec<_>>()
+        };
+        let values = ctx.work(bytes, returning).await?;
+        let back =
+            operations_of(&stored_command(view, &end.id)?).into_iter().find(|back| *back.id() == write.id);
+        if let Some((back, time)) = back.zip(end.window.not_before).filter(|_| !values.is_empty()) {
+            return Ok(Some(RevivedEnd { time, back, values }));
+        }
+    }
+    Ok(None)
 }
 
 impl TemporaryLayer {
@@ -126,7 +212,10 @@ impl TemporaryLayer {
                 pending.extend(values.map(|value| (value.clone(), back.clone())));
             }
         }
-        let named = edit.filter(|_| names_values).into_iter().flat_map(|edit| edit.pointers()).collect();
+        // A new binding concerns the whole config, but sets no value.
+        let named = edit.filter(|_| names_values).into_iter().flat_map(|edit| &edit.values);
+        let named = named.filter(|value| !value.pointer.is_empty() || value.made_from.is_none());
+        let named = named.map(|value| value.pointer.as_str()).collect();
         let changes_form = edit.is_none_or(|edit| edit.changes_form);
         Ok(Some(Self { id, present, new, named, changes_form, pending }))
     }
@@ -285,6 +374,12 @@ pub(crate) async fn merged_end(
             write.sealing.stamp = view.state.seal_stamp(write);
         }
         operations.push(operation);
+    }
+
+    // A flag that only follows a segment gets its copy from the check, which refuses a transaction that only checks it.
+    let is_check = |operation: &Operation| matches!(operation, Operation::Check { .. });
+    if !operations.iter().all(is_check) {
+        operations.retain(|operation| !is_check(operation));
     }
     Ok(MergedCommand { command: with_operations(stored, operations), differs: false, needs_stages })
 }

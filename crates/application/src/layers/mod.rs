@@ -21,7 +21,7 @@ pub(crate) use list::{candidate_keys, fingerprint_layered, list_resolved};
 pub(crate) use merge::{MergeFault, merged_contents};
 pub(crate) use merger::{EffectiveFault, Merger, content_bytes};
 pub(crate) use past::{base_at, last_cause, past};
-pub(crate) use present::{is_based, present, present_blocking, read_error};
+pub(crate) use present::{is_based, is_flag_layer, present, present_blocking, read_error};
 
 use crate::layer_ref::LayerRef;
 use domain::{ConfigRevision, Revision, Version};

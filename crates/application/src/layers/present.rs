@@ -72,3 +72,11 @@ fn read(view: &View, layer: &Config) -> Result<ConfigRevision, ArchiveError> {
     let stored = view.archive.config_revision(&layer.id, layer.version)?;
     stored.ok_or_else(|| ArchiveError(Box::new(PrunedLayer(layer.id.clone()))))
 }
+
+/// Whether the config is a feature flag, in its environment or in one that inherits from it.
+pub(crate) fn is_flag_layer(state: &domain::State, layer: &ConfigId) -> bool {
+    state
+        .subtree(&layer.environment_id())
+        .iter()
+        .any(|environment| state.has_built_in(&environment.config(&layer.key), domain::FLAG_SCHEMA))
+}

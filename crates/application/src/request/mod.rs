@@ -23,5 +23,5 @@ pub use paging::{Page, PageRequest};
 pub(crate) use permitted_projects::permitted_projects;
 pub use route::ChangeRoute;
 pub use threads::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};
-pub use write_options::{QueueManner, WriteOptions, WriteTurn};
+pub use write_options::{NamedValue, QueueManner, WriteOptions, WriteTurn};
 pub(crate) use yield_now::yield_now;

@@ -1,7 +1,6 @@
 //! What the author of a write says about it beside its documents and its route.
 
 use super::RequestContext;
-use crate::edits::NamedValue;
 use domain::{FileMarkChange, RequestStart, RequestTerms};
 use std::sync::Arc;
 
@@ -28,6 +27,14 @@ pub struct WriteOptions {
     pub files: Vec<FileMarkChange>,
     /// Whether it takes back only the values of one request. The use case sets it.
     pub is_undo: bool,
+}
+
+/// A value that a write sets, even if the document has it already.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct NamedValue {
+    pub pointer: String,
+    /// Whether the new value may have been made from the old one, as a list with one more item is.
+    pub may_be_derived: bool,
 }
 
 /// How a write goes on if a policy, a rollout or the queue is in its way.

@@ -234,6 +234,8 @@ pub(crate) fn is_about_change(error: &Error) -> bool {
             !matches!(rejection, Rejection::ReadOnly | Rejection::ProjectSuspended(_))
         }
         Error::ValidationFailed { .. }
+        | Error::Document(_)
+        | Error::Invalid { .. }
         | Error::StepsInvalid(_)
         | Error::Segment(_)
         | Error::Secret(SecretError::Lost(_))

@@ -192,7 +192,7 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
             ChangeOffer::Advance,
             steers && request.is_releasable(now) && state.may_advance(who, request, now).is_ok(),
         ),
-        (ChangeOffer::Abort, steers || (may_stop && returns_slowly)),
+        (ChangeOffer::Abort, (steers && !is_end) || (may_stop && returns_slowly)),
         (
             ChangeOffer::Undo,
             may_undo && (pending_end(state, request).is_some() || require_undoable(view, request).is_ok()),
@@ -272,7 +272,7 @@ fn written(
     Ok(effects)
 }
 
-/// What the steps that a request awaits would have made of its layers. `None` if a step is no longer retained, if the
+/// What the requests on which a request was built would have made of its layers. `None` if a step is no longer retained, if the
 /// caller may not read it, or if the steps are too large.
 fn planned_documents(
     ctx: &RequestContext,
@@ -285,7 +285,9 @@ fn planned_documents(
     let mut bytes = 0;
 
     // The newest step comes first, because the last write of a layer is the one that the request builds on.
-    for earlier in request.follows.iter().rev().filter(|step| step.applied.is_none()) {
+    let is_rebased = request.edit.as_ref().is_some_and(|edit| edit.rebase.is_some());
+    let steps: Vec<_> = request.predecessors().filter(|step| step.applied.is_none() && !is_rebased).collect();
+    for earlier in steps.into_iter().rev() {
         let id = ChangeRequestId { number: earlier.number, ..request.id.clone() };
         let Ok(step) = view.state.visible_change(ctx.principal(), &id, now) else { return Ok(None) };
         if !step.changed_layers().any(|layer| unknown.contains(layer)) {

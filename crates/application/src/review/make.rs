@@ -95,7 +95,7 @@ impl ChangeRequests {
 }
 
 /// Whether the request lacks only approvals, its time or its turn.
-fn passes_with_time(rejection: &Rejection, id: &ChangeRequestId) -> bool {
+pub(super) fn passes_with_time(rejection: &Rejection, id: &ChangeRequestId) -> bool {
     use ReviewRefusal as R;
     match rejection {
         Rejection::LimitReached { limit, .. } => *limit == Limit::Rollouts,

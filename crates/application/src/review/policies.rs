@@ -118,11 +118,13 @@ impl Policies {
         rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
 
-        // And for `automatic`. `false` is not stored.
+        // And for `automatic`, which a new policy is unless its author declines. `false` is not stored.
         if rules.automatic.is_none() {
-            let old = view.state.policy(&id).filter(|old| old.rules.is_automatic());
-            rules.automatic = old.map(|_| true);
-            expected = expected.or(old.map(|old| old.revision));
+            let old = view.state.policy(&id);
+            rules.automatic = Some(old.map_or(view.state.has_edits(), |old| old.rules.is_automatic()));
+            if rules.is_automatic() {
+                expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
+            }
         }
         rules.automatic.take_if(|is_automatic| !*is_automatic);
 

@@ -189,7 +189,7 @@ pub(super) fn require_retryable(
         {
             return Err(in_force());
         }
-        Some(Ending::Applied) => is_as_before(view, old)?,
+        Some(Ending::Applied) => (old.has_edits() && old.is_undone()) || is_as_before(view, old)?,
         // The merge judges it by its values. A kill, a rollback or an emergency change may not have changed them.
         _ if old.has_edits() => {
             has_same_steps(&view.state, old, now)

@@ -4,6 +4,7 @@
 
 use super::ChangeRequests;
 use super::apply::is_about_change;
+use super::make::passes_with_time;
 use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
@@ -141,15 +142,6 @@ impl ScheduleJob {
     }
 }
 
-/// The request whose rollout keeps this error from passing. The domain does not see every lock, such as that of a segment.
-fn locking_request(error: &Error) -> Option<u64> {
-    let Error::Rejected(Rejection::Review(refusal)) = error else { return None };
-    match **refusal {
-        ReviewRefusal::RolloutInProgress(number) | ReviewRefusal::Queued(number) => Some(number),
-        _ => None,
-    }
-}
-
 /// The rollouts that have kept the end of a temporary change waiting for too long, each with the number of that end.
 fn overdue_rollouts(state: &State, now: Timestamp) -> impl Iterator<Item = (ChangeRequestId, u64)> {
     let is_overdue = move |end: &&ChangeRequest| {
@@ -224,7 +216,10 @@ impl Job for ScheduleJob {
                 // One request that fails must not hold up the others.
                 match self.own.apply(&self.own.replica.system_context(), &request.id).await {
                     Ok(_) => applied += 1,
-                    Err(error) if request.edit.is_some() && locking_request(&error).is_some() => {
+                    // It has lost a race, or has met a lock that the domain does not see, such as that of a segment.
+                    Err(Error::Rejected(rejection))
+                        if request.edit.is_some() && passes_with_time(&rejection, &request.id) =>
+                    {
                         self.refused.insert(request.id.clone(), (time.uptime, LOCK_PAUSE));
                     }
                     Err(error) if is_about_change(&error) => {

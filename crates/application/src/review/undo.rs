@@ -2,6 +2,7 @@
 //! versions.
 
 use super::ChangeRequests;
+use super::apply::is_about_change;
 use crate::configs::is_only_refreshed;
 use crate::edits::LayerDocument;
 use crate::error::{DocumentFault, Error};
@@ -35,6 +36,14 @@ impl ChangeRequests {
         if let Some(end) = pending_end(&view.state, request).filter(|_| !ctx.route.is_proposal()) {
             let ended = Box::pin(self.enqueue(ctx, &end.id)).await?;
             if ended.item.ending.is_none() && !ctx.dry_run {
+                // An end that its documents refuse stays open, so the caller would wait for it in vain.
+                if let Err(error) =
+                    Box::pin(self.apply(&RequestContext { dry_run: true, ..ctx.clone() }, &end.id)).await
+                    && is_about_change(&error)
+                    && !matches!(error, Error::Rejected(domain::Rejection::Review(_)))
+                {
+                    return Err(error);
+                }
                 return Ok(WriteOutcome::Proposed(Box::new(ended)));
             }
             return self.request_after(ctx, id, ended.map(|_| Ok(()))?).await.map(WriteOutcome::Changed);
@@ -198,7 +207,8 @@ fn inverse_step(
     let content = present.with_values_of(&earlier, &places, &[])?.content;
     if let Step::Put { expected, .. } | Step::Delete { expected, .. } = step {
         let (mode, binding) = (Some(present.mode), BindingChange::Keep);
-        step = Step::Put { id: id.clone(), content, mode, binding, expected, kind: ChangeKind::Update };
+        let kind = before.map_or(ChangeKind::Update, |before| ChangeKind::Rollback { from: before.version });
+        step = Step::Put { id: id.clone(), content, mode, binding, expected, kind };
     }
     Ok(Some(step))
 }

@@ -112,6 +112,11 @@ impl Rollouts {
         id: &ChangeRequestId,
         action: fn(Message, StageFindings) -> RolloutAction,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        // Otherwise the right to propose would be enough to make a temporary value permanent.
+        let request = self.requests.get(ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+        if request.ends().is_some() && request.is_rolling() {
+            return Err(Error::Rejected(ReviewRefusal::TemporaryEnd(id.number).into()));
+        }
         let reason = ctx.origin.message.clone().unwrap_or_default();
         let findings = self.present_findings(ctx, id).await?;
         self.steer(ctx, id, action(reason, findings)).await

@@ -20,6 +20,7 @@ use crate::commit::{ChangeResult, CommitMode, ScheduledView};
 use crate::configs::layer_mode;
 use crate::debug::debug_by_name;
 use crate::documents::history;
+use crate::edits::KillHandling;
 use crate::error::{Error, StepFailure};
 use crate::layers::is_based;
 use crate::ports::{Freshness, View};
@@ -256,7 +257,12 @@ impl Transactions {
                         self.writer.create_seed(ctx, &write.id.project).await.map_err(failed)?;
                         return Ok(Preparation::Again);
                     }
-                    ahead.add_edit(ctx, &mut write, expected, may_be_skipped).await.map_err(failed)?;
+                    let kill =
+                        self.writer.keep_kill(ctx, &view, &mut write, expected).await.map_err(failed)?;
+                    if kill == KillHandling::Outdated {
+                        return Ok(Preparation::Again);
+                    }
+                    ahead.add_edit(ctx, &mut write, expected, may_be_skipped, kill).await.map_err(failed)?;
                     match self.check(ctx, &view, &mut write).await {
                         Ok(()) => Operation::Put(write),
                         // Go on, so that the refusal names every invalid document.

@@ -2,10 +2,11 @@
 //!
 //! The roles of users are not examined, because the replicated state does not have them.
 
-use super::new_keys::{CopiedLayer, is_flag_layer};
+use super::new_keys::CopiedLayer;
 use super::protection::ProtectionCheck;
 use crate::change_warnings::ShortList;
 use crate::commit::{ChangeWarning, WarningCode};
+use crate::layers::is_flag_layer;
 use domain::access::{Principal, authorize};
 use domain::{Actor, ApiKey, ConfigKey, EnvironmentId, Permission, Resource};
 use std::collections::BTreeSet;

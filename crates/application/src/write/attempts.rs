@@ -45,8 +45,8 @@ enum HoldScope {
 /// What the preparation of an attempt gives.
 pub(crate) enum Preparation<T> {
     Ready(T),
-    /// The preparation has itself changed the state, so it must be repeated in a newer view. It has given the project the
-    /// seed for its first secret, or has rebased a request.
+    /// The preparation must be repeated in a newer view. It has given the project the seed for its first secret, has
+    /// rebased a request, or has found that its view is outdated.
     Again,
 }
 

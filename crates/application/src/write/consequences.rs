@@ -1,8 +1,8 @@
 //! Works out what a write means for the other requests on its keys, for temporary changes and for the marks of files.
 
 use super::writer::Writer;
-use crate::commit::{ChangeWarning, PlannedArchive, WarningCode, apply_to_copy, stop_warning};
-use crate::edits::{operations_of, overtaking_change, stored_command, temporary_effects};
+use crate::commit::{ChangeWarning, PlannedArchive, ScheduledView, WarningCode, apply_to_copy, stop_warning};
+use crate::edits::{TemporaryTerms, operations_of, overtaking_change, stored_command, temporary_effects};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, QueueManner, RequestContext};
@@ -86,9 +86,10 @@ impl Writer {
         let view =
             self.replica.view(if is_plain { Freshness::STALE } else { Freshness::LINEARIZABLE }).await?;
         if !view.state.has_edits() {
-            let active = view.state.header().active_version;
-            let inactive = Error::VersionNotActive { needed: FORMAT_VERSION_MAX, active };
-            return if options.duration_ms.is_some() { Err(inactive) } else { Ok(ExaminedWrite::default()) };
+            if options.duration_ms.is_none() {
+                return Ok(ExaminedWrite::default());
+            }
+            self.committer.require_version(FORMAT_VERSION_MAX).await?;
         }
         if is_plain && ctx.options.is_none() && view.state.open_changes_of(project).next().is_none() {
             return Ok(ExaminedWrite::default());
@@ -129,18 +130,27 @@ impl Writer {
             ..WriteConsequences::default()
         };
 
-        // A step meets other documents than these, so its end is worked out when it is applied.
-        let is_ahead =
-            ctx.route.schedule().is_some() || own.is_some_and(|own| own.awaited().next().is_some());
         let duration_ms = terms.map_or(options.duration_ms, |terms| terms.duration_ms);
-        if !matches!(ctx.route, ChangeRoute::Review(_)) {
-            let effects = temporary_effects(ctx, view, command, own, duration_ms).await?;
+        let now = self.replica.now();
+        let temporary =
+            TemporaryTerms { duration_ms, is_rollback: stop == Some(OvertakeKind::Rollback), now };
+        if ctx.route.is_proposal() {
+            // Its end is worked out when it is applied. This only refuses what cannot be temporary.
+            if duration_ms.is_some() {
+                let ahead = ScheduledView::of(ctx, view.clone(), &command.layers(), now).await?.view;
+                temporary_effects(ctx, &ahead, command, own, temporary).await?;
+            }
+        } else if !matches!(ctx.route, ChangeRoute::Review(_)) {
+            let effects = temporary_effects(ctx, view, command, own, temporary).await?;
             consequences.released = effects.released;
             consequences.end = effects.end;
         }
 
         let near = state.layers_near(command.layers());
-        let stopped = if is_ahead {
+        // A step meets other documents than these.
+        let is_ahead =
+            ctx.route.schedule().is_some() || own.is_some_and(|own| own.awaited().next().is_some());
+        let stopped = if is_ahead || own.is_some_and(|own| own.ends().is_some()) {
             Vec::new()
         } else if stop.is_some() {
             state.stopped_by(&near, number)
@@ -154,7 +164,11 @@ impl Writer {
         };
 
         let replaced = if let ChangeRoute::Propose(terms) = &ctx.route { terms.replaces } else { None };
-        let stopped = stopped.into_iter().filter(|request| Some(request.id.number) != replaced);
+        // A plain proposal stops nothing yet. Its review, and the answer to its start, name what it will stop.
+        let is_told = stop.is_some() || ctx.dry_run || !ctx.route.is_proposal();
+        let stopped = stopped.into_iter().filter(|request| {
+            Some(request.id.number) != replaced && (is_told || request.window.not_before.is_some())
+        });
         let warnings = stopped.map(|request| self.stale_warning(ctx, state, request)).collect();
         let starts_rollout =
             matches!(ctx.route, ChangeRoute::Apply(_)) && own.is_some_and(ChangeRequest::starts_rollout);
@@ -175,8 +189,10 @@ impl Writer {
         let is_own = |step: &EarlierStep| own.is_some_and(|own| own.id.number == step.number);
         // A request of the queue comes after those that are in it already.
         let comes_later = |other: &ChangeRequest| {
-            let is_queued =
-                ctx.route.after_others().is_some() && view.state.is_queued(other, self.replica.now());
+            let takes_turn =
+                ctx.write_options().turn.as_ref().is_some_and(|turn| turn.manner != QueueManner::Never);
+            let is_queued = (takes_turn || ctx.route.after_others().is_some())
+                && view.state.is_queued(other, self.replica.now());
             let is_built_on =
                 own.is_some_and(|own| own.predecessors().any(|step| step.number == other.id.number));
             is_queued || (is_built_on && ctx.dry_run)

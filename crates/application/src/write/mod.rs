@@ -36,6 +36,7 @@ mod exceptions;
 mod exemption;
 mod holds;
 mod intent;
+mod kills;
 mod new_keys;
 mod newer_secrets;
 mod outcome;
@@ -55,7 +56,7 @@ mod writer;
 
 pub(crate) use attempts::{Attempts, Preparation};
 pub(crate) use exceptions::{unmatched_exceptions, unreachable_exceptions};
-pub(crate) use new_keys::{buckets_depend_on_key, is_flag_layer};
+pub(crate) use new_keys::buckets_depend_on_key;
 pub(crate) use newer_secrets::newer_secrets;
 pub use outcome::WriteOutcome;
 pub(crate) use planned_state::PlannedState;

@@ -7,9 +7,10 @@ use super::protection::ProtectionCheck;
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::Error;
+use crate::layers::is_flag_layer;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
-use domain::{Command, ConfigId, ConfigWrite, Content, EnvironmentId, FLAG_SCHEMA, Operation, State};
+use domain::{Command, ConfigId, ConfigWrite, Content, EnvironmentId, Operation, State};
 use exact_json::parse;
 use flag_rules::uses_flag_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -162,12 +163,4 @@ pub(crate) async fn buckets_depend_on_key(
         parse(content.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(uses_flag_key))
     })
     .await
-}
-
-/// Whether the config is a feature flag, in its environment or in one that inherits from it.
-pub(crate) fn is_flag_layer(state: &State, layer: &ConfigId) -> bool {
-    state
-        .subtree(&layer.environment_id())
-        .iter()
-        .any(|environment| state.has_built_in(&environment.config(&layer.key), FLAG_SCHEMA))
 }

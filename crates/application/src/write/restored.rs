@@ -1,12 +1,13 @@
 //! The document that a rollback writes: an earlier version of a layer, with the present kill and the newer secrets. Only a
 //! command that names them may reverse those.
 
-use super::new_keys::is_flag_layer;
+use super::kills::kept_kill_warning;
 use super::newer_secrets::{entanglement, newer_secrets, removed_secrets, tree, with_secrets_of};
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
-use crate::error::{DocumentFault, Error, SecretError};
-use crate::layers::{present, read_error};
+use crate::edits::with_present_kill;
+use crate::error::{Error, SecretError};
+use crate::layers::{is_flag_layer, present, read_error};
 use crate::ports::View;
 use crate::request::RequestContext;
 use domain::limits::DOCUMENT_BYTES_MAX;
@@ -196,34 +197,16 @@ impl RestoredLayer {
         own: Option<&Content>,
         effective: &Content,
     ) -> Result<(), Error> {
-        let own_kill = own.and_then(tree).filter(flag_rules::has_kill_switch);
-        let inherited_kill = || tree(effective).filter(flag_rules::is_killed);
-        let is_merged = mode == Some(LayerMode::Merge);
-
-        if let Some(content) = self.content.clone() {
-            let Some(layer) = tree(&content) else { return Ok(()) };
-            let overrides = flag_rules::overrides_kill(&layer, is_merged);
-            let killed = own_kill.or_else(|| inherited_kill().filter(|_| overrides));
-            let Some(text) = killed.and_then(|killed| flag_rules::with_kill_of(&killed, &layer, is_merged))
-            else {
-                return Ok(());
-            };
-            let too_large = |bytes| DocumentFault::TooLarge {
-                field: "content with its kill",
-                bytes,
-                bytes_max: DOCUMENT_BYTES_MAX,
-            };
-            let killed = Content::from_compact(&text).map_err(|error| too_large(error.bytes))?;
-            self.content = Some(killed.with_secrets(content.secrets().to_vec()));
-        } else if own_kill.is_some() {
+        if let Some((content, mode)) = self.content.as_ref().zip(mode) {
+            let Some(killed) = with_present_kill(content, mode, own, Some(effective))? else { return Ok(()) };
+            self.content = Some(killed);
+        } else if own.and_then(tree).is_some_and(|layer| flag_rules::has_kill_switch(&layer)) {
             // Without the layer, applications would get the base's flag, or the default in their code.
             self.is_idle = true;
         } else {
             return Ok(());
         }
-
-        let message = format!("{}/{} stays killed, until `guardian flag on`", id.environment, id.key);
-        self.kept.push(ChangeWarning::new(WarningCode::Kept, message).about(id));
+        self.kept.push(kept_kill_warning(id));
         Ok(())
     }
 }

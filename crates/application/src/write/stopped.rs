@@ -1,4 +1,4 @@
-//! Refuses a change that sets all values of one that Guardian has aborted or undone. Otherwise every later run of a
+//! Refuses a change that sets all values of one that was aborted or undone. Otherwise every later run of a
 //! pipeline would harm another cohort.
 
 use super::repetition::COMPARED_MAX;
@@ -7,14 +7,19 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
 use domain::{
-    ChangeDirection, ChangeRequest, Command, ConfigId, Content, LayerMode, Operation, Permission, Resource,
-    ReviewRefusal, State, StopCode,
+    ChangeDirection, ChangeKind, ChangeRequest, Command, ConfigId, Content, EnvironmentId, EnvironmentName,
+    LayerMode, Operation, Permission, Resource, ReviewRefusal, Revision, RolloutPlan, State, StopCode,
+    Version,
 };
 use exact_json::JsonNode;
 use std::collections::BTreeMap;
 
+/// A stopped change is forgotten once one of its layers has this many later versions.
+const LATER_VERSIONS_MAX: usize = 16;
+
 /// `None` stands for a deletion.
-type WrittenLayers = BTreeMap<ConfigId, Option<(LayerMode, Content)>>;
+type WrittenLayer = Option<(LayerMode, Content)>;
+type WrittenLayers = BTreeMap<ConfigId, WrittenLayer>;
 
 impl Writer {
     /// A retry, a rollback and an emergency change name what they bring back, so they pass.
@@ -24,7 +29,7 @@ impl Writer {
         };
         let view = self.replica.view(Freshness::STALE).await?;
         let state = &view.state;
-        if state.harmful_changes(project).next().is_none() || names_its_purpose(ctx, state) {
+        if state.stopped_changes(project).next().is_none() || names_its_purpose(ctx, state) {
             return Ok(());
         }
 
@@ -32,14 +37,15 @@ impl Writer {
         let now = self.replica.now();
         let written = written_layers(command);
         let stopped: Vec<ChangeRequest> = state
-            .harmful_changes(project)
+            .stopped_changes(project)
+            .filter(|request| request.ends().is_none() && !has_other_plan(ctx, state, request))
             // These say nothing against the values, and the remedy is another plan.
             .filter(|request| {
                 !matches!(request.stop_code(), Some(StopCode::Timeout | StopCode::UntestedKeys))
             })
             .filter(|request| request.changed_layers().all(|id| written.contains_key(id)))
             .filter(|request| {
-                is_last_event(state, request) && state.may_read_change(ctx.principal(), request, now)
+                may_be_retried(state, request) && state.may_read_change(ctx.principal(), request, now)
             })
             .take(COMPARED_MAX)
             .cloned()
@@ -62,10 +68,17 @@ impl Writer {
 
         let mut first = None;
         for id in request.changed_layers() {
-            let stable = view.state.config(id).map(|layer| view.archive.config_revision(id, layer.version));
-            let stable = stable.transpose()?.flatten();
-            let stable = stable.map(|stable| (stable.mode, stable.content.unwrap_or_else(Content::empty)));
-            let mut layers = [stable, stopped.get(id).cloned().flatten(), written.get(id).cloned().flatten()];
+            let bad = stopped.get(id).cloned().flatten();
+            let Some((stable, later)) = versions_since(view, request, id)? else { return Ok(()) };
+            for later in later {
+                let layers = [bad.clone(), stable.clone(), later];
+                let bytes = layers.iter().flatten().map(|(_, content)| content.as_str().len()).sum();
+                // Somebody has decided on one of its values since.
+                if matches!(ctx.work(bytes, move || compare(&layers)).await?, Repetition::Differs) {
+                    return Ok(());
+                }
+            }
+            let mut layers = [stable, bad, written.get(id).cloned().flatten()];
 
             // A secret that is entered again gets other ciphertext. For other callers, a refusal would confirm a guess.
             if ctx.require(view, Permission::SecretRead, Resource::Config(id), self.replica.now()).is_ok() {
@@ -111,15 +124,62 @@ fn names_its_purpose(ctx: &RequestContext, state: &State) -> bool {
         || terms.is_some_and(|(retries, direction)| retries.is_some() || direction == ChangeDirection::Back)
 }
 
-/// Whether the configs are as the stop has left them. Only then can the request be retried.
-fn is_last_event(state: &State, request: &ChangeRequest) -> bool {
+/// A person may have aborted a rollout for its plan. Then a later write with another plan, or under another policy, passes.
+fn has_other_plan(ctx: &RequestContext, state: &State, stopped: &ChangeRequest) -> bool {
+    let since = stop_revision(stopped);
+    let has_new_policy = |name: &EnvironmentName| {
+        let id = EnvironmentId { project: stopped.id.project.clone(), name: name.clone() };
+        state.policy(&id).is_some_and(|policy| Some(policy.revision) > since)
+    };
+    let is_other = |plan: &RolloutPlan| stopped.plan.as_deref() != Some(plan);
+    stopped.stop_code().is_none()
+        && stopped.has_edits()
+        && match &ctx.route {
+            // It has passed this check at its submission.
+            ChangeRoute::Apply(id) | ChangeRoute::Review(id) | ChangeRoute::Rebase(id) => {
+                state.change(id).is_some_and(|own| Some(own.revision) > since)
+            }
+            ChangeRoute::Propose(terms) if terms.plan.as_ref().is_some_and(is_other) => true,
+            _ => stopped.environments.iter().any(has_new_policy),
+        }
+}
+
+fn stop_revision(request: &ChangeRequest) -> Option<Revision> {
     let undone = request.guard().filter(|_| request.is_undone()).map(|guard| guard.revision);
-    let stopped = undone.or(request.end.as_ref().map(|end| end.revision));
-    state.layers_near(request.changed_layers()).iter().all(|layer| state.layer_changed(layer) <= stopped)
+    undone.or(request.end.as_ref().map(|end| end.revision))
+}
+
+/// Whether the layers near the request are as the stop has left them. Its own may have changed if it has edits.
+fn may_be_retried(state: &State, request: &ChangeRequest) -> bool {
+    let is_merged = |layer| request.has_edits() && request.changed_layers().any(|own| own == layer);
+    let near = state.layers_near(request.changed_layers());
+    near.iter().all(|layer| is_merged(layer) || state.layer_changed(layer) <= stop_revision(request))
+}
+
+/// The layer as the stop has left it, and its later versions. `None` if those are too many, or are pruned.
+fn versions_since(
+    view: &View,
+    request: &ChangeRequest,
+    id: &ConfigId,
+) -> Result<Option<(WrittenLayer, Vec<WrittenLayer>)>, Error> {
+    let stopped = stop_revision(request);
+    let count = if view.state.layer_changed(id) <= stopped { 1 } else { LATER_VERSIONS_MAX };
+    let mut later = Vec::new();
+    let mut oldest = None;
+    for version in view.archive.config_history(id, None, count)? {
+        let is_stored = version.kind != ChangeKind::Delete;
+        let document = is_stored.then(|| (version.mode, version.content.unwrap_or_else(Content::empty)));
+        if Some(version.revision) <= stopped {
+            return Ok(Some((document, later)));
+        }
+        later.push(document);
+        oldest = Some(version.version);
+    }
+    Ok(oldest.is_none_or(|oldest| oldest == Version(1)).then_some((None, later)))
 }
 
 /// Takes the stable layer, the stopped one and the new one.
-fn compare(layers: &[Option<(LayerMode, Content)>; 3]) -> Repetition {
+fn compare(layers: &[WrittenLayer; 3]) -> Repetition {
     let [stable_mode, bad_mode, new_mode] =
         layers.each_ref().map(|layer| layer.as_ref().map(|(mode, _)| *mode));
     let trees = layers.each_ref().map(|layer| exact_json::parse(layer.as_ref()?.1.as_str()));

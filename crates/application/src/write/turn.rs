@@ -4,6 +4,7 @@ use super::writer::Writer;
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{ChangeRoute, QueueManner, RequestContext, WriteTurn};
+use domain::access::Denial;
 use domain::{ChangeRequestId, ProjectName, Rejection, RequestStart, RequestTerms, ReviewRefusal};
 
 /// A scheduled time may lie this far in the past, for slow clocks and slow users.
@@ -46,6 +47,8 @@ impl Writer {
                 | ReviewRefusal::Frozen { .. } => terms.start == RequestStart::WhenReady,
                 _ => false,
             },
+            // The caller may be one who can only propose.
+            _ if lacks_permission(error) => terms.start == RequestStart::WhenReady,
             // The write may have been made from a document that an earlier request will leave.
             rejection => {
                 let misses_document =
@@ -125,5 +128,13 @@ fn rejection(error: &Error) -> Option<&Rejection> {
         Error::Rejected(Rejection::Operation { rejection, .. }) => Some(rejection),
         Error::Rejected(rejection) | Error::Withheld(rejection) => Some(rejection),
         _ => None,
+    }
+}
+
+fn lacks_permission(error: &Error) -> bool {
+    match error {
+        Error::Step { error, .. } => lacks_permission(error),
+        Error::Forbidden(denial) => matches!(denial, Denial::MissingPermission(_)),
+        _ => matches!(rejection(error), Some(Rejection::Denied(Denial::MissingPermission(_)))),
     }
 }

@@ -1,6 +1,5 @@
 //! The steps that all writes share.
 
-use super::consequences::ExaminedWrite;
 use super::exemption::{AbortScope, ExemptionVerdict};
 use super::outcome::WriteOutcome;
 use super::planned_state::PlannedState;
@@ -130,6 +129,7 @@ impl Writer {
             self.refuse_stopped(ctx, &command).await?;
             let mut about_intent = self.intent_warnings(ctx, &command).await?;
             about_intent.extend(self.repetition_warning(ctx, &command).await?);
+            about_intent.extend(Self::kept_kill_warnings(&command));
             let ExemptionVerdict { exemption, only_aborts, warning } = self.exemption(ctx, &command).await?;
             about_intent.extend(warning);
 
@@ -139,8 +139,9 @@ impl Writer {
             let ctx = direct.as_deref().unwrap_or(ctx);
             let proposing = self.with_edit_terms(ctx, &command).await?;
             let ctx = proposing.as_deref().unwrap_or(ctx);
-            let ExaminedWrite { consequences, warnings } = self.examine_write(ctx, &command).await?;
-            about_intent.extend(warnings);
+            let examined = self.examine_write(ctx, &command).await?;
+            about_intent.extend(examined.warnings);
+            let consequences = examined.consequences;
             if ctx.dry_run {
                 if consequences.is_some_and(|consequences| consequences.takes_turn) {
                     self.require_turn(&command).await?;

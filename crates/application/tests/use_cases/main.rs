@@ -7,6 +7,7 @@ mod configs;
 mod contention;
 mod copies;
 mod drop_in;
+mod edits;
 mod exemptions;
 mod failures;
 mod fleet;

@@ -411,7 +411,8 @@ async fn the_targeting_of_a_flag_is_one_conflict_that_names_a_kill() {
     };
     let split = flag(r#"{"fractional":[["on",1],["off",9]]}"#);
     let killed = flag(r#"{"if":["killed","off",null]}"#);
-    for (strategy, wanted) in [(PromotionStrategy::From, &split), (PromotionStrategy::To, &killed)] {
+    let killed_split = flag(r#"{"if":["killed","off",{"fractional":[["on",1],["off",9]]}]}"#);
+    for (strategy, wanted) in [(PromotionStrategy::From, &killed_split), (PromotionStrategy::To, &killed)] {
         let world = World::staged().await;
         for (name, text) in [("staging", &split), ("prod", &killed)] {
             let binding = follow(domain::FLAG_SCHEMA);

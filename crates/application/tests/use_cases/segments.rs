@@ -143,13 +143,15 @@ async fn a_request_never_leaves_an_outdated_copy() {
     let of_segment = propose(&world, "beta", &users("bob"), SEGMENT_SCHEMA).await;
     changes.apply(admin, &of_segment).await.expect("applied");
     check_copy(&world, "default", "cart", "bob").await;
-    assert!(matches!(refusal(changes.apply(admin, &of_flag).await), SegmentRefusal::Outdated(_)));
+    changes.apply(admin, &of_flag).await.expect("it takes the present copy");
+    check_copy(&world, "default", "new", "bob").await;
 
     let without_late = propose(&world, "beta", &users("cy"), SEGMENT_SCHEMA).await;
     flag(&world, "default", "late").await.expect("accepted");
-    assert!(matches!(refusal(changes.apply(admin, &without_late).await), SegmentRefusal::Outdated(_)));
-    changes.undo(admin, &of_segment).await.expect("undone");
-    check_copy(&world, "default", "late", "ann").await;
+    changes.apply(admin, &without_late).await.expect("it reaches the new flag too");
+    check_copy(&world, "default", "late", "cy").await;
+    changes.undo(admin, &without_late).await.expect("undone");
+    check_copy(&world, "default", "late", "bob").await;
 }
 
 #[tokio::test]

@@ -119,6 +119,14 @@ pub fn compared_form(layer: &str, is_merged: bool) -> Option<String> {
     Some(flag.text())
 }
 
+/// Whether the kill of a layer serves `true`. A layer may inherit its variants, and then the name `on` stands for that.
+pub fn forces_on(layer: &JsonNode<'_>) -> bool {
+    kill_variant(layer).is_some_and(|name| {
+        let served = member(layer, "variants").and_then(|variants| member(variants, &name));
+        served.map_or(name == "on", |served| matches!(served, JsonNode::Scalar("true")))
+    })
+}
+
 /// Whether a layer would take the place of a kill in its base.
 pub fn overrides_kill(layer: &JsonNode<'_>, is_merged: bool) -> bool {
     !is_merged || member(layer, "state").or(member(layer, "targeting")).is_some()

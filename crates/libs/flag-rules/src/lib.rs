@@ -37,7 +37,8 @@ pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
 pub use kill::{
-    KILL_POINTER, begins_kill, compared_form, is_plain_kill, overrides_kill, with_kill_of, without_kill,
+    KILL_POINTER, begins_kill, compared_form, forces_on, is_plain_kill, overrides_kill, with_kill_of,
+    without_kill,
 };
 pub use segment::{
     SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, refreshed_segments, segment_condition,

@@ -58,6 +58,8 @@ fn note_end(invocation: &Invocation, end: &ChangeRequestBody, is_selected: impl 
 pub fn value_name(TemporaryValueBody { environment, key, pointer }: &TemporaryValueBody) -> String {
     inert(&if pointer.is_empty() {
         format!("{environment}/{key}")
+    } else if pointer == flag_rules::KILL_POINTER {
+        format!("the kill of {environment}/{key}")
     } else {
         format!("{pointer} of {environment}/{key}")
     })

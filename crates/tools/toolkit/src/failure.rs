@@ -18,7 +18,8 @@ pub type Result<T = ()> = std::result::Result<T, Failure>;
 const SHOWN_MAX: usize = 20;
 
 /// The server's advice for callers of the HTTP API. The command line has its own.
-const HTTP_ADVICE: [&str; 2] = [
+const HTTP_ADVICE: [&str; 3] = [
+    "; repeat the request with apply=when_ready to roll it out, which needs no approval",
     "; repeat the request with propose=true to submit it for approval",
     "; repeat the request with propose=true, and apply the change request",
 ];

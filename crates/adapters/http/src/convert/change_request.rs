@@ -92,8 +92,8 @@ fn overtaking_body(by: &OvertakingChange) -> OvertakingChangeBody {
     let value = if pointer.is_empty() { config.clone() } else { format!("{pointer} of {config}") };
     let change = match (number, version) {
         (Some(number), _) => format!("change request {number}"),
-        (None, Some(version)) => format!("version {version}"),
-        (None, None) => "a change".to_owned(),
+        (None, Some(version)) if matches!(kind, OvertakeKind::Edit) => format!("version {version}"),
+        (None, _) => "a change".to_owned(),
     };
     let change = by.by.as_ref().map_or_else(|| change.clone(), |author| format!("{change} by {author}"));
     let (kind, detail) = match kind {
@@ -104,10 +104,9 @@ fn overtaking_body(by: &OvertakingChange) -> OvertakingChangeBody {
             ("emergency", format!("{change} has changed {config} meanwhile, in an emergency"))
         }
         OvertakeKind::Failed => ("failed", format!("it builds {value} on {change}, which was not applied")),
-        OvertakeKind::Repeated => (
-            "repeated",
-            format!("it repeats the values that {change} set in {config}, and Guardian has stopped that"),
-        ),
+        OvertakeKind::Repeated => {
+            ("repeated", format!("it repeats the values that {change} set in {config}, and that was stopped"))
+        }
     };
     OvertakingChangeBody {
         kind: kind.to_owned(),

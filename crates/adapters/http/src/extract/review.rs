@@ -84,7 +84,7 @@ pub(crate) struct InboxQuery {
     /// `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and do not start by themselves.
     /// `stopped`: the caller's own requests of the last week that were rejected or are stale, and were not repeated.
     /// `rolling`: the running rollouts that the caller may read. `to_confirm`: the proposals of the caller's assistants.
-    #[param(value_type = Option<String>, pattern = "^(to_approve|to_apply|stopped|rolling|to_confirm)$", example = "to_apply")]
+    #[param(value_type = Option<String>, example = "to_apply")]
     #[serde(deserialize_with = "inbox_selection")]
     pub(crate) select: InboxSelection,
 }

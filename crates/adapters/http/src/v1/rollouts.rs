@@ -141,15 +141,9 @@ async fn undo_change(
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
     let id = path.id();
-    if api
-        .app
-        .changes
-        .get(&ctx, &id, application::ports::Freshness::LINEARIZABLE)
-        .await?
-        .item
-        .request
-        .is_rolling()
-    {
+    let request =
+        api.app.changes.get(&ctx, &id, application::ports::Freshness::LINEARIZABLE).await?.item.request;
+    if request.is_rolling() && request.ends().is_none() {
         return Ok(reply(&api, &ctx, StatusCode::OK, api.app.rollouts.abort(&ctx, &id).await?).await?.done());
     }
     match make!(api, id.project, ctx.clone(), |ctx| api.app.changes.undo(&ctx, &id)) {

@@ -157,6 +157,7 @@ pub fn case(operation: &str) -> Option<Case> {
 fn document_case(operation: &str) -> Option<Case> {
     Some(match operation {
         "list_configs"
+        | "list_file_marks"
         | "get_config"
         | "get_config_content"
         | "list_config_history"
@@ -184,6 +185,7 @@ fn document_case(operation: &str) -> Option<Case> {
         "update_schema" => guarded(r#"{"schema":{"type":"number"}}"#),
         "check_plan" => body(r#"{"steps":[{"put_schema":{"name":"fresh","schema":{"type":"number"}}}]}"#),
         "transact" => body(TRANSACTION),
+        "apply_folder" => body(FOLDER),
         _ => return review_case(operation),
     })
 }
@@ -254,4 +256,5 @@ fn fleet_case(operation: &str) -> Option<Case> {
     })
 }
 
+const FOLDER: &str = r#"{"operations":[{"op":"put","environment":"default","key":"b","content":{"v":1},"expected_version":0}],"files":[{"environment":"default","key":"b"}]}"#;
 const TRANSACTION: &str = r#"{"operations":[{"op":"put","environment":"default","key":"b","content":{"v":1},"expected_version":0}]}"#;

@@ -34,7 +34,7 @@ pub(super) struct LargeCommands {
 }
 
 /// Holds a project's turn until it is dropped; `None` for a small command.
-type WriteTurn = Option<[LimiterPortion<Option<ProjectName>>; 2]>;
+type LargeWriteTurn = Option<[LimiterPortion<Option<ProjectName>>; 2]>;
 
 impl LargeCommands {
     pub(super) fn new(bytes_per_second: u64) -> Self {
@@ -66,7 +66,7 @@ impl LargeCommands {
 
     /// Waits for the project's turn, in order of arrival. Fails at the request's deadline, or if too many bytes are
     /// already queued for the project or the node. A small command does not wait.
-    pub(super) async fn turn(&self, command: &Command) -> Result<WriteTurn, LimiterRefusal> {
+    pub(super) async fn turn(&self, command: &Command) -> Result<LargeWriteTurn, LimiterRefusal> {
         let command = command.properties();
         let bytes = command.content_bytes() + command.operations_bytes();
         if bytes < LARGE_BYTES || self.bytes_per_second == 0 {

@@ -5,11 +5,11 @@ use super::conflicts::{ConflictList, TARGETING};
 use super::{Promote, PromotionStrategy, secrets};
 use crate::documents::history::{self, Instant};
 use crate::error::Error;
+use crate::layers::is_flag_layer;
 use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use crate::transactions::Step;
-use crate::write::is_flag_layer;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Precondition, Version,
 };

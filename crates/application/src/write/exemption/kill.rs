@@ -14,6 +14,7 @@ pub(super) fn writes_only_switches(command: &Command) -> bool {
         write.sealing.unsealed.is_empty()
             && write.sealing.marked.is_empty()
             && write.content.as_str().contains("\"killed")
+            && write.edit.as_ref().is_none_or(|edit| !edit.keeps_kill)
     };
     match command.unlayered() {
         Command::PutConfig { write, .. } => may_kill(write),

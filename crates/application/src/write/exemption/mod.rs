@@ -65,9 +65,11 @@ impl Writer {
         let may_kill = kill::writes_only_switches(command);
         let state =
             self.replica.view(if may_kill { Freshness::LINEARIZABLE } else { Freshness::STALE }).await?.state;
-        let may_be_exempt = state.policies(project).any(|policy| policy.rules.is_automatic())
-            && (is_way_back(ctx) || is_deletion(command) || may_kill)
-            && state.grants_exemption(&written_layers(command), self.replica.now());
+        let may_go_back = (is_way_back(ctx) || is_deletion(command))
+            && state.policies(project).any(|policy| policy.rules.is_automatic());
+        let kind = if may_kill { ExemptionKind::Kill } else { ExemptionKind::Rollback };
+        let may_be_exempt = (may_kill || may_go_back)
+            && state.grants_exemption_to(kind, &written_layers(command), self.replica.now());
         if may_be_exempt {
             Box::pin(self.examine(ctx, command)).await
         } else {
@@ -82,9 +84,8 @@ impl Writer {
         let proposal = Arc::new(self.proposal(&without_key, command.clone()).await?);
         let (state, applied) = apply_to_copy(ctx, &before, &proposal, ctx.route.authority()).await?;
         let layers = written_layers(command);
-        if !matches!(applied.outcome, Outcome::Accepted { .. })
-            || !before.state.grants_exemption(&layers, proposal.at)
-        {
+        let grants = |kind| before.state.grants_exemption_to(kind, &layers, proposal.at);
+        if !matches!(applied.outcome, Outcome::Accepted { .. }) || !grants(ExemptionKind::Kill) {
             return Ok(ExemptionVerdict::default());
         }
 
@@ -123,7 +124,7 @@ impl Writer {
         // Writing the old content again is no rollback, nor is deleting a config. But a first override has no earlier
         // version, so it is rolled back by its deletion.
         let inherits_again = is_deletion(command) && layers.iter().all(|id| after.state.stack(id).exists());
-        if !is_way_back(ctx) && !inherits_again {
+        if !(is_way_back(ctx) || inherits_again) || !grants(ExemptionKind::Rollback) {
             return Ok(ExemptionVerdict::default());
         }
         // During a rollout, a rollback writes the stable document again.

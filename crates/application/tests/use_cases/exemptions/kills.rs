@@ -114,10 +114,14 @@ async fn a_dry_run_and_a_plan_show_a_kill_as_it_will_be() {
 async fn a_repeated_kill_aborts_the_rollout_that_would_end_it() {
     let world = protected_cart(automatic()).await;
     made(put(&world, &direct(&world), "cart", &killed()).await);
-    takes_stages(put(&world, &direct(&world), "cart", &flag(RULE)).await, "the end of a kill");
+    let mut end = whole("cart", &flag(RULE));
+    if let Step::Put { expected, .. } = &mut end {
+        *expected = Precondition::Version(domain::Version(2));
+    }
+    takes_stages(transact(&world, &direct(&world), vec![end.clone()]).await, "the end of a kill");
 
     for ctx in [direct(&world), proposing(&world)] {
-        let revival = request(&world, vec![whole("cart", &flag(RULE))]).await;
+        let revival = request(&world, vec![end.clone()]).await;
         let proposer = world.key(&[Permission::DocumentRead, Permission::ChangePropose]).await;
         made(
             put(&world, &RequestContext { route: proposing(&world).route, ..proposer }, "cart", &killed())
@@ -251,7 +255,8 @@ async fn other_policies_keep_their_refusals() {
     Box::pin(world.test.application.changes.apply(&direct(&world), &rolling)).await.expect("started");
     let kill = async || put(&world, &direct(&world), "cart", &killed()).await;
 
-    assert_eq!(refusal(kill().await), ReviewRefusal::RolloutInProgress(rolling.number), "without a policy");
+    let tried = put(&world, &trying(direct(&world)), "cart", &killed()).await;
+    assert_eq!(aborted(&made(tried)), [rolling.number], "without a policy");
     protect(&world, "eu", PolicyRules { automatic: Some(false), ..automatic() }).await;
     takes_stages(kill().await, "a policy that is not automatic");
     protect(&world, "prod", automatic()).await;

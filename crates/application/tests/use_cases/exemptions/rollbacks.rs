@@ -319,7 +319,7 @@ async fn a_rollback_leaves_the_rollout_of_a_base_to_a_policy_that_is_not_automat
         world.layer("eu", "a", LayerMode::Merge, text).await.expect("written");
     }
     protect(&world, "eu", automatic()).await;
-    protect(&world, "prod", PolicyRules { automatic: None, ..automatic() }).await;
+    protect(&world, "prod", PolicyRules { automatic: Some(false), ..automatic() }).await;
     let rolling = request(&world, vec![whole("a", r#"{"n":2}"#)]).await;
 
     let refused = refusal(roll_back_on(&world, &direct(&world), of("eu", "a"), 1).await);

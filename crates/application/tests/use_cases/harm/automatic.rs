@@ -21,7 +21,7 @@ async fn protect(campus: &Campus, is_automatic: bool) {
     };
     let rules = PolicyRules {
         approvals: 0,
-        automatic: is_automatic.then_some(true),
+        automatic: Some(is_automatic),
         min_plan: Some(plan),
         ..PolicyRules::default()
     };

@@ -68,12 +68,18 @@ async fn aborted_content_gets_only_a_warning_once_its_config_has_changed() {
 }
 
 #[tokio::test]
-async fn an_abort_by_a_person_causes_no_warning() {
+async fn an_abort_by_a_person_is_not_repeated_and_causes_no_warning() {
     let campus = rolling(CandidateVerdict::Applied).await;
     let test = &campus.world.test;
     Box::pin(test.application.rollouts.abort(&test.admin, &first())).await.expect("aborted");
 
-    assert!(warnings(&campus, &test.admin, "2").await.is_empty());
+    let again = put_request("k", "2", BindingChange::Keep, Precondition::Present);
+    let refusal =
+        Box::pin(test.application.configs.put(&test.admin, again)).await.expect_err("it was stopped");
+    assert!(refusal.to_string().contains("guardian change retry 1"), "{refusal}");
+    for text in ["3", "2"] {
+        assert!(warnings(&campus, &test.admin, text).await.is_empty());
+    }
 }
 
 #[tokio::test]

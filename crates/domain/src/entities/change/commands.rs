@@ -1,12 +1,11 @@
 //! The commands of change requests, and how a request is applied or ended.
 
-use super::{
-    ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, RequestTerms, ReviewOutcome, intent,
-};
+use super::subjects::reviewable;
+use super::{ChangeEvent, ChangeLabel, ChangeRequest, Ending, ReviewOutcome, Submission, intent};
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::CHANGE_RETENTION_MS;
 use crate::planted::planted;
-use crate::upgrade::era::{Era, RequestEra};
+use crate::upgrade::era::Era;
 use crate::{
     Actor, Alert, AlertCause, AlertKind, AlertState, Authority, ChangeRequestId, ChangeSubject, Command,
     CommandProperties, CommandWeight, CommentText, Digest, EnvironmentId, EnvironmentName, Event, Message,
@@ -100,66 +99,6 @@ pub enum ChangeCommand {
         consequences: Box<crate::WriteConsequences>,
         command: Box<Command>,
     },
-}
-
-/// A new change request.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Submission {
-    pub command: Box<Command>,
-    pub message: Message,
-    pub window: ChangeWindow,
-    /// An earlier request of the same author.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub replaces: Option<u64>,
-    /// `None` for the plan that the policies demand, if any.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub plan: Option<Box<crate::RolloutPlan>>,
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub waive: BTreeSet<crate::ConsumerName>,
-    /// With `direction` and `rules_version`, it says which rules judge the request.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_cohort_rules: bool,
-    /// The ended request whose content it repeats.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub retries: Option<u64>,
-    /// `None` in a request of an older release.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub direction: Option<crate::ChangeDirection>,
-    /// For a kill or a rollback that gets no plan.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exemption: Option<crate::StageExemption>,
-    /// The format version whose rules judge the request; 0 in a request of an older release.
-    #[serde(default, skip_serializing_if = "super::is_zero")]
-    pub rules_version: u32,
-    /// `None` until format version 7 is active.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub edit: Option<Box<crate::EditTerms>>,
-}
-
-impl Submission {
-    /// A request under the rules of this release.
-    pub fn new(
-        command: Command,
-        message: Message,
-        terms: RequestTerms,
-        exemption: Option<crate::StageExemption>,
-    ) -> Self {
-        let RequestTerms { window, replaces, plan, waive, retries, direction, edit, .. } = terms;
-        Self {
-            command: Box::new(command),
-            message,
-            window,
-            replaces,
-            plan: plan.map(Box::new),
-            waive,
-            has_cohort_rules: true,
-            retries,
-            direction: Some(direction),
-            exemption,
-            rules_version: RequestEra::CURRENT.version(),
-            edit: edit.map(Box::new),
-        }
-    }
 }
 
 /// How the leader ends a rollout.
@@ -445,17 +384,6 @@ impl Decision<'_> {
         events.push(Event::Change(ChangeEvent::Passed { label, review_outcome }));
         Ok(events)
     }
-}
-
-/// The subjects of a command with the permissions that it needs for them.
-pub(super) type Subjects = Vec<(ChangeSubject, Permission)>;
-
-/// The one project of a reviewable command, and its subjects.
-pub(super) fn reviewable(command: &Command) -> Result<(ProjectName, Subjects), Rejection> {
-    let subjects = command.subjects();
-    let project = subjects.first().map(|(first, _)| first.project().clone());
-    let project = project.filter(|project| subjects.iter().all(|(subject, _)| subject.project() == project));
-    Ok((project.ok_or(ReviewRefusal::NotReviewable)?, subjects))
 }
 
 impl ChangeRequest {

@@ -83,7 +83,7 @@ impl Decision<'_> {
         let mut added = self.overtaking_events(consequences, &events, &near, own);
         added.extend(self.state.release_events(&consequences.released, &layers));
         if let Some(end) = &consequences.end {
-            added.push(self.temporary_end(end, &layers, own)?);
+            added.extend(self.temporary_end(end, &layers, own)?);
         }
         if !consequences.files.is_empty() {
             // A request or a guard has been allowed before. Marks alone pass no gate, because they change no document.

@@ -139,6 +139,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                         request.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_none());
                     if request.ends().is_some() && is_interrupted {
                         request.rollout = None;
+                        request.edit.get_or_insert_default().rebase = None;
                     } else {
                         request.end = end(*ending, reason.clone());
                     }

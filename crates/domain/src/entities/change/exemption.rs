@@ -25,18 +25,34 @@ impl State {
     /// Whether a kill or a rollback of these layers needs no stages: it reaches an automatic policy, and no other policy
     /// demands stages of it.
     pub fn grants_exemption(&self, layers: &[&ConfigId], at: Timestamp) -> bool {
-        let subjects: Vec<_> = layers.iter().map(|&id| ChangeSubject::Config(id.clone())).collect();
-        let case = ChangeCase {
-            plain: layers.iter().copied().collect(),
-            ..ChangeCase::of_subjects(self, subjects.iter().collect())
-        };
-        let demands = self.impact_on(&case, at).demands;
-
+        let demands = self.demands_on(layers, at);
         let is_automatic = |demand: &PolicyDemand| {
             self.policy(&demand.environment).is_some_and(|policy| policy.rules.is_automatic())
         };
         demands.iter().any(is_automatic)
             && demands.iter().all(|demand| is_automatic(demand) || demand.min_plan.is_none())
+    }
+
+    /// As [`Self::grants_exemption`]. A kill that meets no policy is exempt too if a rollout is in its way, which it aborts.
+    pub fn grants_exemption_to(&self, kind: ExemptionKind, layers: &[&ConfigId], at: Timestamp) -> bool {
+        let meets_rollout = || {
+            let near = self.layers_near(layers.iter().copied());
+            self.pending_on(&near, at).iter().any(|request| request.is_rolling())
+        };
+        self.grants_exemption(layers, at)
+            || (kind == ExemptionKind::Kill
+                && self.has_edits()
+                && meets_rollout()
+                && self.demands_on(layers, at).is_empty())
+    }
+
+    fn demands_on(&self, layers: &[&ConfigId], at: Timestamp) -> Vec<PolicyDemand> {
+        let subjects: Vec<_> = layers.iter().map(|&id| ChangeSubject::Config(id.clone())).collect();
+        let case = ChangeCase {
+            plain: layers.iter().copied().collect(),
+            ..ChangeCase::of_subjects(self, subjects.iter().collect())
+        };
+        self.impact_on(&case, at).demands
     }
 
     /// Checks that the verdict about a command with these events still holds. `self` is the state before them.
@@ -53,7 +69,9 @@ impl State {
             self.layer_changed(layer).max(linked) > Some(exemption.checked)
         };
 
-        if self.grants_exemption(&layers, at) && !self.layers_near(layers).iter().any(has_moved) {
+        if self.grants_exemption_to(exemption.kind, &layers, at)
+            && !self.layers_near(layers).iter().any(has_moved)
+        {
             Ok(())
         } else {
             Err(ReviewRefusal::ExemptionOutdated)
@@ -79,7 +97,7 @@ impl Decision<'_> {
         if !command.writes_documents() {
             return Err(ReviewRefusal::NotOfDocuments.into());
         }
-        let (project, _) = super::commands::reviewable(command)?;
+        let (project, _) = super::subjects::reviewable(command)?;
         let mut events = self.events(command)?;
         self.state.require_exemption(exemption, &events, self.proposal.at)?;
 
@@ -104,7 +122,7 @@ impl Decision<'_> {
         project: &ProjectName,
         events: &mut Vec<Event>,
     ) {
-        if !self.state.grants_exemption(&written_layers(events), self.proposal.at) {
+        if !self.state.grants_exemption_to(kind, &written_layers(events), self.proposal.at) {
             return;
         }
 

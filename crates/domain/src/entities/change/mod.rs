@@ -18,14 +18,16 @@ mod retry;
 mod review;
 mod steps;
 mod subjects;
+mod submission;
 mod submit;
 mod table;
 pub(crate) mod target;
 pub(crate) mod temporary;
 
-pub use commands::{ChangeCommand, Submission};
+pub use commands::ChangeCommand;
 pub(crate) use events::review_outcome;
 pub use events::{ChangeBody, ChangeEvent, ChangeLabel};
+pub use submission::Submission;
 
 use crate::limits::CHANGE_LIFETIME_MS;
 use crate::{

@@ -1,7 +1,7 @@
 //! The queue of a project: the requests that start by themselves, and wait only for their turn.
 //!
 //! Nothing stores it. A request is in it while it is ready, so one that waits for an approval holds up nobody. The
-//! order is that of the numbers, except that the ends of temporary changes come first.
+//! order is that of the numbers, except that kills and rollbacks come first, and then the ends of temporary changes.
 
 use super::{ChangeEvent, ChangeRequest, ChangeTarget};
 use crate::access::Principal;
@@ -31,8 +31,8 @@ pub struct QueueSelection<'a> {
     pub who: Principal<'a>,
     pub near: &'a BTreeSet<ConfigId>,
     pub replaces: Option<u64>,
-    /// A folder knows nothing of the changes that people make beside it.
-    pub is_from_folder: bool,
+    /// The layers that a folder writes. It knows nothing of the changes that people make to them beside it.
+    pub of_folder: &'a [&'a ConfigId],
 }
 
 impl QueueWait {
@@ -47,8 +47,9 @@ impl ChangeRequest {
         self.layers().any(|layer| near.contains(layer))
     }
 
-    fn queue_order(&self) -> (bool, u64) {
-        (self.ends().is_none(), self.id.number)
+    fn queue_order(&self) -> (bool, bool, u64) {
+        let is_stop = self.edit.as_ref().is_some_and(|edit| edit.terms.stop.is_some());
+        (!is_stop, self.ends().is_none(), self.id.number)
     }
 
     /// Whether applying it starts a rollout. A merge may have left it without a change.
@@ -94,7 +95,8 @@ impl State {
             request.has_edits()
                 && request.ends().is_none()
                 && Some(request.id.number) != selection.replaces
-                && (request.is_from_folder() || !selection.is_from_folder)
+                && (request.is_from_folder()
+                    || request.layers().all(|layer| !selection.of_folder.contains(&layer)))
                 && !request.targets.iter().any(unseals)
                 && self.may_read_change(selection.who, request, at)
         });

@@ -4,8 +4,8 @@
 //! `decide` cannot repeat the merge, so only the system may send it. It must name the approved digest, and its command
 //! passes every check of a new one. The gate judges the new targets when the request is applied.
 
-use super::commands::reviewable;
 use super::edit::{OvertakingChange, RebaseMark};
+use super::subjects::reviewable;
 use super::target::ChangeTarget;
 use super::{ChangeBody, ChangeEvent, ChangeRequest, Ending, RequestTerms, Submission, intent};
 use crate::entities::rules::Decision;

@@ -148,7 +148,7 @@ pub enum ReviewRefusal {
     ScheduleOfAssistant,
     /// Only a proposer refuses this, so no receipt stores it.
     #[error(
-        "this repeats the change of {} in {} that Guardian has stopped: see change request {number}. If the application has been repaired, run `guardian change retry {number}`", .id.key, .id.environment
+        "this repeats the change of {} in {} that was stopped: see change request {number}. To make it all the same, run `guardian change retry {number}`", .id.key, .id.environment
     )]
     Repeated { number: u64, id: crate::ConfigId },
     #[error("change request {0} was asked for earlier, and has its turn first")]

@@ -212,7 +212,7 @@ impl State {
         let layers = if submission.builds_on_queue() { submission.command.layers() } else { Vec::new() };
         let Some(&first) = layers.first() else { return Ok((self, Vec::new())) };
 
-        let near = self.layers_near(layers);
+        let near = self.layers_near(layers.iter().copied());
         if let Command::Layered { checked, .. } = &*submission.command
             && self.is_rescheduled(&near, *checked)
         {
@@ -224,7 +224,7 @@ impl State {
             who: proposal.principal(),
             near: &near,
             replaces: submission.replaces,
-            is_from_folder,
+            of_folder: if is_from_folder { &layers } else { &[] },
         };
         let earlier: Vec<_> = self.queue_before(selection, proposal.at).into_iter().cloned().collect();
         for request in &earlier {

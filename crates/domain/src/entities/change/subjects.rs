@@ -2,7 +2,10 @@
 
 use super::target::{ChangeSubject, ChangeTarget};
 use crate::entities::policy::PolicyCommand;
-use crate::{Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, State};
+use crate::{
+    Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, ProjectName, Rejection,
+    ReviewRefusal, State,
+};
 
 impl Command {
     /// The command without the wrapper [`Self::Layered`].
@@ -136,4 +139,15 @@ impl State {
             ChangeSubject::Environment(_) | ChangeSubject::Project(_) => None,
         }
     }
+}
+
+/// The subjects of a command with the permissions that it needs for them.
+pub(super) type Subjects = Vec<(ChangeSubject, Permission)>;
+
+/// The one project of a reviewable command, and its subjects.
+pub(super) fn reviewable(command: &Command) -> Result<(ProjectName, Subjects), Rejection> {
+    let subjects = command.subjects();
+    let project = subjects.first().map(|(first, _)| first.project().clone());
+    let project = project.filter(|project| subjects.iter().all(|(subject, _)| subject.project() == project));
+    Ok((project.ok_or(ReviewRefusal::NotReviewable)?, subjects))
 }

@@ -1,7 +1,7 @@
 //! Submitting a change request, and the room that requests and comments need.
 
-use super::commands::{Subjects, reviewable};
 use super::edit::{EditTerms, RequestEdit, RequestStart};
+use super::subjects::{Subjects, reviewable};
 use super::target::ChangeTarget;
 use super::{ChangeBody, ChangeComment, ChangeEvent, ChangeRequest, ChangeWindow, Submission, intent};
 use crate::entities::rules::{Decision, within};
@@ -286,7 +286,7 @@ impl Decision<'_> {
     }
 
     /// The events that remove the oldest ended requests, except `kept`, until the new ones fit.
-    fn make_room(
+    pub(super) fn make_room(
         &self,
         project: &ProjectName,
         requests: usize,

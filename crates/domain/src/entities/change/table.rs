@@ -99,7 +99,7 @@ impl State {
         } else if self.has_rollouts() {
             self.rolling.remove(&request.id);
         }
-        if request.is_harmful() {
+        if request.is_harmful() || request.is_stopped_by_hand() {
             self.harmful.insert(request.id.clone());
         } else {
             self.harmful.remove(&request.id);

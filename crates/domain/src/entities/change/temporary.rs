@@ -3,8 +3,8 @@
 //! What allowed the change covers its end. So the end needs no approval, passes freezes, never expires and is never
 //! stale. Only a write of one of its values takes that value from it.
 
-use super::commands::reviewable;
 use super::edit::{EditTerms, RequestEdit, TemporaryValue, TemporaryValues};
+use super::subjects::reviewable;
 use super::{ChangeBody, ChangeEvent, ChangeRequest, ChangeWindow, RequestTerms, Submission, intent};
 use crate::entities::rules::Decision;
 use crate::planted::planted;
@@ -48,31 +48,32 @@ impl State {
             let is_taken =
                 |value: &&TemporaryValue| layers.contains(&&value.layer) && released.contains(value);
             let taken: Vec<_> = values.iter().filter(is_taken).cloned().collect();
-            if taken.len() == values.len() {
+            // Whatever may write beside a rolling end aborts it, and it then starts again with what it has left.
+            if taken.len() == values.len() && !end.is_rolling() {
                 return Some(end.withdrawn("a later change has taken over its values"));
             }
             (!taken.is_empty())
                 .then(|| Event::Change(ChangeEvent::Released { id: end.id.clone(), values: taken }))
         };
-        // Whatever may write beside a rolling end aborts it, and it then starts again. It compares the values itself.
-        ends.filter(|end| !end.is_rolling()).filter_map(release).collect()
+        ends.filter_map(release).collect()
     }
 }
 
 impl Decision<'_> {
-    /// The event that stores the end of a write to these layers. `own` is the request of that write.
+    /// The events that store the end of a write to these layers. `own` is the request of that write.
     pub(super) fn temporary_end(
         &self,
         end: &TemporaryEnd,
         layers: &[&ConfigId],
         own: Option<&ChangeRequest>,
-    ) -> Result<Event, Rejection> {
+    ) -> Result<Vec<Event>, Rejection> {
         let (project, subjects) = reviewable(&end.command)?;
         if !end.command.layers().iter().all(|layer| layers.contains(layer)) {
             return Err(ReviewRefusal::NotOfDocuments.into());
         }
-        // A request has had its room since its submission, and its rollout must not fail for lack of it now.
-        if own.is_none() {
+        // A request has had its room since its submission. Neither its rollout nor a guard may fail for lack of it now.
+        let needs_room = own.is_none() && self.proposal.actor != Actor::System;
+        if needs_room {
             self.require_room_for_request(&project, false)?;
         }
 
@@ -108,6 +109,9 @@ impl Decision<'_> {
         };
         request.digest = intent::digest(&submission.command, &request);
         let body = ChangeBody { id: request.id.body(), command: *submission.command };
-        Ok(Event::Change(ChangeEvent::Submitted { request: Box::new(request), body: Box::new(body) }))
+        let removed = self.make_room(&project, 1, request.bytes(), None);
+        let removed = if needs_room { removed? } else { removed.unwrap_or_default() };
+        let submitted = ChangeEvent::Submitted { request: Box::new(request), body: Box::new(body) };
+        Ok([Event::Change(submitted)].into_iter().chain(removed).collect())
     }
 }

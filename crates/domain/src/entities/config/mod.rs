@@ -1,6 +1,7 @@
 //! Configs: documents under a key, with their versions and bindings. The documents are in the archive.
 
 mod commands;
+pub(crate) mod edit;
 mod events;
 mod file_marks;
 pub(crate) mod inherited_bindings;

@@ -64,8 +64,7 @@ pub struct Freeze {
 }
 
 impl PolicyRules {
-    /// Whether clients start the demanded rollouts by themselves, and changes that stages cannot make safer skip them.
-    /// No released policy is automatic, so a pipeline that relies on a refusal keeps it.
+    /// Whether the demanded rollouts start by themselves, and changes that stages cannot make safer skip them.
     pub fn is_automatic(&self) -> bool {
         self.automatic == Some(true)
     }

@@ -22,6 +22,11 @@ impl State {
 
     /// The requests whose rollouts Guardian has aborted or undone because of their content, the newest first.
     pub fn harmful_changes(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
+        self.stopped_changes(project).filter(|request| request.is_harmful())
+    }
+
+    /// As [`Self::harmful_changes`], with those that a person has aborted or undone.
+    pub fn stopped_changes(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
         self.harmful.range(ChangeRequestId::all(project)).rev().filter_map(|id| self.change(id))
     }
 
@@ -117,6 +122,15 @@ impl State {
 impl ChangeRequest {
     pub fn stop_code(&self) -> Option<StopCode> {
         self.rollout.as_ref()?.findings.as_ref()?.stop_code
+    }
+
+    /// Whether a person has aborted its rollout, or has undone it during its guard. A request without edits is not compared.
+    pub(crate) fn is_stopped_by_hand(&self) -> bool {
+        // A kill or an emergency change aborts without findings, and says nothing against the values.
+        let has_findings = self.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some());
+        let is_aborted =
+            self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by != Actor::System);
+        self.has_edits() && has_findings && self.stop_code().is_none() && (is_aborted || self.is_undone())
     }
 
     /// Whether Guardian has aborted or undone the rollout because of its content.

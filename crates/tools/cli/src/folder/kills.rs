@@ -8,11 +8,7 @@ use guardian_client::api::{Document, LayerModeBody};
 use std::collections::BTreeMap;
 
 /// Puts the server's kills around the rules of the files, and says so.
-pub(super) fn keep_kills(
-    environment: &str,
-    files: &mut BTreeMap<String, DocumentFile>,
-    configs: &ServerConfigs,
-) {
+pub fn keep_kills(environment: &str, files: &mut BTreeMap<String, DocumentFile>, configs: &ServerConfigs) {
     for (key, file) in files {
         let Some(effective) = configs.killed.get(key) else { continue };
         let own = configs.own.get(key).map(|stored| &stored.content).filter(|layer| has_kill(layer));

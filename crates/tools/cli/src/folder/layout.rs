@@ -18,6 +18,7 @@ pub struct FolderLayout {
     pub environments: BTreeMap<String, Vec<DocumentFolder>>,
     /// Everything that is no document, sorted by path.
     pub skipped: Vec<SkippedEntry>,
+    pub root: PathBuf,
 }
 
 /// A folder with documents. It may be missing.
@@ -44,7 +45,7 @@ impl FolderLayout {
             let paths = entries(folder)?.into_iter();
             skipped.extend(paths.map(|path| SkippedEntry::new(path, "guardian.yaml does not name it")));
         }
-        let mut read = vec![folder.join(FILE)];
+        let mut read = vec![folder.join(FILE), folder.join(super::pulled::FILE)];
         let mut scan = |path: PathBuf, mode, texts: Option<&TextPatterns>| -> Result<DocumentFolder> {
             let FolderScan { documents, skipped: others } = find(&path, texts)?;
             skipped.extend(others);
@@ -61,7 +62,7 @@ impl FolderLayout {
         }
         skipped.retain(|entry| !read.contains(&entry.path));
         skipped.sort_by(|a, b| a.path.cmp(&b.path));
-        Ok(Self { schemas, environments, skipped })
+        Ok(Self { schemas, environments, skipped, root: folder.to_owned() })
     }
 
     /// The folders of an environment.

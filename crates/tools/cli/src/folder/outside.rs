@@ -37,6 +37,8 @@ pub struct OutsideChange {
     pub environment: String,
     pub key: String,
     pub drift: FolderDrift,
+    /// Whether `pull` has fetched its present version into this folder.
+    pub is_pulled: bool,
 }
 
 impl FolderDrift {
@@ -67,7 +69,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
         .await?;
 
     let mut conflicts = Vec::new();
-    for (OutsideChange { environment, key, drift }, last) in changes.iter().zip(last_changes) {
+    for (OutsideChange { environment, key, drift, is_pulled }, last) in changes.iter().zip(last_changes) {
         let is_temporary =
             temporary.iter().any(|value| value.environment == *environment && value.key == *key);
         let how =
@@ -77,6 +79,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
             FolderDrift::Config => note(&format!(
                 "note: {text}. It is left alone: `guardian pull` fetches it, and --overwrite writes its file"
             )),
+            _ if *is_pulled && !is_temporary => {}
             FolderDrift::Unmarked if !(is_temporary || last.as_ref().is_some_and(is_stop)) => {}
             FolderDrift::Unmarked | FolderDrift::Both => conflicts.push(text),
             FolderDrift::None => {}

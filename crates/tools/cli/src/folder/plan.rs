@@ -8,6 +8,7 @@ use super::manifest::Manifest;
 use super::marks;
 use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
 use super::prune::{PruneArgs, require_evidence};
+use super::pulled::PulledVersions;
 use super::report::{CommentedChange, PlanComment};
 use super::rotated::RotatedSecretArgs;
 use super::schemas::{self, SchemaDifference};
@@ -146,7 +147,7 @@ impl Plan {
         secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
         keep_kills(environment, &mut files, &configs);
 
-        let marks = marks.unwrap_or_default();
+        let (marks, pulled) = (marks.unwrap_or_default(), PulledVersions::read(&layout.root)?);
         let pending = marks.values().filter(|mark| mark.pending && prune).map(|mark| &mark.key);
         let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).chain(pending).collect();
         for key in keys {
@@ -176,6 +177,7 @@ impl Plan {
                     environment: environment.to_owned(),
                     key: key.clone(),
                     drift,
+                    is_pulled: before.is_some_and(|before| pulled.has(environment, key, before.version)),
                 });
                 if drift == FolderDrift::Config {
                     continue;

@@ -2,6 +2,8 @@
 
 use super::layout::FolderLayout;
 use super::manifest::{EnvironmentSettings, Manifest, is_folder};
+use super::marks;
+use super::pulled::PulledVersions;
 use super::rewrite::{FileFormat, FolderRewrite};
 use super::server::{self, ServerConfigs};
 use crate::invocation::Invocation;
@@ -33,6 +35,8 @@ struct PulledProject {
     schemas: BTreeMap<String, Document>,
     /// The configs and the deleted keys of each environment that exists.
     environments: BTreeMap<String, (ServerConfigs, BTreeSet<String>)>,
+    /// The configs that are not as a folder has left them.
+    versions: PulledVersions,
 }
 
 /// Runs the command.
@@ -61,6 +65,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     if before.as_ref() != Some(&manifest) {
         manifest.write(&folder)?;
     }
+    pulled.versions.write(&folder)?;
     invocation.out.text(&format!(
         "{}: {} written, {removed} removed.",
         folder.display(),
@@ -71,9 +76,20 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
 impl PulledProject {
     async fn read(project: &ProjectClient, manifest: &Manifest) -> Result<Self> {
         let mut environments = BTreeMap::new();
+        let mut versions = PulledVersions::default();
         for (name, settings) in &manifest.environments {
-            match server::configs(project, name, matches!(settings.base, BaseField::Named(_))).await? {
-                Some(configs) => {
+            match marks::marked_configs(project, name, matches!(settings.base, BaseField::Named(_))).await? {
+                Some((configs, marked)) => {
+                    for (key, config) in &configs.own {
+                        let sealed =
+                            configs.traces.get(key).map(|trace| trace.secrets.clone()).unwrap_or_default();
+                        let mark = marked.get(key).and_then(|mark| mark.digest.as_ref());
+                        if mark
+                            .is_none_or(|mark| *mark != marks::digest(&config.content, config.mode, &sealed))
+                        {
+                            versions.add(name, key, config.version);
+                        }
+                    }
                     environments.insert(name.clone(), (configs, server::deleted(project, name).await?));
                 }
                 None => note(&format!(
@@ -81,7 +97,7 @@ impl PulledProject {
                 )),
             }
         }
-        Ok(Self { schemas: schemas(project).await?, environments })
+        Ok(Self { schemas: schemas(project).await?, environments, versions })
     }
 
     /// Adds the bindings of the configs to the manifest.

@@ -51,7 +51,7 @@ pub async fn follow(
             failure.status = exit::CONFLICT;
             let id = request.id;
             failure = failure.advise(format!(
-                "this change was not made; `guardian change show {id}` has it. To make it all the same, repeat the command"
+                "this change was not made; `guardian change show {id}` has it. Look at the other change before you repeat the command"
             ));
         }
         return Err(failure);

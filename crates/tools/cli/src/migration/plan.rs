@@ -1,6 +1,7 @@
 //! Compares the configs of another system with those of the project.
 
 use super::ciphers::keep_entered;
+use crate::folder::kills::keep_kills;
 use crate::folder::server::{self, ServerConfigs};
 use crate::folder::{DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, PlannedChange};
 use crate::output::note;
@@ -36,6 +37,7 @@ impl Layers {
         plan.trace(&below);
         refuse_emptying(&empty_files, base, &below)?;
         keep_entered(base, &mut common, &below)?;
+        keep_kills(base, &mut common, &below);
         plan.configs.extend(changes(base, &common, &below, &schema));
         for (profile, mut files) in profiles {
             for (key, file) in &mut files {
@@ -53,6 +55,7 @@ impl Layers {
                 note(&format!("warning: {profile}/{key} keeps its layer, which the source does not have"));
             }
             keep_entered(&profile, &mut files, &present)?;
+            keep_kills(&profile, &mut files, &present);
             plan.configs.extend(changes(&profile, &files, &present, &schema));
         }
         // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.

@@ -80,10 +80,10 @@ pub struct SetArgs {
     #[arg(long, conflicts_with = "approvers")]
     any_approver: bool,
     /// Let commands start the rollout of a change that needs no approval, and let kills and rollbacks skip the stages.
-    /// This loosens an existing policy
+    /// A new policy has this; it loosens an existing one
     #[arg(long)]
     automatic: bool,
-    /// Take back --automatic
+    /// Decline or take back --automatic
     #[arg(long, conflicts_with = "automatic")]
     no_automatic: bool,
     #[command(flatten)]
@@ -298,7 +298,7 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     let draft = args.protected.draft(invocation, &args.change, Some(1), edit).await?;
     let needs_approvers = draft.body.approvals > 0;
     let has_plan = draft.body.min_plan.is_some();
-    let is_automatic = draft.body.automatic == Some(true);
+    let is_automatic = draft.body.automatic != Some(false);
 
     // Someone who works alone could take the approval back only with an emergency change. A script cannot answer.
     if draft.is_new && has_plan && !names_approvals {
@@ -464,7 +464,7 @@ pub(super) fn describe(policy: &PolicyBody) -> String {
         .into_iter()
         .chain(plan)
         .chain(facts)
-        .chain(policy.automatic.then(|| automatic.to_owned()))
+        .chain((policy.automatic && policy.min_plan.is_some()).then(|| automatic.to_owned()))
         .chain(exceptions)
         .chain(freezes)
         .chain(policy_weekly::describe(policy))

@@ -53,7 +53,12 @@ pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
         note_still_running(invocation, &request);
         return Ok(());
     }
-    let printed = invocation.out.value(&request, &id.to_string(), || format!("Undid change request {id}."));
+    let text = if request.ends.is_some() {
+        "Ended the temporary change.".to_owned()
+    } else {
+        format!("Undid change request {id}.")
+    };
+    let printed = invocation.out.value(&request, &id.to_string(), || text);
     // The undo has changed the same configs, at its own revision.
     request.applied_revision = revision_of(&answer);
     let review = &args.change.review;

@@ -23,7 +23,7 @@ async fn a_refusal_says_automatic_only_if_a_client_may_go_on_alone() {
     assert_eq!(signal("default/shared").await, json!([true, 0]));
 
     // A write to the base also reaches a policy that is not automatic.
-    let manual = json!({ "approvals": 0, "min_plan": guarded() });
+    let manual = json!({ "approvals": 0, "min_plan": guarded(), "automatic": false });
     site.send("PUT", "/environments/staging/policy", manual).await.is(200);
     assert_eq!(signal("default/shared").await, json!([null, 0]));
     assert_eq!(signal("prod/own").await, json!([true, 0]));
@@ -42,6 +42,8 @@ async fn a_refusal_says_automatic_only_if_a_client_may_go_on_alone() {
 async fn switching_it_on_loosens_a_policy_and_a_write_without_it_keeps_it() {
     let site = RolloutSite::new().await;
     let without_field = json!({ "approvals": 0, "min_plan": guarded() });
+    assert_eq!(site.policy(without_field.clone()).await.is(200).json()["automatic"], true, "a new policy");
+    site.policy(with(automatic(), "automatic", json!(false))).await.is(200);
     assert_eq!(site.policy(without_field.clone()).await.is(200).json()["automatic"], Value::Null);
 
     site.policy(automatic()).await.is_problem(409, "approval_required");

@@ -60,17 +60,18 @@ async fn a_step_is_retried_only_after_the_same_steps() {
 }
 
 #[tokio::test]
-async fn a_replacement_names_the_terms_that_it_drops() {
+async fn a_replacement_keeps_the_times_and_the_plan() {
     let site = RolloutSite::new().await;
     site.send("POST", "/changes", sale()).await.is(201);
     let same = site.send("POST", "/changes", with(sale(), "replaces", json!(1))).await.is(201);
     assert_eq!(warnings(&same), "");
 
     let bare = json!({ "operations": [put("prod/own", 3)], "replaces": 2 });
-    let said = warnings(&site.send("POST", "/changes", bare).await.is(201));
-    assert_eq!(said.lines().count(), 1, "{said}");
-    for part in [hour(5).as_str(), hour(9).as_str(), "the rollout plan of change request 2"] {
-        assert!(said.contains(part), "{said}");
+    let corrected = site.send("POST", "/changes", bare).await.is(201);
+    assert_eq!(warnings(&corrected), "");
+    for term in ["not_before", "expires_at", "plan"] {
+        assert!(!same.json()[term].is_null(), "{term}");
+        assert_eq!(corrected.json()[term], same.json()[term], "{term}");
     }
 }
 
@@ -238,6 +239,6 @@ async fn a_retry_adds_to_what_its_plan_ignores_if_the_policy_allows_that() {
     let refused = site.post("/changes/2/retry?ignore_route=job").await;
     assert_says(&refused.is_problem(422, "invalid_body")["detail"], "has no plan");
 
-    site.policy(json!({ "approvals": 0, "min_plan": quick() })).await.is(200);
+    site.policy(json!({ "approvals": 0, "min_plan": quick(), "automatic": false })).await.is(200);
     site.post("/changes/3/retry?ignore_route=job").await.is_problem(422, "plan_too_loose");
 }

@@ -79,7 +79,7 @@ async fn a_policy_keeps_its_ignored_measures_until_an_empty_list_clears_them() {
         [(ignoring(&["cpu"]), json!(["cpu"])), (quick(), json!(["cpu"])), (ignoring(&[]), Value::Null)]
     {
         let exceptions = json!([{ "keys": ["shared"], "min_plan": plan }]);
-        let rules = json!({ "approvals": 0, "min_plan": plan, "exceptions": exceptions });
+        let rules = json!({ "approvals": 0, "min_plan": plan, "exceptions": exceptions, "automatic": false });
         let policy = site.send("PUT", &format!("{POLICY}?emergency=test"), rules).await.is(200).json();
         assert_eq!(policy["min_plan"]["ignore"], kept);
         assert_eq!(policy["exceptions"][0]["min_plan"]["ignore"], kept);
@@ -95,7 +95,11 @@ async fn every_way_back_is_judged_only_on_errors_and_hangs() {
     let before = site.server.test.node.state().revision().0;
     site.submit(&[put("prod/own", 2)], Value::Null).await.is(201);
     site.start(1).await;
-    site.policy(json!({ "approvals": 0, "min_plan": { "stages": [{ "bake_seconds": 60 }] } })).await.is(200);
+    site.policy(
+        json!({ "approvals": 0, "min_plan": { "stages": [{ "bake_seconds": 60 }] }, "automatic": false }),
+    )
+    .await
+    .is(200);
     site.report(json!({ "measures": measures(60) })).await;
     let forecast = async |number: u64| {
         site.get(&format!("/changes/{number}")).await["impact"]["readers"]["detection"][0].take()

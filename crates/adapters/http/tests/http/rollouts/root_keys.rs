@@ -105,16 +105,25 @@ async fn a_retry_is_recognised_after_a_rotation() {
 }
 
 #[tokio::test]
-async fn requests_rollouts_and_guards_outlast_rotations() {
+async fn a_guard_restores_no_secret_that_may_have_been_revoked() {
     let test = RotatedSite::new().await;
     test.site.guard(&[secret("prod/own", 3)]).await;
+    test.site.fail().await;
+    assert_eq!(test.revealed("own").await, 3);
+    assert_eq!(test.site.get("/changes/1").await["guard"]["state"], "failed");
+}
+
+#[tokio::test]
+async fn requests_rollouts_and_guards_outlast_rotations() {
+    let test = RotatedSite::new().await;
+    test.site.guard(&[with(secret("prod/own", 2), "content", json!({ "n": 2, "pool": 0 }))]).await;
     test.site.submit(&[secret("prod/proposed", 4)], Value::Null).await.is(201);
     let rolling = test.site.roll(&[secret("prod/rolled", 5)], quick()).await;
     test.rotate(1).await.is(200);
     test.rotate(2).await.is(200);
 
     test.site.fail().await;
-    assert_eq!(test.revealed("own").await, 2);
+    assert_eq!(test.site.get(&format!("{OWN}?reveal=true")).await["content"], json!({ "n": 2 }));
     test.site.post("/changes/2/apply").await.is(200);
     assert_eq!(test.revealed("proposed").await, 4);
     assert_eq!(test.site.settle(rolling).await["state"], "applied");

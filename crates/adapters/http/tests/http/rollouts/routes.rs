@@ -68,7 +68,7 @@ async fn a_policy_keeps_its_ignored_routes_until_an_empty_list_clears_them() {
     let site = RolloutSite::new().await;
     let old = json!(["GET /old"]);
     for (plan, kept) in [(ignoring(&["GET /old"]), &old), (quick(), &old), (ignoring(&[]), &Value::Null)] {
-        let rules = json!({ "approvals": 0, "min_plan": plan });
+        let rules = json!({ "approvals": 0, "min_plan": plan, "automatic": false });
         let policy = site.send("PUT", &format!("{POLICY}?emergency=test"), rules).await.is(200).json();
         assert_eq!(&policy["min_plan"]["ignore_routes"], kept);
     }

@@ -72,8 +72,8 @@ async fn patches_and_deletions_build_on_earlier_steps_also_in_a_base() {
     let path = format!("{SHARED}?{}&schedule_revision={}", at(3), read.header("guardian-revision"));
     site.patch(&path, read.header("etag"), json!({ "b": 1 })).await.is(202);
     site.patch(&path, "*", json!({ "c": 1 })).await.is_problem(412, "version_conflict");
-    let same = site.patch(&format!("{OWN}?{}", at(4)), "*", json!({ "n": 1 })).await.is(200);
-    assert!(same.header("guardian-warning").starts_with("nothing was scheduled"));
+    // The value may be another one by then.
+    site.patch(&format!("{OWN}?{}", at(4)), "*", json!({ "n": 1 })).await.is(202);
     site.server
         .send("DELETE", &format!("{PROJECT}{SHARED}?{}", at(4)), &[("if-match", "*")], "")
         .await
@@ -122,7 +122,7 @@ async fn whoever_stops_a_step_is_told_and_an_alert_opens() {
     for (method, path, body, first) in [
         ("PUT", OWN, json!({ "content": 7 }), 1),
         ("DELETE", OWN, Value::Null, 1),
-        ("POST", "/transactions", json!({ "operations": [put("default/own", 7)] }), 1),
+        ("POST", "/transactions", json!({ "operations": [put("prod/own", 7)] }), 1),
         ("POST", "/changes/1/withdraw", Value::Null, 2),
     ] {
         let site = RolloutSite::new().await;

@@ -58,7 +58,7 @@ async fn an_abort_skips_the_pace_when_asked_even_afterwards() {
     site.roll(&[put("prod/own", 2)], quick()).await;
     site.post("/changes/1/abort").await.is(200);
     assert!(!is_at_once(1));
-    site.roll(&[put("prod/own", 2)], quick()).await;
+    site.roll(&[put("prod/own", 3)], quick()).await;
     for number in [1, 2] {
         assert_eq!(
             site.post(&format!("/changes/{number}/abort?now=true")).await.is(200).json()["state"],
@@ -115,12 +115,12 @@ async fn a_rollback_during_a_rollout_names_the_abort_or_only_aborts() {
     for (path, body) in
         [(OWN, json!({ "to_version": 1 })), ("/environments/prod", json!({ "to_revision": revision }))]
     {
-        let number = site.roll(&[put("prod/own", 0)], quick()).await;
+        let number = site.roll(&[put("prod/own", path.len() as u64 + 100)], quick()).await;
         for query in ["", "?propose=true"] {
             let refused = site.send("POST", &format!("{path}/rollback{query}"), body.clone()).await;
             assert_says(
                 &refused.is_problem(409, "rollout_in_progress")["detail"],
-                &format!("change abort {number}"),
+                &format!("change undo {number}"),
             );
         }
         for (query, state) in [("&dry_run=true", "rolling"), ("", "aborted")] {

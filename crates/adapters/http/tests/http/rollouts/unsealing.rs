@@ -99,6 +99,7 @@ async fn a_candidate_stays_sealed_and_a_part_can_stay_secret() {
     assert_eq!(request["effects"][0]["after"]["db"], "(replaced and unsealed)");
     assert_ne!(site.discreet(&key, "GET", OWN).await.is(200).json()["content"], stable["content"]);
     site.post("/changes/1/abort").await.is(200);
+    operation["content"]["db"]["port"] = json!(1);
     assert_eq!(site.settle(site.roll(&[operation], quick()).await).await["state"], "applied");
     let config = site.get(OWN).await;
     assert_eq!(config["content"]["db"]["host"], "hunter.example");

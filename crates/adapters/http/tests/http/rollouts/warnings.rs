@@ -58,7 +58,6 @@ fn cases() -> Vec<WarningCase> {
     let plain = || flag(&json!({}));
     let pro = json!({ "==": [{ "var": "plan" }, "pro"] });
     vec![
-        case("kill_ended", FLAG, killed(), plain()),
         case("kill_missed", FLAG, plain(), killed()),
         case("equal_branches", FLAG, plain(), rules(&json!([pro, "on"]))),
         case("unreachable_rule", FLAG, plain(), rules(&json!([pro, "off", pro, "on"]))),
@@ -80,7 +79,9 @@ impl RolloutSite {
             .await
             .is(200);
         let revision = site.get(CONFIG).await["revision"].take();
-        site.write(&[document("default/a", &case.before, case.schema)]).await.is(200);
+        site.write(&[with(document("default/a", &case.before, case.schema), "expected_version", json!(1))])
+            .await
+            .is(200);
 
         match case.code {
             "kill_missed" => {
@@ -146,18 +147,17 @@ async fn every_way_to_write_gives_every_warning() {
         assert_eq!(codes(&plan["warning_details"]), previewed);
 
         for way in [W::Put, W::Transaction, W::Import, W::Promotion, W::Rollback, W::EnvironmentRollback] {
-            // A rollback keeps the kill.
-            if case.code == "kill_ended" && matches!(way, W::Rollback | W::EnvironmentRollback) {
-                continue;
-            }
             let (site, revision) = RolloutSite::before_case(&case).await;
             let tried = site.write_by(way, &case, &revision, "dry_run=true").await.is(200).json();
             let proposed = site.write_by(way, &case, &revision, "propose=true").await.is(202).json();
-            let reviewed = site.get(&format!("/changes/{}", proposed["id"])).await;
+            let number = proposed["id"].clone();
+            let reviewed = site.get(&format!("/changes/{number}")).await;
             for body in [tried, proposed, reviewed] {
                 assert_eq!(codes(&body["impact"]["warning_details"]), previewed, "{way:?}: {body}");
                 assert!(!body["impact"].to_string().contains("hunter2"));
             }
+
+            site.post(&format!("/changes/{number}/withdraw")).await.is(200);
 
             // A freeze refuses the write itself.
             if case.code != "frozen" {
@@ -165,6 +165,25 @@ async fn every_way_to_write_gives_every_warning() {
                 assert_eq!(made.header("guardian-warning-codes"), case.code, "{way:?}");
             }
         }
+    }
+}
+
+#[tokio::test]
+async fn only_a_writer_that_has_read_a_kill_ends_it() {
+    use WriteWay as W;
+    let after = rules(&json!([{ "==": [{ "var": "plan" }, "pro"] }, "off", "on"]));
+    let case = WarningCase { code: "kept", schema: FLAG, before: killed(), after };
+    for way in [W::Put, W::Transaction, W::Import, W::Promotion, W::Rollback, W::EnvironmentRollback] {
+        let (site, revision) = RolloutSite::before_case(&case).await;
+        let made = site.write_by(way, &case, &revision, "").await.is(200);
+        assert_eq!(made.header("guardian-warning-codes"), "kept", "{way:?}");
+        let rule = json!({ "if": ["killed", "off", case.after["targeting"]] });
+        assert_eq!(site.get(CONFIG).await["content"]["targeting"], rule, "{way:?}");
+
+        let (path, body) = (format!("{PROJECT}{CONFIG}"), json!({ "content": case.after }).to_string());
+        let tag = site.server.send("GET", &path, &[], "").await.header("etag").to_owned();
+        let ended = site.server.send("PUT", &path, &[("if-match", &tag)], &body).await.is(200);
+        assert_eq!(ended.header("guardian-warning-codes"), "kill_ended", "{way:?}");
     }
 }
 
@@ -219,9 +238,10 @@ async fn a_warning_tells_nothing_that_its_reader_may_not_read() {
     ] {
         let key = json!({ "name": format!("key{expected}"), "permissions": permissions, "environments": ["default"] });
         let key = site.send("POST", "/api-keys", key).await.is(201).json();
+        let read = site.send("GET", CONFIG, Value::Null).await;
         let headers = [
             ("x-api-key", key["key"].as_str().expect("a secret")),
-            ("if-match", "*"),
+            ("if-match", read.header("etag")),
             ("content-type", "application/json"),
         ];
         let body = axum::body::Body::from(json!({ "content": content }).to_string());
