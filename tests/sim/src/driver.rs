@@ -245,6 +245,9 @@ impl Driver<'_> {
             let members = self.nemesis.member_machines();
             self.compare_hashes(&members);
         }
+        for violation in stage.queue.faults.take() {
+            self.trace.violation(format_args!("queue: {violation}"));
+        }
         let backups = self.backups.violations.lock().clone();
         // The drill comes last, so that it does not hide whether the checkers find a planted fault.
         let drilled = stage.stale_members.faults.take();
@@ -267,6 +270,9 @@ impl Driver<'_> {
             "pruned_versions": truth.as_ref().map_or(0, gone),
             "pruned_audit_entries": self.audit.pruned(),
             "purged_configs": stage.purges.purged.get(),
+            "rebased_requests": stage.queue.rebased.get(),
+            "stopped_requests": stage.queue.stopped.get(),
+            "temporary_ends": stage.queue.ended.get(),
             "resealed_versions": stage.secrets.borrow().resealed,
             "revealed_reads": stage.secrets.borrow().revealed,
             "backup_files": self.backups.written.load(Ordering::Relaxed),

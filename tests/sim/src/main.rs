@@ -20,6 +20,7 @@ mod observer;
 mod operator;
 mod platform;
 mod purges;
+mod queue;
 mod reviews;
 mod rollouts;
 mod run;

@@ -9,13 +9,14 @@ use crate::layers::{CLIENTS, play_layers};
 use crate::nemesis::Nemesis;
 use crate::node::{Machine, Plan, host};
 use crate::operator::{OperatorLog, operate};
+use crate::queue::play_queue;
 use crate::reviews::play_reviews;
 use crate::rollouts::{RolloutBoard, play_rollouts};
 use crate::secrets::play_secrets;
 use crate::stage::{READ_RACERS, Stage, WATCHED, play, stage_hand, watch_all};
 use crate::stale_members::play_stale_members;
 use crate::trace::Trace;
-use futures::future::{FutureExt as _, TryFutureExt as _, join5, try_join, try_join_all, try_join3};
+use futures::future::{FutureExt as _, TryFutureExt as _, join, join5, try_join, try_join_all, try_join3};
 use proof::Recorder;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
@@ -110,6 +111,9 @@ pub fn run(options: &Options, dir: &Path) -> anyhow::Result<Report> {
     let purging =
         crate::purges::play_purges(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
     let reviewing = play_reviews(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
+    let queueing =
+        play_queue(stage.clone(), callers.clone(), StdRng::seed_from_u64(options.seed.rotate_left(17)));
+    let purging = join(purging, Box::pin(queueing));
     let sealing =
         play_secrets(stage.clone(), callers.clone(), StdRng::seed_from_u64(options.seed.swap_bytes()));
     let drilling = Box::pin(play_stale_members(stage.clone(), callers.clone()));

@@ -41,6 +41,7 @@ pub struct Stage {
     pub layers: LayerStage,
     pub large: crate::large::LargeStage,
     pub purges: crate::purges::PurgeLog,
+    pub queue: crate::queue::QueueLog,
     pub stale_members: crate::stale_members::StaleMembersDrill,
     pub secrets: RefCell<crate::secrets::SecretLog>,
     pub reviews: Rc<crate::reviews::ReviewStage>,

@@ -40,13 +40,19 @@ impl Sums {
         self.bad.is_empty()
     }
 
-    /// The situations of protected environments, rollouts and secrets that never occurred.
+    /// The situations of protected environments, rollouts, the queue and secrets that never occurred.
     fn missed(&self) -> Vec<&str> {
-        let secrets = self
-            .numbers
-            .iter()
-            .filter(|(name, _)| matches!(name.as_str(), "resealed_versions" | "revealed_reads"));
-        let counts = self.reviews.iter().chain(&self.rollouts).chain(secrets);
+        let numbers = self.numbers.iter().filter(|(name, _)| {
+            matches!(
+                name.as_str(),
+                "rebased_requests"
+                    | "resealed_versions"
+                    | "revealed_reads"
+                    | "stopped_requests"
+                    | "temporary_ends"
+            )
+        });
+        let counts = self.reviews.iter().chain(&self.rollouts).chain(numbers);
 
         let cases = counts.filter(|(_, count)| **count == 0).map(|(name, _)| name.as_str());
         let kills = STEP_KILLS.into_iter().filter(|name| !self.faults.contains_key(*name));

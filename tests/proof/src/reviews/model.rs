@@ -38,6 +38,10 @@ struct ModelRequest {
     /// The revision that applied it.
     applied: Option<u64>,
     is_closed: bool,
+    /// The revision that has recorded it as stale.
+    overtaken: Option<u64>,
+    /// The first emergency change to its keys since it was proposed.
+    stopped: Option<u64>,
     /// The scheduled requests that must be applied first.
     follows: BTreeSet<u64>,
 }
@@ -98,6 +102,14 @@ impl ReviewModel {
             (None, Some(emergency)) => self.judge_emergency(&emergency.reason, &edits, &record.actor, time),
             (None, None) => self.judge_plain(&edits, &record, time),
         };
+        if find("change.emergency").is_some() {
+            let is_hit = |request: &&mut ModelRequest| {
+                request.intent.edits.iter().any(|own| edits.iter().any(|edit| overlap(own, edit)))
+            };
+            for request in self.requests.values_mut().filter(is_hit) {
+                request.stopped.get_or_insert(record.revision);
+            }
+        }
         let followed = record.changes.iter().try_for_each(|change| self.follow(change, &record));
         verdict
             .and(followed)
@@ -183,7 +195,8 @@ impl ReviewModel {
         let request = self.requests.get(&number).ok_or(format!("request {number} was never proposed"))?;
         self.check_applicable(request, time).map_err(|why| format!("the applied request {number} {why}"))?;
         let ReviewIntent { edits: proposed, is_import, .. } = &request.intent;
-        if edits != proposed {
+        // Another change may have done a part of its work.
+        if !edits.is_subset(proposed) || proposed.difference(edits).any(|edit| !self.holds(edit)) {
             return Err(format!("request {number} proposed {proposed:?}, but changed {edits:?}"));
         }
         let is_below = |edit: &ReviewEdit| matches!(edit, ReviewEdit::Layer { environment, .. } if self.policy(environment).is_none());
@@ -262,23 +275,45 @@ impl ReviewModel {
         self.policies.get(environment)?.1.as_ref()
     }
 
-    /// A later revision, other than that of an earlier step, that changed the policy of an edit, or a layer of its key in
-    /// the same line of inheritance.
+    /// A later revision that has stopped the request, has changed the policy of an edit, or has left one of its layers with
+    /// another document than the request has found there or wants there.
     fn stale_since(&self, request: &ModelRequest) -> Option<u64> {
-        let is_foreign = |revision: &u64| {
-            *revision > request.revision
-                && request.follows.iter().all(|step| self.applied(*step) != Some(*revision))
-        };
         let moved = |edit: &ReviewEdit| match edit {
             ReviewEdit::Policy { environment, .. } => {
-                Some(self.policies.get(environment)?.0).filter(is_foreign)
+                Some(self.policies.get(environment)?.0).filter(|revision| self.is_foreign(request, *revision))
             }
-            ReviewEdit::Layer { environment, key, .. } => {
-                let near = self.layers.get(key)?.iter().filter(|(other, _)| is_near(other, environment));
-                near.filter_map(|(_, digests)| digests.keys().copied().rfind(is_foreign)).max()
+            ReviewEdit::Layer { environment, key, digest: wanted } => {
+                let mut versions = self.layers.get(key)?.get(environment)?.iter().rev();
+                let (revision, present) =
+                    versions.next().filter(|(revision, _)| self.is_foreign(request, **revision))?;
+                let found = versions
+                    .find(|(revision, _)| !self.is_foreign(request, **revision))
+                    .and_then(|(_, digest)| digest.as_ref());
+                (present != wanted && present.as_ref() != found).then_some(*revision)
             }
         };
-        request.intent.edits.iter().filter_map(moved).max()
+        request.overtaken.or(request.stopped).or_else(|| request.intent.edits.iter().filter_map(moved).max())
+    }
+
+    /// Whether the revision is later than the request, and is not that of an earlier step.
+    fn is_foreign(&self, request: &ModelRequest, revision: u64) -> bool {
+        revision > request.revision
+            && request.follows.iter().all(|step| self.applied(*step) != Some(revision))
+    }
+
+    /// A foreign revision that has changed a layer of the key in the same line of inheritance.
+    fn near_change(&self, request: &ModelRequest, edit: &ReviewEdit) -> Option<u64> {
+        let ReviewEdit::Layer { environment, key, .. } = edit else { return None };
+        let near = self.layers.get(key)?.iter().filter(|(other, _)| is_near(other, environment));
+        near.flat_map(|(_, digests)| digests.keys().copied())
+            .find(|revision| self.is_foreign(request, *revision))
+    }
+
+    /// Whether the layer is as the edit would leave it.
+    fn holds(&self, edit: &ReviewEdit) -> bool {
+        let ReviewEdit::Layer { environment, key, digest } = edit else { return false };
+        let versions = self.layers.get(key).and_then(|layers| layers.get(environment));
+        versions.and_then(|versions| versions.values().next_back()?.as_ref()) == digest.as_ref()
     }
 
     /// The scheduled requests on the layers of a new one that can still happen, and those that they follow.
@@ -286,7 +321,7 @@ impl ReviewModel {
         let mut steps = BTreeSet::new();
         let ReviewRoute::Propose { not_before: Some(start), .. } = intent.route else { return Ok(steps) };
         let is_lost = |request: &ModelRequest| {
-            request.applied.is_none() && (request.is_closed || self.stale_since(request).is_some())
+            request.applied.is_none() && (request.is_closed || request.overtaken.is_some())
         };
         for (number, other) in self.requests.iter().filter(|(_, other)| other.applied.is_none()) {
             if let ReviewRoute::Propose { not_before: Some(time), .. } = other.intent.route
@@ -326,18 +361,33 @@ impl ReviewModel {
                     approvers: BTreeSet::new(),
                     applied: None,
                     is_closed: false,
+                    overtaken: None,
+                    stopped: None,
                 };
                 self.requests.insert(number, request);
             }
             (None, "change.approve", Some(request)) => drop(request.approvers.insert(record.actor.clone())),
+            (None, "change.overtake", Some(request)) => {
+                request.overtaken = Some(revision);
+                let request = &self.requests[&number];
+                let is_changed = |edit| self.near_change(request, edit).is_some();
+                // The same record may have the change that overtakes it, or an emergency change that writes nothing.
+                let has_cause = record
+                    .changes
+                    .iter()
+                    .any(|other| other.edit().is_some() || other.action == "change.emergency");
+                if !has_cause && !request.intent.edits.iter().any(is_changed) && request.follows.is_empty() {
+                    return Err(format!("request {number} is stale without a cause"));
+                }
+            }
             (None, "change.apply", Some(request)) => request.applied = Some(revision),
             (None, "change.reject" | "change.withdraw" | "change.expire", Some(request)) => {
                 request.is_closed = true;
             }
             (
                 None,
-                "change.comment" | "change.emergency" | "alert.open" | "alert.resolve" | "api_key.create"
-                | "layers.hold" | "layers.release" | "config.prune",
+                "change.comment" | "change.emergency" | "change.rebase" | "alert.open" | "alert.resolve"
+                | "api_key.create" | "layers.hold" | "layers.release" | "config.prune",
                 _,
             ) => {}
             // The project is still being prepared.

@@ -239,7 +239,7 @@ impl<'a> RolloutModel<'a> {
                     self.cases.count(RolloutCase::AbortedByHand);
                 }
             }
-            "change.propose" | "change.withdraw" if !was_rolling => {}
+            "change.propose" | "change.withdraw" | "change.overtake" | "change.rebase" if !was_rolling => {}
             _ => verdict = Err(format!("{action} is out of order")),
         }
         verdict.map_err(|why| format!("request {number}: {why}"))
