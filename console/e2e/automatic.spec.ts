@@ -117,7 +117,7 @@ test('a kill aborts the rollout of its flag, and a change waits for a place in a
   await button(page, 'Turn on').click();
   await expectAnnounced(page, '#9 is queued behind #1, and starts by itself.', () => confirm(page, 'Turn on'));
   await demo.api('POST', `${root}/changes/1/abort`);
-  await expect(heading(page)).toContainText('tage 1');
+  await expect(heading(page)).toContainText(/stage 1/i);
 
   await page.goto(`${demo.url}/ui${flag}`);
   await button(page, 'Kill switch').click();

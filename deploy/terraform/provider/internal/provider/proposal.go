@@ -36,7 +36,7 @@ func (o *operation) change(write api.Request, result any) error {
 		return o.await(*open)
 	}
 
-	response, err := o.submit(write)
+	response, err := o.send(write.WithQuery("apply", "when_ready").WithQuery("message", o.markedMessage()), nil)
 	if err != nil {
 		return err
 	}
@@ -64,21 +64,6 @@ func (o *operation) change(write api.Request, result any) error {
 		return nil
 	}
 	return json.Unmarshal(response.Body, result)
-}
-
-// submit sends the write. The server makes a request for a credential that may only propose only if it is asked to.
-func (o *operation) submit(write api.Request) (client.Response, error) {
-	write = write.WithQuery("apply", "when_ready").WithQuery("message", o.markedMessage())
-	response, refusal := o.send(write, nil)
-	if !client.HasCode(refusal, client.Forbidden) {
-		return response, refusal
-	}
-
-	response, err := o.send(write.WithQuery("propose", "true"), nil)
-	if client.HasCode(err, client.Forbidden) {
-		err = fmt.Errorf("%w\nIt cannot be proposed either: %w", refusal, err)
-	}
-	return response, err
 }
 
 // findOpenRequest returns the own request with this intent, if there is one, and withdraws those that it supersedes.
