@@ -28,7 +28,7 @@ async fn of_two_requests_on_one_key_the_second_becomes_stale() {
     assert_eq!(json!([stale["state"], stale["stale"], stale["ready"]]), json!(["open", true, false]));
     assert_eq!(desk.failed_checks(&requests[2]).await, json!(["current"]));
     assert!(
-        stale["checks"][0]["detail"].to_string().contains("The config own in prod was changed"),
+        stale["checks"][0]["detail"].to_string().contains("has changed own in prod meanwhile"),
         "{stale}"
     );
     desk.apply(&requests[3]).await.is(200);

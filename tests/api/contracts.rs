@@ -159,7 +159,7 @@ async fn a_contract_is_checked_against_candidates() {
     farm.abort(&gone).await;
     farm.abort(&bold).await;
 
-    let late = submit(9).await;
+    let late = submit(8).await;
     farm.start(&modest).await;
     register(&farm, "own", "proxy", 5).await.is(200);
     farm.abort(&modest).await;
@@ -210,11 +210,12 @@ async fn a_waived_contract_is_not_in_force_while_a_candidate_breaks_it() {
     let (canary, other) = farm.pair().await;
     register(&farm, "own", "proxy", 5).await.is(200);
     let terms = json!({ "plan": zone_first(), "waive": ["proxy"] });
-    let roll =
-        async || farm.start(&farm.submit(&[put("prod", "own", 9)], terms.clone()).await.is(201).json()).await;
+    let roll = async |n| {
+        farm.start(&farm.submit(&[put("prod", "own", n)], terms.clone()).await.is(201).json()).await
+    };
     let is_suspended =
         async || farm.desk.get(&path("own", "proxy")).await.is(200).json()["suspended"] == true;
-    let aborted = roll().await;
+    let aborted = roll(9).await;
     assert!(is_suspended().await && canary.sees().await["own"] == 9);
     // The stable document satisfies it.
     farm.abort(&aborted).await;
@@ -222,8 +223,8 @@ async fn a_waived_contract_is_not_in_force_while_a_candidate_breaks_it() {
         (!is_suspended().await).then_some(())
     })
     .await;
-    assert_violates(farm.write(&[put("prod", "own", 9)], "").await, "own");
-    farm.finish(&roll().await, &canary, &other).await;
+    assert_violates(farm.write(&[put("prod", "own", 8)], "").await, "own");
+    farm.finish(&roll(8).await, &canary, &other).await;
     assert!(is_suspended().await);
 }
 

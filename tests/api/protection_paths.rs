@@ -200,6 +200,7 @@ fn documents(environment: &str, key: &str) -> Vec<SidePath> {
     let deletion = json!({ "op": "delete", "environment": environment, "key": key, "expected_version": 2 });
     let promotion = json!({ "from": "staging", "to": environment, "keys": ["new"] });
     let mixed = json!({ "operations": [put("staging", "new", 8), put(environment, key, 9)] });
+    let file = json!({ "environment": deletion["environment"], "key": deletion["key"] });
     let paths = [
         (Method::PUT, config.clone(), Json(json!({ "content": { "n": 9 } }))),
         (Method::PUT, created, Json(json!({ "content": 9 }))),
@@ -214,6 +215,7 @@ fn documents(environment: &str, key: &str) -> Vec<SidePath> {
         ),
         (Method::POST, "/transactions".to_owned(), Json(mixed)),
         (Method::POST, "/transactions".to_owned(), Json(json!({ "operations": [deletion] }))),
+        (Method::POST, "/folder".to_owned(), Json(json!({ "operations": [deletion], "files": [file] }))),
         (Method::POST, "/promotions".to_owned(), Json(promotion)),
         (Method::POST, "/copies".to_owned(), Json(json!({ "from": key, "to": "moved", "move": true }))),
     ];

@@ -284,7 +284,7 @@ async fn environments_come_and_go_during_a_rollout_but_none_changes_its_base() {
 async fn a_schedule_and_a_retry_start_a_rollout_and_skip_no_stage() {
     let farm = Farm::new().await;
     let (canary, other) = farm.pair().await;
-    let terms = json!({ "plan": zone_first(), "not_before": in_hours(-1) });
+    let terms = json!({ "plan": zone_first(), "not_before": in_hours(0) });
     let scheduled = farm.submit(&[put("prod", "own", 2)], terms).await.is(201).json();
     farm.reaches(&scheduled, 1).await;
 

@@ -155,7 +155,7 @@ async fn a_waiting_read_returns_when_a_candidate_comes_or_goes() {
     let (back, ()) = tokio::join!(wait(&canary, &known), farm.abort(&request));
     assert_eq!((tag(&back), &back.json()["content"]["n"]), (stable.clone(), &json!(1)));
 
-    let request = farm.roll_own().await;
+    let request = farm.roll(&[put("prod", "own", 3)], zone_first()).await;
     let (later, ()) = tokio::join!(wait(&other, &stable), canary.applies(&request));
     assert_eq!(later.json()["change_request"], request["id"]);
 }

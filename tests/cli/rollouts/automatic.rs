@@ -185,7 +185,10 @@ async fn a_key_that_may_only_write_learns_which_permission_it_lacks() {
     assert!(message.contains("lacks the permission change:request:propose"), "{message}");
 
     let proposer = with_key(" --permission change:request:propose").await;
-    assert_eq!(Background::start(&proposer, "set web 1").end().await.ok(), "web has version 1.");
+    assert_eq!(
+        Background::start(&proposer, "set web 1").end().await.ok(),
+        "Made the change as change request 1."
+    );
 }
 
 #[tokio::test]

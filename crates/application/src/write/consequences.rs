@@ -74,9 +74,7 @@ impl Writer {
                 message: "only a change to documents can be temporary".to_owned(),
             });
         }
-        let Some(project) =
-            command.properties().project.filter(|_| command.writes_documents() && !self.is_planning)
-        else {
+        let Some(project) = command.properties().project.filter(|_| command.writes_documents()) else {
             return Ok(ExaminedWrite::default());
         };
 
@@ -94,7 +92,11 @@ impl Writer {
         if is_plain && ctx.options.is_none() && view.state.open_changes_of(project).next().is_none() {
             return Ok(ExaminedWrite::default());
         }
-        Box::pin(self.consequences(ctx, &view, command)).await
+
+        // A plan only names what its steps would stop.
+        let mut examined = Box::pin(self.consequences(ctx, &view, command)).await?;
+        examined.consequences.take_if(|_| self.is_planning);
+        Ok(examined)
     }
 
     async fn consequences(
