@@ -137,8 +137,9 @@ impl QueueClient<'_> {
             return Ok(());
         };
         let id = end["id"].as_u64().unwrap_or_default();
-        // No clock of a run gets beyond its first day.
-        if end["not_before"].as_str() >= Some(&Timestamp(BEGIN_MS + 24 * SKEW_MS).to_string()) {
+        // No clock of a run gets beyond its first day. A time that is too far away has no text.
+        let last = Timestamp(BEGIN_MS + 24 * SKEW_MS).to_string();
+        if end["not_before"].as_str().is_none_or(|time| time.is_empty() || *time >= *last) {
             return Err(format!("the end is never due: {end}"));
         }
 
