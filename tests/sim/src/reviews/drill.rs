@@ -17,6 +17,7 @@ impl ReviewClient<'_> {
 
         self.write_without_requests().await?;
         self.apply_out_of_turn().await?;
+        self.apply_after_emergency().await?;
         self.apply_before_due().await?;
         self.loosen_and_freeze().await
     }
@@ -44,6 +45,18 @@ impl ReviewClient<'_> {
 
         self.apply(Sender::Key, import.id).await;
         self.apply(Sender::Key, rival.id).await;
+        Some(())
+    }
+
+    /// Two emergency changes leave the layer as the request has found it, so only their record makes it stale.
+    async fn apply_after_emergency(&self) -> Option<()> {
+        let layer = || ("solo", "stopped".to_owned());
+        let request = self.propose(EDITOR, &Wish::Put(vec![layer()]), UNSCHEDULED).await?;
+        self.approve_fully(&request).await?;
+
+        self.change(Sender::Key, &Wish::Put(vec![layer()]), ReviewRoute::Emergency).await?;
+        self.change(Sender::Key, &Wish::Delete(layer()), ReviewRoute::Emergency).await?;
+        self.apply(Sender::Key, request.id).await;
         Some(())
     }
 
