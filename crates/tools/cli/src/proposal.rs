@@ -52,6 +52,8 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
         warn_of_gaps(&invocation.hints, &wait.project, request).await;
         return out.value(request, &id.to_string(), || text);
     }
+    wait.defer_signals();
+    let request = &wait.request;
     // A closed output ends other commands with success, which here would claim that the request was applied.
     if out.remark(&text).is_err() {
         note(&text);
@@ -166,6 +168,11 @@ impl<'a> RequestWait<'a> {
     pub async fn run(mut self) -> Result {
         self.until(WaitGoal::Guarded).await?;
         self.print_end(true).await
+    }
+
+    /// From now on, a signal ends the wait with advice. Must precede the first line that says that the command waits.
+    pub fn defer_signals(&mut self) {
+        self.deferral.get_or_insert_with(SignalDeferral::begin);
     }
 
     /// Waits, without printing how the request has ended.

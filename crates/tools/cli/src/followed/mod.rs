@@ -33,6 +33,7 @@ pub async fn follow(
     let project = invocation.client()?.project(&request.project);
     let mut wait = RequestWait::new(invocation, project.clone(), request, review.rollout.wait_timeout);
     wait.start_timeout = Some(review.start_timeout());
+    wait.defer_signals();
     if let Some(other) = wait.request.waits_for {
         let id = wait.request.id;
         invocation.hint(&format!(
