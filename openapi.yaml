@@ -181,7 +181,7 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       responses:
-        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '200': {$ref: '#/components/responses/KeyLeftoversResultResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
@@ -1207,8 +1207,9 @@ paths:
       tags: [users]
       summary: Grant a role on the platform
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-        refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+        effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+        permissions.
       operationId: put_platform_member
       parameters: [{$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -1304,8 +1305,9 @@ paths:
       tags: [users]
       summary: Grant a role in an organisation
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-        refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+        effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+        permissions.
       operationId: put_organisation_member
       parameters: [{$ref: '#/components/parameters/OrganisationPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -1434,13 +1436,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Update a project
@@ -1471,13 +1475,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ProjectChange'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/ProjectResultResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/activity:
     get:
       tags: [configs]
@@ -1598,7 +1604,9 @@ paths:
     delete:
       tags: [api-keys]
       summary: Revoke an API key
-      description: Cannot be undone. It also revokes the keys of the key's assistants. An assistant's key can be revoked by its creator.
+      description: |-
+        Cannot be undone. It also revokes the keys of the key's assistants. Its other keys, join tokens, trust rules and
+        webhooks stay valid, and the response lists them. An assistant's key can be revoked by its creator.
       operationId: revoke_api_key
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1607,7 +1615,7 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       responses:
-        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '200': {$ref: '#/components/responses/KeyLeftoversResultResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
@@ -1639,7 +1647,8 @@ paths:
       summary: Rotate the secret of an API key
       description: |-
         The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
-        leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
+        leaked secret immediately, and ends the key's watches, change requests, invitations and assistants.
+        Only this response contains the new secret, as `key`.
         A key may rotate itself. For another key, without the permission to read API keys, the response is reduced: see
         `withheld`.
       operationId: rotate_api_key
@@ -1733,6 +1742,8 @@ paths:
       - $ref: '#/components/parameters/ApplyQuery'
         description: '`when_ready`: the request starts by itself in its turn, once it has its approvals and no freeze holds it. `if_ready`: a new request does so only if that is true now.'
       - $ref: '#/components/parameters/ForSecondsQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
         required: true
@@ -1740,7 +1751,7 @@ paths:
         '201': {$ref: '#/components/responses/ChangeRequestResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1827,7 +1838,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `confirmation_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `confirmation_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/approvals:
     post:
       tags: [changes]
@@ -1884,7 +1895,7 @@ paths:
           description: The new request. Without `apply`, it has not started
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`, `not_approver`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`, `not_approver`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/pause:
     post:
       tags: [changes]
@@ -1970,7 +1981,7 @@ paths:
           description: The new request. Without `apply`, it has not started
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`, `confirmation_required`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`, `change_closed`, `confirmation_required`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/undo:
     post:
       tags: [changes]
@@ -1997,12 +2008,14 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse', description: The request that was undone}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -2090,13 +2103,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Copy'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/enrolled-instances:
     get:
       tags: [api-keys]
@@ -2156,7 +2171,7 @@ paths:
       summary: Create an environment
       description: |-
         With a `base`, the environment inherits the configs of that environment. Inherited documents are validated as if
-        they were written here.
+        they were written here. An environment with the name of production gets an automatic policy, unless it is `unprotected`.
       operationId: create_environment
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2174,6 +2189,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewEnvironment'}}}
         required: true
@@ -2188,7 +2205,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}:
     get:
       tags: [projects]
@@ -2236,13 +2253,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Change an environment
@@ -2274,6 +2293,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentChange'}}}
         required: true
@@ -2287,15 +2308,15 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/bindings:
     post:
       tags: [configs]
       summary: Bind configs to a schema
       description: |-
         In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
-        removes the binding. Configs that already have the binding do not change and are not in the results. At most 2,000
-        configs and 8 MiB may change; see `batch` for more.
+        removes the binding. Configs that already have the binding do not change and are not in the results. The same holds
+        for flags and segments that are not in `keys`. At most 2,000 configs and 8 MiB may change; see `batch` for more.
         Needs read and write permission on all selected configs.
       operationId: bind_configs
       parameters:
@@ -2317,13 +2338,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Bindings'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -2450,6 +2473,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ConfigPut'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/ConfigResultResponse'}
@@ -2457,7 +2482,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -2482,13 +2507,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -2524,6 +2551,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content:
           application/json-patch+json:
@@ -2536,7 +2565,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -2777,6 +2806,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Rollback'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/ConfigResultResponse'}
@@ -2784,7 +2815,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/used-by:
     get:
       tags: [configs]
@@ -2809,7 +2840,7 @@ paths:
     get:
       tags: [fleet]
       summary: List contracts
-      description: Those of the configs that the caller may read, sorted by key and consumer, on one page.
+      description: Those of the configs that the caller may read, with those of the bases, sorted by key and consumer, on one page.
       operationId: list_contracts
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2994,7 +3025,8 @@ paths:
       summary: Set the policy of an environment
       description: |-
         From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
-        present policy protects itself: unless the new one is at least as strict, it must be proposed.
+        present policy protects itself: unless the new one is at least as strict, it must be proposed. A policy with `by_name` is
+        simply replaced.
         A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
       operationId: put_policy
       parameters:
@@ -3002,7 +3034,7 @@ paths:
       - $ref: '#/components/parameters/EnvironmentPath'
       - name: If-Match
         in: header
-        description: The expected version in quotes; `"0"` if there must be no policy
+        description: The expected version in quotes; `"0"` if there must be no policy, or only one by name
         schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
@@ -3019,6 +3051,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/PolicyPut'}}}, required: true}
       responses:
         '200':
@@ -3030,11 +3064,11 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`; 503 `identity_unavailable`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`; 503 `identity_unavailable`
     delete:
       tags: [changes]
       summary: Delete the policy of an environment
-      description: The policy protects itself, so the deletion must be proposed, or be an emergency change.
+      description: The policy protects itself, so the deletion must be proposed, or be an emergency change. One with `by_name` is simply deleted.
       operationId: delete_policy
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3058,13 +3092,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/environments/{environment}/rollback:
     post:
       tags: [configs]
@@ -3095,6 +3131,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentRollback'}}}
         required: true
@@ -3103,7 +3141,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `newer_secret`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -3224,7 +3262,8 @@ paths:
       summary: Apply the files of a folder
       description: |-
         A transaction for `guardian apply`, which also marks each config with a digest of its file. A `put` sets every value of
-        its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders.
+        its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders. A
+        `delete` of a key that a program uses is refused.
       operationId: apply_folder
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3242,13 +3281,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/FolderChange'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/import:
     post:
       tags: [transfer]
@@ -3287,6 +3328,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         description: 'An export: the `export` line first, then the other lines'
         content:
@@ -3308,7 +3351,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
   /api/v1/projects/{project}/join-tokens:
     get:
       tags: [api-keys]
@@ -3442,8 +3485,9 @@ paths:
       tags: [users]
       summary: Grant a role in a project
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-        refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+        effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+        permissions.
       operationId: put_project_member
       parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -3475,11 +3519,14 @@ paths:
       operationId: check_plan
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/PruneQuery'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       - $ref: '#/components/parameters/ProposeQuery'
         description: '`true`: check the steps with the rights of a proposer.'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Plan'}}}, required: true}
       responses:
         '200':
@@ -3488,7 +3535,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/PlanCheckResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/policies:
     get:
       tags: [changes]
@@ -3534,13 +3581,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Promotion'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -3566,6 +3615,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Purge'}}}, required: true}
       responses:
         '200':
@@ -3575,7 +3626,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/purge-policy:
     get:
       tags: [projects]
@@ -3612,6 +3663,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/PurgePolicyChange'}}}
         required: true
@@ -3623,7 +3676,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/schemas:
     get:
       tags: [schemas]
@@ -3660,6 +3713,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewSchema'}}}, required: true}
       responses:
         '201':
@@ -3672,7 +3727,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 410 `history_pruned`; 412 `version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}:
     get:
       tags: [schemas]
@@ -3719,6 +3774,8 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/SchemaChange'}}}, required: true}
       responses:
         '200':
@@ -3730,7 +3787,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `schema_version_conflict`, `version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 410 `history_pruned`; 412 `schema_version_conflict`, `version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [schemas]
       summary: Delete a schema
@@ -3758,13 +3815,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `schema_version_conflict`, `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `schema_version_conflict`, `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/schemas/{schema}/configs:
     get:
       tags: [schemas]
@@ -3965,6 +4024,7 @@ paths:
       operationId: transact
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/PruneQuery'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -3979,13 +4039,15 @@ paths:
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
+      - $ref: '#/components/parameters/AllowQuery'
+      - $ref: '#/components/parameters/SealQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `change_repeated`, `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `secret_omitted`, `unsafe_change`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/trust-rules:
     get:
       tags: [api-keys]
@@ -5927,6 +5989,11 @@ components:
           - $ref: '#/components/schemas/BindingLine'
             description: The binding, or `null`. An import may leave it out.
           - type: 'null'
+        seals:
+          type: array
+          items: {type: string}
+          description: The JSON Pointers that are sealed although the document has no value there. A later value becomes a secret.
+          maxItems: 256
         secrets:
           type: array
           description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
@@ -6033,7 +6100,7 @@ components:
       required: [environment, key, consumer, permanent, suspended, revision, updated_at, updated_by]
       properties:
         consumer: {type: string, description: 'The name of the consumer, usually with its release.'}
-        environment: {type: string}
+        environment: {type: string, description: 'The environment in which it was set. In a list, that may be a base.'}
         key: {type: string, description: The config key.}
         permanent: {type: boolean, description: Whether it stays without a live instance.}
         revision: {type: integer, format: int64, description: The revision of its registration., minimum: 0}
@@ -6066,7 +6133,9 @@ components:
       properties:
         permanent:
           type: [boolean, 'null']
-          description: 'Whether it stays without a live instance. Default: false, so it is retired after 24 hours without one.'
+          description: |-
+            Whether it stays without a live instance, and also holds in inheriting environments. With `false`, it is retired
+            after 24 hours without an instance. Default: true.
           x-omitempty: true
         schema:
           description: A JSON Schema without references to other schemas. The consumer can read every document that satisfies it.
@@ -6093,7 +6162,7 @@ components:
       properties:
         allow_new_buckets:
           type: boolean
-          description: '`true`: move a flag although its percentages then select other users. A dry run only warns of that.'
+          description: '`true`: move a flag although its percentages then select other users. The same as `allow=new_buckets`.'
         expected_revision:
           type: [integer, 'null']
           format: int64
@@ -6123,6 +6192,7 @@ components:
     CreatedApiKey:
       allOf:
       - $ref: '#/components/schemas/ApiKey'
+      - $ref: '#/components/schemas/KeyLeftovers'
       - type: object
         required: [key]
         properties:
@@ -7543,6 +7613,33 @@ components:
         next_step:
           type: [string, 'null']
           description: What an operator should do next; `null` if nothing is left to do.
+    KeyLeftover:
+      type: object
+      description: Something that an API key has created, and that stays valid without its secret.
+      required: [kind, id]
+      properties:
+        id: {type: string, description: 'Its name in the audit, such as `shop/webhooks/1`.'}
+        kind:
+          type: string
+          description: '`api_key`, `join_token`, `trust_rule` or `webhook`. Before format version 7 is active, also `change_request`.'
+    KeyLeftovers:
+      type: object
+      description: What an API key leaves behind after its revocation, or after a rotation without an overlap.
+      properties:
+        remaining:
+          type: array
+          items: {$ref: '#/components/schemas/KeyLeftover'}
+          description: The newest 100 things that the key has created, and that stay valid.
+        unlisted:
+          type: integer
+          format: int64
+          description: The number of further ones, including those that the caller may not read.
+          minimum: 0
+        withdrawn:
+          type: array
+          items: {type: string}
+          description: The first 100 change requests that a rotation has ended, such as `shop/changes/7`. A retry repeats one.
+    KeyLeftoversResult: {allOf: [{$ref: '#/components/schemas/KeyLeftovers'}, {$ref: '#/components/schemas/DryRun'}]}
     KeyNeed:
       type: object
       description: Something that needs a key.
@@ -8006,19 +8103,21 @@ components:
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     MemberPut:
       type: object
-      description: A role to grant.
+      description: A role to grant. It keeps the limits of the subject's present role, unless it has others or removes them.
       required: [role]
       properties:
+        all_environments: {type: boolean, description: '`true` removes the present limit to environments.'}
+        all_key_prefixes: {type: boolean, description: '`true` removes the present limit to key prefixes.'}
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
-          description: The prefixes of config keys in scope; all if left out.
+          description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         role:
@@ -8106,7 +8205,7 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         expires_at:
@@ -8117,7 +8216,7 @@ components:
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
-          description: The prefixes of config keys in scope; all if left out.
+          description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         name:
@@ -8186,7 +8285,7 @@ components:
         expires_at: 2027-11-21T00:00:00Z
         key_prefixes: [checkout.]
         name: checkout service
-        permissions: ['config:document:read']
+        permissions: ['config:document:read', 'fleet:instance:report']
     NewApproval:
       type: object
       description: An approval of a change request.
@@ -8286,6 +8385,12 @@ components:
           description: The name in paths; it cannot be changed.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        unprotected:
+          type: [boolean, 'null']
+          description: |-
+            `true` declines the automatic policy that an environment gets if a word of its name is `prod`, `production`, `prd`
+            or `live`, and no other is `pre` or `non`.
+          x-omitempty: true
       additionalProperties: false
       example: {name: production}
     NewInvitation:
@@ -8316,7 +8421,7 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         expires_at:
@@ -8327,7 +8432,7 @@ components:
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
-          description: The prefixes of config keys in scope; all if left out.
+          description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         labels:
@@ -8409,7 +8514,7 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         expires_at:
@@ -8420,7 +8525,7 @@ components:
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
-          description: The prefixes of config keys in scope; all if left out.
+          description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         name:
@@ -8489,7 +8594,7 @@ components:
         expires_at: 2027-11-21T00:00:00Z
         key_prefixes: [checkout.]
         name: checkout service
-        permissions: ['config:document:read']
+        permissions: ['config:document:read', 'fleet:instance:report']
       if: {properties: {key_prefixes: {type: array}}, required: [key_prefixes]}
       then:
         properties:
@@ -8597,6 +8702,9 @@ components:
           format: date-time
           description: 'When the rule stops giving access. Default: never.'
           x-omitempty: true
+        any_owner:
+          type: boolean
+          description: '`true` accepts claims that do not name one owner, so that the jobs of others can get access.'
         audience: {type: string, description: 'A value that the claim `aud` must have.', maxLength: 500, minLength: 1}
         claims:
           type: object
@@ -8608,7 +8716,7 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         issuer:
@@ -8619,7 +8727,7 @@ components:
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
-          description: The prefixes of config keys in scope; all if left out.
+          description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
         keys:
@@ -8691,7 +8799,6 @@ components:
             - config:secret:read
           description: The permissions. The caller must have all of them.
           minItems: 1
-        require_owner: {type: boolean, description: 'Whether to refuse a rule that would have a `warning`.'}
       additionalProperties: false
       example:
         audience: guardian
@@ -8732,7 +8839,7 @@ components:
         environments:
           type: array
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: 'Only events that reach these environments, and those of the whole project. Empty: all.'
+          description: Only events that reach these environments, and those of the whole project. An empty list counts as left out.
           maxItems: 64
         events:
           type: array
@@ -9104,6 +9211,11 @@ components:
         automatic:
           type: boolean
           description: Whether clients start the demanded rollouts by themselves, and some changes skip the stages. Absent if not.
+        by_name:
+          type: boolean
+          description: |-
+            Whether the environment has it for its name, and nobody has set a policy since. It then demands nothing of a direct
+            change that no instance reads, and any other policy may replace it. Absent if not.
         environment: {type: string, description: The protected environment.}
         exceptions:
           type: array
@@ -9134,7 +9246,7 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: The exceptions that match no config or never apply, and a lack of approvers. Absent in lists.
+          description: The exceptions that never apply, and a lack of approvers. Absent in lists.
         weekly_freezes:
           type: array
           items: {$ref: '#/components/schemas/WeeklyFreeze'}
@@ -9184,7 +9296,7 @@ components:
         min_plan:
           oneOf:
           - $ref: '#/components/schemas/RolloutPlan'
-            description: 'The least careful plan. Default: no rollout is needed.'
+            description: 'The least careful plan. Default: that of the policy.'
           - type: 'null'
           x-omitempty: true
         prefixes:
@@ -9192,6 +9304,12 @@ components:
           items: {type: string}
           description: The prefixes of further keys that it matches.
           maxItems: 100
+        rollout:
+          type: [boolean, 'null']
+          description: |-
+            `false`: its keys need no rollout, and it has no `min_plan`. Default: what the stored exception with the same keys,
+            prefixes and schema has, or else `true`. A response has it only if it is `false`.
+          x-omitempty: true
         schema:
           type: [string, 'null']
           description: It matches only configs that have this schema before and after the change.
@@ -9265,6 +9383,9 @@ components:
       description: An error (RFC 9457). Some codes have further members.
       required: [type, title, status, detail, instance, code]
       properties:
+        allow:
+          type: string
+          description: The hazard of the change, which the parameter `allow` accepts (`unsafe_change`).
         at_least:
           type: integer
           format: int64
@@ -9685,7 +9806,7 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: The environments in scope; all if left out.
+          description: The environments in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
       additionalProperties: false
@@ -10531,12 +10652,17 @@ components:
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     SearchMatch:
       type: object
-      description: A value that contains the text, or whose name does.
+      description: A value that contains the text, or whose name or path does.
       required: [environments, pointer, preview]
       properties:
         environments: {type: array, items: {type: string}, description: The environments that get this value.}
+        line:
+          type: integer
+          format: int64
+          description: 'In a text of several lines: the number of the line with the match, from 1.'
+          minimum: 0
         pointer: {type: string, description: The first 200 characters of the JSON Pointer.}
-        preview: {type: string, description: The first 200 characters of the JSON text.}
+        preview: {type: string, description: 'At most 200 characters of the JSON text, or of that line.'}
     SecondFactor:
       type: object
       description: The second step of a sign-in.
@@ -11391,7 +11517,7 @@ components:
       properties:
         code:
           type: string
-          description: The stable code, such as `kill_ended` or `emptied`. Later releases may add codes.
+          description: The stable code, such as `kill_ended` or `frozen`. Later releases may add codes.
         environment: {type: string, description: The environment that it is about.}
         key: {type: string, description: The key of the config that it is about.}
         message: {type: string, description: One line for people. Its wording may change.}
@@ -11541,8 +11667,10 @@ components:
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     WebhookChange:
       type: object
-      description: A change to a webhook. Absent members stay as they are.
+      description: A change to a webhook. Absent members stay as they are, and so does a filter whose list is empty.
       properties:
+        all_environments: {type: boolean, description: '`true` removes the filter of environments.'}
+        all_events: {type: boolean, description: '`true` removes the filter of event types.'}
         enabled:
           type: [boolean, 'null']
           description: '`false` pauses deliveries. `true` continues with the first event that was not delivered.'
@@ -11550,13 +11678,13 @@ components:
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-          description: 'Only events that reach these environments, and those of the whole project. Empty: all.'
+          description: Only events that reach these environments, and those of the whole project. An empty list counts as left out.
           maxItems: 64
           x-omitempty: true
         events:
           type: [array, 'null']
           items: {type: string}
-          description: 'The event types. Empty: all.'
+          description: The event types.
           maxItems: 64
           x-omitempty: true
         format:
@@ -11716,6 +11844,10 @@ components:
     HealthResponse:
       description: The process works
       content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+    KeyLeftoversResultResponse:
+      description: Revoked, and what it has created stays valid. Or the effects of a dry run
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/KeyLeftoversResult'}}}
     LogFilterResponse:
       description: The filter
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
@@ -11847,6 +11979,12 @@ components:
       description: Only alerts in this state.
       schema: {type: string, pattern: '^(open|acknowledged|resolved)$'}
       example: open
+    AllowQuery:
+      name: allow
+      in: query
+      description: The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
+      schema: {type: string, maxLength: 200, pattern: '^[a-z_]+(,[a-z_]+)*$'}
+      example: in_use
     ApiKeyPath:
       name: api_key
       in: path
@@ -12152,6 +12290,14 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: corporate
+    PruneQuery:
+      name: prune
+      in: query
+      description: |-
+        `true`: the deletions follow from what a folder lacks, and nobody has named them. A key that a program uses then
+        refuses the change with the hazard `in_use`.
+      schema: {type: boolean}
+      example: false
     QueueQuery:
       name: queue
       in: query
@@ -12233,10 +12379,16 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'}
       example: limits
+    SealQuery:
+      name: seal
+      in: query
+      description: '`true`: store the values of the written documents that look like credentials as secrets.'
+      schema: {type: boolean}
+      example: false
     SearchTextQuery:
       name: q
       in: query
-      description: The text to find in keys, member names and values. Case is ignored.
+      description: The text to find in keys, values, member names and paths such as `pool.max`. Case is ignored.
       required: true
       schema: {type: string, maxLength: 200, minLength: 1}
       example: timeout

@@ -14,7 +14,8 @@ async fn the_readers_and_writers_of_an_environment_are_listed_with_their_grants(
     let name = &project.name;
     let create = async |path: &str, body: Value| root.post(path).json(&body).send().await.is(201).json();
     let put = async |path: &str, body: Value| root.put(path).json(&body).send().await.is(200);
-    create(&project.path("/environments"), json!({ "name": "prod", "base": "default" })).await;
+    create(&project.path("/environments"), json!({ "name": "prod", "base": "default", "unprotected": true }))
+        .await;
     let user = create("/api/v1/users", json!({ "email": "access@example.org", "name": "A" })).await;
     let group = format!("/api/v1/groups/{name}");
     put(&group, json!({ "display_name": "Team" })).await;

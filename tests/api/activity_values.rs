@@ -21,7 +21,7 @@ async fn effects(project: &Project, filter: &str) -> Vec<Value> {
 #[tokio::test]
 async fn a_removed_override_is_inherited_again() {
     let project = project().await;
-    let prod = json!({ "name": "prod", "base": "default" });
+    let prod = json!({ "name": "prod", "base": "default", "unprotected": true });
     project.client.post(&project.path("/environments")).json(&prod).send().await.is(201);
     put(&project, "default/db", &json!({ "content": { "timeout_ms": 2029 } })).await;
     put(&project, "prod/db", &json!({ "content": { "timeout_ms": 2147 }, "mode": "merge" })).await;

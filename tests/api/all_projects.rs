@@ -22,7 +22,7 @@ impl Company {
         }
         projects.sort_by(|a, b| a.name.cmp(&b.name));
         for project in &projects[..2] {
-            let prod = json!({ "name": "prod", "base": "default" });
+            let prod = json!({ "name": "prod", "base": "default", "unprotected": true });
             project.client.post(&project.path("/environments")).json(&prod).send().await.is(201);
         }
 

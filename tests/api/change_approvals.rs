@@ -41,7 +41,7 @@ async fn no_user_who_may_know_the_secret_of_the_authors_key_approves() {
     let (_, other) = desk.user("admin").await;
     let rights = [READ, WRITE, MAY_PROPOSE, KEY_WRITE, "project:key:read"];
     let rotate = async |by: &Desk, id: &str| {
-        let made = by.post(&format!("/api-keys/{id}/rotate?overlap_seconds=0")).send().await.is(200).json();
+        let made = by.post(&format!("/api-keys/{id}/rotate")).send().await.is(200).json();
         desk.by(&desk.0.client.with_key(made["key"].as_str().expect("a key")))
     };
     let (first, _) = creator.key(&rights).await;

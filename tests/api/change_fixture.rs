@@ -183,8 +183,11 @@ impl Desk {
         self.0.client.patch(&self.0.path(&format!("/environments/{rest}"))).if_any().json(body).send().await
     }
 
+    /// Creates an environment without a policy, whatever its name.
     pub async fn environment(&self, body: &Value) {
-        self.post("/environments").json(body).send().await.is(201);
+        let mut body = body.clone();
+        body["unprotected"] = true.into();
+        self.post("/environments").json(&body).send().await.is(201);
     }
 
     pub async fn policy(&self, environment: &str, rules: &Value, query: &str) -> Answer {

@@ -195,10 +195,7 @@ async fn dry_runs_show_the_impact_and_leave_nothing() {
     desk.environment(&json!({ "name": "dev" })).await;
     let untested = ["default", "prod"].map(|name| json!({ "environment": name, "key": "shared" }));
     let readers = json!({ "instances": 0, "silent_watchers": 0, "untested": untested });
-    let message = "prod inherits this change: shared changes";
     let impact = json!({ "environments": ["default", "prod"], "approvals_needed": 1, "readers": readers,
-        "warnings": [message],
-        "warning_details": [{ "code": "inherited_change", "message": message, "environment": "prod" }],
         "policies": [{ "environment": "prod", "approvals_required": 1, "approvals": 0 }] });
     for query in ["?dry_run=true", "?dry_run=true&propose=true"] {
         let tried = desk.put("default/shared", &json!(2), query).send().await.is(200).json();

@@ -39,7 +39,7 @@ async fn a_contract_is_registered_replaced_and_deleted() {
     desk.get(&path("own", "proxy")).await.refused(404, "contract_not_found");
     let first = register(&farm, "own", "proxy", 5).await.is(200).json();
     assert_eq!(register(&farm, "own", "proxy", 5).await.is(200).json()["revision"], first["revision"]);
-    desk.set(&path("later", "batch"), &with(at_most(5), json!({ "permanent": true }))).send().await.is(200);
+    desk.set(&path("later", "batch"), &with(at_most(5), json!({ "permanent": false }))).send().await.is(200);
     for desk in farm.desks() {
         assert_eq!(desk.get(&path("own", "proxy")).await.is(200).json()["schema"], at_most(5)["schema"]);
         let problem = assert_violates(desk.put("prod/own", &json!({ "n": 6 }), "").send().await, "own");
@@ -49,7 +49,7 @@ async fn a_contract_is_registered_replaced_and_deleted() {
     let listed = desk.get(CONTRACTS).await.is(200).json()["items"].take();
     assert_eq!(
         (each(&listed, "key"), each(&listed, "permanent")),
-        (json!(["later", "own"]), json!([true, false]))
+        (json!(["later", "own"]), json!([false, true]))
     );
     assert_eq!(
         each(&desk.get(&format!("{CONTRACTS}?key=own")).await.json()["items"], "consumer"),

@@ -84,7 +84,7 @@ async fn every_kind_of_change_supports_dry_runs() {
     project.create_config("a", &json!(1)).await;
     let tried = |path: &str| project.path(&format!("{path}?dry_run=true"));
     let post = |path: &str, body: serde_json::Value| project.client.post(&tried(path)).json(&body).send();
-    post("/environments", json!({ "name": "prod" })).await.is(201);
+    post("/environments", json!({ "name": "prod", "unprotected": true })).await.is(201);
     post("/schemas", json!({ "name": "s", "schema": {} })).await.is(201);
     let body = json!({ "name": "ci", "permissions": ["config:document:read"] });
     let key = post("/api-keys", body).await.is(201).json();

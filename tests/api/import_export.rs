@@ -93,7 +93,13 @@ const AWKWARD: [(&str, &str); 7] = [
 /// A project with two environments, schemas with several versions, and documents of every kind.
 pub async fn rich() -> Project {
     let project = project().await;
-    project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
+    project
+        .client
+        .post(&project.path("/environments"))
+        .json(&json!({ "name": "prod", "unprotected": true }))
+        .send()
+        .await
+        .is(201);
     project.create_schema("limits", &json!({ "type": "integer" })).await;
     project.create_schema("unused", &json!(true)).await;
     project.create_bound("follows", "limits", &json!(1)).await;
@@ -297,7 +303,13 @@ async fn an_exported_environment_includes_its_schemas() {
     );
     let target = project().await;
     target.create_config("other", &json!(1)).await;
-    target.client.post(&target.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
+    target
+        .client
+        .post(&target.path("/environments"))
+        .json(&json!({ "name": "prod", "unprotected": true }))
+        .send()
+        .await
+        .is(201);
     let report = send(&target, "?mode=replace", file.clone()).await.is(200).json();
     assert_eq!((counts(&report, "configs"), counts(&report, "environments")), ([2, 0, 0, 1], [0, 0, 1, 0]));
     let other = file.replace("{\"environment\":\"default\",\"key\"", "{\"environment\":\"prod\",\"key\"");

@@ -14,7 +14,8 @@ fn is_refused(answer: Answer) {
 #[tokio::test]
 async fn a_key_for_the_base_cannot_remove_the_schema_of_production() {
     let project = project().await;
-    for new in [json!({ "name": "prod", "base": "default" }), json!({ "name": "draft" })] {
+    for new in [json!({ "name": "prod", "base": "default", "unprotected": true }), json!({ "name": "draft" })]
+    {
         project.client.post(&project.path("/environments")).json(&new).send().await.is(201);
     }
     let created = project.create_schema("db", &json!({ "properties": { "pool": { "maximum": 100 } } })).await;

@@ -15,7 +15,7 @@ pub async fn put(project: &Project, place: &str, body: &Value) -> u64 {
 /// `default` is the base of `prod`; `lab` has no base.
 async fn shop() -> Project {
     let project = project().await;
-    for new in [json!({ "name": "prod", "base": "default" }), json!({ "name": "lab" })] {
+    for new in [json!({ "name": "prod", "base": "default", "unprotected": true }), json!({ "name": "lab" })] {
         project.client.post(&project.path("/environments")).json(&new).send().await.is(201);
     }
     for (place, body) in [
@@ -170,7 +170,7 @@ async fn search_finds_keys_names_and_values() {
         ("pool", r#"db false ["default","prod"] /pool {"max":5}"#),
         ("k%C3%B6ln", r#"text false ["default","prod"] /city "K\u00d6ln""#),
         ("67890", r#"text false ["default","prod"] /big 12345678901234567890"#),
-        ("b.po", "web.port true"),
+        ("eb.po", "web.port true"),
     ] {
         assert_eq!(
             lines(&singly(&project.client, &project.path(&format!("/search?q={text}"))).await, &fields),

@@ -21,7 +21,7 @@ fn put(key: &str, content: &Value, schema: &str) -> Value {
 async fn documents_are_checked_against_the_planned_schemas() {
     let project = project().await;
     project.create_schema("port", &json!({ "type": "integer" })).await;
-    let wider = schema("port", &json!({ "type": ["integer", "string"], "maximun": 1 }));
+    let wider = schema("port", &json!({ "type": ["integer", "string"], "nullable": true }));
     let list = schema("ports", &json!({ "items": { "$ref": "schema:port" } }));
     let good =
         [wider.clone(), list.clone(), put("a", &json!("http"), "port"), put("b", &json!(["http"]), "ports")];

@@ -8,7 +8,13 @@ use testkit::Project;
 /// original client, and with a client that uses the new key.
 async fn scoped(body: Value) -> (Project, Project) {
     let project = project().await;
-    project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
+    project
+        .client
+        .post(&project.path("/environments"))
+        .json(&json!({ "name": "prod", "unprotected": true }))
+        .send()
+        .await
+        .is(201);
     for key in ["a.one", "b.one"] {
         project.create_config(key, &json!(1)).await;
         let path = project.path(&format!("/environments/prod/configs/{key}"));

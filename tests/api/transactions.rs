@@ -20,7 +20,7 @@ async fn transact(project: &Project, operations: &[Value]) -> Answer {
 #[tokio::test]
 async fn a_transaction_can_span_environments_in_one_revision() {
     let project = project().await;
-    let prod = json!({ "name": "prod" });
+    let prod = json!({ "name": "prod", "unprotected": true });
     project.client.post(&project.path("/environments")).json(&prod).send().await.is(201);
     project.create_config("a", &json!(1)).await;
     project.create_config("b", &json!(1)).await;

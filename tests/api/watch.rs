@@ -87,7 +87,13 @@ async fn a_watch_resumes_on_another_node() {
 #[tokio::test]
 async fn a_watch_receives_only_events_of_its_prefix_and_environment() {
     let project = project().await;
-    project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
+    project
+        .client
+        .post(&project.path("/environments"))
+        .json(&json!({ "name": "prod", "unprotected": true }))
+        .send()
+        .await
+        .is(201);
     let start = project.create_config("web.a", &json!(1)).await.revision();
     let mut watcher = watch(&project, &format!("?prefix=web.&after_revision={start}")).await;
     project.create_config("web", &json!(1)).await;

@@ -1,4 +1,4 @@
-//! Commands that give access: they lose no secret, and say how far the access reaches and what outlives it.
+//! Commands that give access: they lose no secret, and give no more than was asked for.
 
 use crate::canned::canned;
 use crate::dev_cluster::cluster;
@@ -132,37 +132,34 @@ async fn a_lost_response_says_how_to_get_a_secret() {
 }
 
 #[test]
-fn an_option_that_does_not_limit_the_access_is_named() {
-    // The warnings come before the request, so a server that refuses everything keeps the test from giving any access.
+fn an_option_that_cannot_limit_the_access_is_refused() {
+    // The refusals come before the request, so a server that refuses everything keeps the test from giving any access.
     let server = canned("404 Not Found", "");
     let shell = Shell::empty()
         .with("GUARDIAN_SERVER", &server)
         .with("GUARDIAN_PROJECT", "shop")
         .with("GUARDIAN_ENVIRONMENT", "dev");
-    for (line, ignores_project) in [
-        ("api-key create k --platform --permission config:document:read", true),
-        ("api-key create k", false),
-        ("api-key grant k config:secret:read --platform", true),
-        ("api-key grant k config:secret:read", false),
-        ("member grant ed editor --platform", true),
-        ("member grant ed editor --org acme", true),
-        ("member grant ed editor", false),
-        ("invitation create z@example.org --role editor", true),
-        ("invitation create z@example.org --role editor --in-org acme", true),
-        ("invitation create z@example.org --role editor --in-project other", true),
-        ("invitation create z@example.org --role editor --in-project shop", false),
-        ("group add payments ed", true),
-        ("group set payments --parent admins", true),
-        ("role set deployer --permission config:document:write", true),
-        ("org add-project acme shop", false),
-        ("user reset-password ed", true),
-        ("account sign-in-code", true),
+    for (line, option) in [
+        ("api-key create k --platform --permission config:document:read", "--project shop"),
+        ("api-key create k --only-env prod", "--env dev"),
+        ("api-key grant k config:secret:read --platform", "--project shop"),
+        ("api-key grant k config:secret:read", "--env dev"),
+        ("member grant ed editor --platform", "--project shop"),
+        ("member grant ed editor --org acme", "--project shop"),
+        ("member revoke ed", "--env dev"),
+        ("invitation create z@example.org --role editor", "--env dev"),
+        ("invitation create z@example.org --role editor --in-org acme", "--project shop"),
+        ("invitation create z@example.org --role editor --in-project other", "--project shop"),
+        ("group add payments ed", "--project shop"),
+        ("group set payments --parent admins", "--env dev"),
+        ("role set deployer --permission config:document:write", "--env dev"),
+        ("org add-project acme shop", "--env dev"),
+        ("user reset-password ed", "--project shop"),
+        ("account sign-in-code", "--env dev"),
     ] {
-        let said = shell.run_line(&format!("{line} --project shop --env dev")).err;
-        check(&said, "warning: --env dev is ignored");
-        assert_eq!(said.contains("warning: --project shop is ignored"), ignores_project, "{line}: {said}");
+        check(&shell.run_line(&format!("{line} {option}")).fails(2), &format!("{option} cannot limit"));
         let said = shell.run_line(line).err;
-        assert!(!said.contains("is ignored"), "{line}: {said}");
+        assert!(!said.contains("cannot limit"), "{line}: {said}");
     }
 }
 
@@ -174,10 +171,10 @@ async fn lists_show_the_limits_of_an_access() {
         let row = table.lines().find(|row| row.contains(name)).unwrap_or_else(|| panic!("{table}"));
         row.split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    let limits = "--only-env default --only-prefix web.";
+    let limits = "-e default --only-prefix web.";
     let group = fresh_name("team");
     for line in [
-        "api-key create wide --env default".to_owned(),
+        "api-key create wide".to_owned(),
         format!("api-key create narrow {limits}"),
         format!("join-token create hosts {limits}"),
         format!("group set {group}"),
@@ -185,36 +182,33 @@ async fn lists_show_the_limits_of_an_access() {
     ] {
         shell.run_line(&line).ok();
     }
-    check(&row("api-key list", "wide"), "wide all config:");
+    check(&row("api-key list", "wide"), "wide all config:document:read fleet:instance:report");
     check(&row("api-key list", "narrow"), "narrow default web. config:");
     check(&row("join-token list", "hosts"), "default web.");
     check(&row("member list", &group), "viewer default web.");
 
-    let said = shell.run_line(&format!("member grant group:{group} editor --only-env default")).fails(0);
-    check(&said, "the earlier role was limited to web., and this one is not");
-    assert!(!said.contains("--only-env"), "{said}");
+    check(&shell.run_line(&format!("member grant group:{group} editor")).ok(), "It keeps its limit");
+    check(&row("member list", &group), "editor default web.");
+    shell.run_line(&format!("member grant group:{group} editor --all-envs")).ok();
+    check(&row("member list", &group), "editor all web.");
     shell.run_line(&format!("group delete {group}")).ok();
 }
 
 #[tokio::test]
-async fn the_rotation_of_a_leaked_administrator_key_names_its_requests_and_invitations() {
+async fn the_rotation_of_a_leaked_administrator_key_ends_its_requests_and_invitations() {
     let cluster = DevCluster::single().await;
     let shell = Shell::in_new_project(&cluster);
     let project = shell.variable("GUARDIAN_PROJECT").to_owned();
     shell.run_line("set a 666 --propose --at 1h").ok();
-    let invited = shell.run_line("invitation create new@example.org --role platform-admin -o name");
+    let invited =
+        shell.run_line(&format!("invitation create new@example.org --role editor -p {project} -o name"));
     check(&invited.err, "Give this token to new@example.org");
-    let invitation = invited.ok();
-    check(&shell.run_line("invitation list").ok(), "platform-admin  all projects");
+    check(&shell.run_line("invitation list").ok(), &format!("project {project}"));
 
     let rotated = shell.run_line("api-key rotate admin --platform --overlap 0 -o raw");
-    check(&rotated.err, &format!("{project}/changes/1 (scheduled for "));
-    check(&rotated.err, "new@example.org as platform-admin");
-
-    // The advice can be followed with the new secret.
+    check(&rotated.err, &format!("{project}/changes/1"));
     let shell = shell.with("GUARDIAN_TOKEN", &rotated.ok());
-    shell.run_line("change withdraw 1").ok();
-    shell.run_line(&format!("invitation revoke {invitation}")).ok();
-    let said = shell.run_line("api-key rotate admin --platform --overlap 0 --dry-run").fails(0);
-    assert!(!said.contains("changes/") && !said.contains("open invitations"), "{said}");
+    assert_eq!(shell.run_line("change list --state withdrawn -o name").ok(), "1");
+    assert_eq!(shell.run_line("invitation list -o name").ok(), "");
+    shell.run_line("change retry 1").ok();
 }

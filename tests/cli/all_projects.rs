@@ -13,7 +13,7 @@ fn check(text: &str, part: &str) {
 async fn log_and_search_cover_all_projects() {
     let key = fresh_name("key");
     let (first, second) = (Shell::new().await, Shell::new().await);
-    second.run_line("env create prod").ok();
+    second.run_line("env create prod --unprotected").ok();
     first.run_line(&format!(r#"set {key} {{"host":"old.internal"}}"#)).ok();
     second.run_line(&format!(r#"set {key} {{"host":"new.internal"}} -e prod"#)).ok();
     let names = [&first, &second].map(|shell| shell.variable("GUARDIAN_PROJECT").to_owned());

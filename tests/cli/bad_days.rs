@@ -116,7 +116,7 @@ async fn a_concurrent_change_is_merged_in_the_editor() {
 #[tokio::test]
 async fn a_concurrent_change_of_the_base_is_merged_in_the_editor() {
     let shell = Shell::new().await;
-    shell.run(&["env", "create", "prod", "--base", "default"]).ok();
+    shell.run(&["env", "create", "prod", "--unprotected", "--base", "default"]).ok();
     shell.run(&["set", "web", r#"{"hosts": ["a", "x", "y", "z"]}"#]).ok();
     let guardian = guardian().display();
     let changed = r#"{"hosts": ["a", "x", "y", "z", "b"]}"#;

@@ -16,7 +16,6 @@ const EVERY_COMMAND: &str = "tests/cli/every_command.md";
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
     ("GET", "/.well-known/jwks.json", "for services that verify access tokens"),
     ("GET", "/docs", "a page for browsers"),
-    ("GET", "/livez", "for the supervisor of the node"),
     ("GET", "/openapi.yaml", "`guardian openapi` prints it without a server"),
     ("GET", "/startupz", "for the supervisor of the node"),
     (

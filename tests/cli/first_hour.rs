@@ -58,7 +58,7 @@ async fn init_makes_dev_and_a_protected_prod() {
 #[tokio::test]
 async fn init_completes_an_interrupted_run() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod").ok();
+    shell.run_line("env create prod --unprotected").ok();
     shell.run_line("api-key create everywhere").ok();
 
     init(&shell);
@@ -69,7 +69,12 @@ async fn init_completes_an_interrupted_run() {
 #[tokio::test]
 async fn init_changes_no_config_and_no_policy() {
     let shell = Shell::new().await;
-    for line in ["env create prod", "set db 1 -e prod", "env create dev", "policy set dev --approvals 2"] {
+    for line in [
+        "env create prod --unprotected",
+        "set db 1 -e prod",
+        "env create dev",
+        "policy set dev --approvals 2",
+    ] {
         shell.run_line(line).ok();
     }
     let before = policy(&shell, "dev");
@@ -130,6 +135,34 @@ async fn protect_gives_the_policy_of_init_and_changes_no_other() {
 }
 
 #[tokio::test]
+async fn production_is_protected_by_every_way_and_a_first_policy_needs_no_request() {
+    let shell = Shell::new().await;
+    check(&shell.run_line("env create prod").ok(), "Protected prod");
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let environments = "{prod-eu: {base: default}, live: {}, prod-lab: {unprotected: true}}";
+    shell.write("config/guardian.yaml", format!("{{project: {project}, environments: {environments}}}"));
+    shell.write("config/prod-eu/db.json", "1");
+    shell.run_line("apply -f config --yes").ok();
+    assert_eq!(shell.run_line("policy list -o name").ok(), "live\nprod\nprod-eu");
+
+    let copy = Shell::new().await;
+    copy.write("all.ndjson", shell.run_line("export --all").ok());
+    copy.run_line("import all.ndjson").ok();
+    assert_eq!(policy(&copy, "prod-eu")["by_name"], true);
+
+    for (line, name, approvals) in [
+        ("env protect prod", "prod", 0),
+        ("policy set live", "live", 1),
+        ("policy set prod-eu --min-bake 5s", "prod-eu", 0),
+    ] {
+        shell.run_line(line).ok();
+        let stored = policy(&shell, name);
+        assert_eq!(json!([stored["by_name"], stored["approvals"]]), json!([null, approvals]), "{line}");
+        assert_eq!(stored["min_plan"]["guard_seconds"], 300, "{line}");
+    }
+}
+
+#[tokio::test]
 async fn only_its_own_options_change_whether_a_policy_is_automatic() {
     let shell = Shell::new().await;
     let is_automatic = || policy(&shell, "default")["automatic"] == true;
@@ -179,17 +212,6 @@ async fn a_key_for_instances_comes_with_the_variables_that_reach_prod() {
 }
 
 #[tokio::test]
-async fn a_terminal_asks_whether_env_limits_an_access() {
-    let shell = initialized().await;
-    on_terminal(&shell, "y\n", "api-key create limited -e dev").ok();
-    check(&on_terminal(&shell, "n\n", "api-key create unlimited -e dev").ok(), "--env dev is ignored");
-
-    let keys: Vec<Value> = serde_json::from_str(&shell.run_line("api-key list -o json").ok()).expect("JSON");
-    let scope = |name: &str| &keys.iter().find(|key| key["name"] == name).expect("the key")["environments"];
-    assert_eq!([scope("limited"), scope("unlimited")], [&json!(["dev"]), &Value::Null]);
-}
-
-#[tokio::test]
 async fn without_a_default_a_command_names_the_environments() {
     let shell = initialized().await;
     for line in [
@@ -216,8 +238,8 @@ async fn text_names_an_environment_that_nobody_chose() {
     shell.run_line("env create prod").ok();
     shell.run_line("set db 1 -e prod").ok();
 
-    assert!(!shell.run_line("set db 2 --dry-run -e default").fails(0).contains("warning"));
-    check(&shell.run_line("set db 2").fails(0), "warning");
+    check(&shell.run_line("set db 2").fails(2), "db exists only in prod");
+    assert!(!shell.run_line("set db 2 -e default").fails(0).contains("warning"));
     for line in ["set db 3", "list", "log --since 1h", "search nothing", "history db", "flag list"] {
         check(&shell.run_line(line).fails(0), NOTE);
     }

@@ -25,6 +25,9 @@ async fn a_flag_is_true_only_while_it_is_on() {
     assert_eq!(value(&shell, r#"team/cart --context-json {"plan":"free"}"#), "false");
     assert_eq!(value(&shell, r#"team/cart --context-json {"plan":"free"} -a plan=pro"#), "true");
     shell.run_line("flag off team/cart").ok();
+    assert_eq!(value(&shell, "team/cart -a plan=pro"), "false");
+    shell.run_line("flag on team/cart").ok();
+    shell.run_line("flag disable team/cart").ok();
     assert_eq!(value(&shell, "team/cart -a plan=pro"), "");
     assert_eq!(shell.run_line("get team/cart --pointer /targeting").ok(), RULE);
 }
@@ -63,7 +66,7 @@ async fn mistakes_are_refused_and_change_nothing() {
 #[tokio::test]
 async fn an_inherited_flag_gets_a_layer_with_only_the_named_members() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line(&format!("flag set cart --targeting {RULE}")).ok();
     shell.run_line("flag set theme --variant light --variant dark").ok();
     let shell = shell.with("GUARDIAN_ENVIRONMENT", "prod");
@@ -71,7 +74,7 @@ async fn an_inherited_flag_gets_a_layer_with_only_the_named_members() {
         shell.run_line(&format!("flag {change}")).ok();
         assert_eq!(shell.run_line("get cart --own").ok(), layer, "{change}");
     };
-    check("off cart", r#"{"state":"DISABLED"}"#);
+    check("disable cart", r#"{"state":"DISABLED"}"#);
     check("on cart -e default", r#"{"state":"DISABLED"}"#);
     check("set cart --no-targeting --on", r#"{"state":"ENABLED","targeting":null}"#);
     check(
@@ -111,7 +114,7 @@ async fn an_inherited_flag_gets_a_layer_with_only_the_named_members() {
 #[tokio::test]
 async fn flags_travel_through_a_folder_and_an_export_without_their_schema() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line("flag set cart").ok();
     shell.run_line("flag on cart -e prod").ok();
     shell.run_line("pull -f config").ok();
@@ -163,7 +166,7 @@ async fn a_killed_flag_serves_its_off_variant_and_keeps_its_rule() {
     let shell = Shell::new().await;
     shell.run_line(&format!("flag set cart --targeting {RULE} --on")).ok();
     let before = shell.run_line("get cart").ok();
-    assert!(shell.run_line("flag off cart").fails(0).contains("guardian flag kill"));
+    assert!(shell.run_line("flag disable cart").ok().contains("the default in their code"));
     assert!(shell.run_line("flag kill cart").ok().ends_with("gets off (false), until `guardian flag on`."));
     assert!(shell.run_line("flag kill cart").ok().contains("is unchanged"));
     assert_eq!(value(&shell, "cart -a plan=pro"), "false");
@@ -181,7 +184,7 @@ async fn a_killed_flag_serves_its_off_variant_and_keeps_its_rule() {
 #[tokio::test]
 async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     let check = |change: &str, in_prod: &str| {
         let said = shell.run_line(&format!("flag {change}")).fails(0);
         assert_eq!(value(&shell, "cart -e prod -t ann -a plan=pro"), in_prod, "{change}");
@@ -192,12 +195,12 @@ async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
     check("set cart --split on=100", "false");
     check("on cart -e prod", "true");
     assert_eq!(shell.run_line("get cart --own -e prod").ok(), "{}");
-    check("off cart", "");
+    check("disable cart", "");
     assert_eq!(check("kill cart -e default", "false"), "");
     check("on cart", "true");
 
     check("kill cart -e prod", "false");
-    assert!(check("off cart", "false").contains("prod overrides the flag, so it is not off"));
+    assert!(check("disable cart", "false").contains("prod overrides the flag, so it is not disabled"));
     check("kill cart", "false");
     assert!(check("on cart -e prod", "false").contains("inherits the kill in default"));
     assert!(check("on cart -e prod", "true").contains("overrides the kill in default"));
@@ -206,7 +209,7 @@ async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
 #[tokio::test]
 async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line("env create eu --base prod").ok();
     shell.run_line("flag set cart --on --split on=10").ok();
     shell.run_line("flag set cart --split on=100 -e prod").ok();
@@ -228,6 +231,34 @@ async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
 }
 
 #[tokio::test]
+async fn a_scheduled_kill_reaches_every_heir_or_names_the_rest() {
+    let shell = Shell::new().await;
+    for line in [
+        "env create prod --unprotected --base default",
+        "flag set cart --on --split on=10",
+        &format!("flag set cart --targeting {RULE} -e prod"),
+        "flag set cart --split on=50 --at 1h -e default",
+    ] {
+        shell.run_line(line).ok();
+    }
+    let id = shell.run_line("flag off cart --at 2h -e default -o name").ok();
+    let request: serde_json::Value =
+        serde_json::from_str(&shell.run_line(&format!("change show {id} -o json")).ok()).expect("JSON");
+    let effects = request["effects"].as_array().expect("the effects");
+    let is_killed = |effect: &&serde_json::Value| effect["after"]["targeting"]["if"][0] == "killed";
+    let is_in_prod =
+        |effect: &serde_json::Value| effect["name"].as_str().is_some_and(|name| name.ends_with("/prod/cart"));
+    assert!(effects.iter().filter(is_killed).any(is_in_prod), "{request}");
+
+    shell.run_line("flag set theme --on -e default").ok();
+    shell.run_line("flag disable theme -e prod").ok();
+    for options in ["--at 1h", "--propose"] {
+        let refused = shell.run_line(&format!("flag kill theme -e default {options}")).fails(4);
+        assert!(refused.contains("kill theme in prod too"), "{options}: {refused}");
+    }
+}
+
+#[tokio::test]
 async fn only_flag_on_ends_a_kill() {
     let shell = Shell::new().await;
     shell.run_line("flag set cart --on").ok();
@@ -241,7 +272,7 @@ async fn only_flag_on_ends_a_kill() {
         assert!(notes.contains("cart stays killed"), "{line}: {notes}");
     }
     for (command, note) in
-        [("flag kill cart", "can no longer be applied"), ("flag off cart", "change withdraw 2")]
+        [("flag kill cart", "can no longer be applied"), ("flag disable cart", "change withdraw 2")]
     {
         shell.run_line(command).ok();
         let id = shell.run_line("flag on cart --at 1h -o name").ok();
@@ -263,9 +294,9 @@ async fn a_misread_constant_is_refused_unless_the_flag_has_it() {
     shell.write("all.ndjson", export.replace(r#""1001""#, "1001"));
     shell.run_line("delete cart").ok();
     shell.run_line("import all.ndjson").ok();
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     for place in ["default", "prod"] {
-        for (verb, served) in [("off", ""), ("kill", "false"), ("on", "true")] {
+        for (verb, served) in [("disable", ""), ("kill", "false"), ("on", "true")] {
             shell.run_line(&format!("flag {verb} cart -e {place}")).ok();
             assert_eq!(value(&shell, &format!("cart -t 1001 -e {place}")), served, "{verb} in {place}");
         }

@@ -167,6 +167,36 @@ async fn pull_removes_only_what_the_server_has_deleted() {
 }
 
 #[tokio::test]
+async fn pull_loses_no_edit_that_the_server_has_never_had() {
+    let files = [("default/a.yaml", "n: 1"), ("default/gone.json", "1"), ("schemas/s.json", "{}")];
+    let shell = applied("default: {}", &files).await;
+    for line in [r#"set a {"n":2,"pin":"old"}"#, r#"set a {"n":3,"pin":"new"} --secret /pin"#, "delete gone"]
+    {
+        shell.run_line(line).ok();
+    }
+    let manifest = text(&shell, "guardian.yaml");
+    for (name, edit) in [
+        ("default/a.yaml", "n: 9"),
+        ("default/a.yaml", "n: ["),
+        ("default/a.yaml", "{n: 3, pin: newer}"),
+        ("default/gone.json", "9"),
+        ("schemas/s.json", r#"{"title": "s"}"#),
+        ("guardian.yaml", &format!("{manifest}bindings: {{a: s}}")),
+    ] {
+        let before = text(&shell, name);
+        shell.write(&format!("f/{name}"), edit);
+        let refused = shell.run(PULL).fails(4);
+        assert!(refused.contains(name) && refused.contains("--overwrite"), "{refused}");
+        assert_eq!(text(&shell, name), edit);
+        shell.write(&format!("f/{name}"), before);
+    }
+
+    // A version that was never applied from this folder counts too.
+    shell.write("f/default/a.yaml", "{pin: old, n: 2}");
+    assert_eq!(shell.run(PULL).ok(), "f: 1 file written, 1 removed.");
+}
+
+#[tokio::test]
 async fn a_pull_that_is_refused_changes_no_file() {
     let files = [("default/a.json", "1"), ("default/gone.json", "1"), ("default/z.toml", "z = 1")];
     let shell = applied("default: {}", &files).await;
@@ -186,8 +216,29 @@ async fn a_pull_that_is_refused_changes_no_file() {
     fs::remove_dir(shell.path("f/default/z.json")).expect("the folder");
     symlink("a.json", shell.path("f/default/link.json")).expect("a link");
     refused("f/default/a.json and f/default/link.json are one file");
+    // The link shows the document of `a`, which `link` must have had, or else it counts as a local edit.
+    shell.run(&["set", "link", "1"]).ok();
     shell.run(&["set", "link", "2"]).ok();
     shell.run(PULL).ok();
     assert!(shell.path("f/default/link.json").is_symlink());
     assert_eq!(shell.run(&["plan", "-f", "f", "--prune"]).ok(), "No changes.");
+}
+
+#[tokio::test]
+async fn a_renamed_flag_keeps_its_users_unless_the_user_gives_them_up() {
+    let shell = Shell::new().await;
+    shell.run_line("flag set cart --split on=30").ok();
+    shell.run_line("pull -f config").ok();
+    let manifest = std::fs::read_to_string(shell.path("config/guardian.yaml")).expect("a manifest");
+    shell.write("config/guardian.yaml", manifest.replace("cart", "basket"));
+    let files = std::fs::read_dir(shell.path("config/default")).expect("a folder");
+    let file = files.map(|entry| entry.expect("an entry").path()).next().expect("the flag's file");
+    std::fs::rename(&file, file.to_string_lossy().replace("/cart.", "/basket.")).expect("renamed");
+
+    for line in ["plan -f config --prune", "apply -f config --prune --yes"] {
+        assert!(shell.run_line(line).fails(4).contains("--allow-new-buckets"), "{line}");
+    }
+    assert_eq!(shell.run_line("list -o name").ok(), "cart");
+    shell.run_line("apply -f config --prune --yes --allow-new-buckets").ok();
+    assert_eq!(shell.run_line("list -o name").ok(), "basket");
 }

@@ -81,7 +81,7 @@ async fn every_entry_of_a_folder_is_read_or_listed() {
 
     shell.write("conf/db.YAML", "");
     shell.write("conf/team/a.json", "3");
-    has(&import(&[]).fails(2), &["conf/db.YAML", "empty"]);
+    has(&import(&["--dry-run"]).fails(0), &["skipped conf/db.YAML: the file is empty"]);
     assert_eq!(import(&["--strip-prefix", "team/"]).ok(), "Imported: 1 created.", "other files are not read");
     has(&import(&["--profiles", "prod"]).fails(2), &["--profiles needs --from spring"]);
 }
@@ -157,7 +157,7 @@ async fn an_export_that_is_not_whole_is_refused() {
 }
 
 #[tokio::test]
-async fn a_split_that_gets_another_key_is_named() {
+async fn a_split_that_gets_another_key_is_refused() {
     let shell = Shell::new().await;
     let flag = json!({"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "off",
         "targeting": {"fractional": [["on", 1], ["off", 9]]}});
@@ -166,6 +166,7 @@ async fn a_split_that_gets_another_key_is_named() {
     let kept = shell.run_line("import --from flagd flags.json --yes");
     assert!(!kept.err.contains("other users"), "{}", kept.err);
     kept.ok();
-    let renamed = shell.run_line("import --from flagd flags.json --yes --strip-prefix shop.");
-    has(&renamed.err, &["under the key cart, the percentages of shop.cart may select other users"]);
+    let renaming = "import --from flagd flags.json --yes --strip-prefix shop.";
+    has(&shell.run_line(renaming).fails(4), &["the percentages of shop.cart would select other users"]);
+    shell.run_line(&format!("{renaming} --allow new_buckets")).ok();
 }

@@ -12,7 +12,7 @@ async fn project() -> (Shell, Value) {
     let shell = Shell::new().await;
     for line in [
         "env create common --abstract",
-        "env create prod --base common",
+        "env create prod --unprotected --base common",
         r#"set db {"pool":10} -e common"#,
         r#"set cache {"ttl":60} -e common"#,
         r#"set db {"url":"old"} --merge -e prod"#,
@@ -101,7 +101,7 @@ async fn the_rollback_of_an_environment_names_what_its_base_changed() {
     shell.run_line(r#"set db {"url":"common"} --merge -e common"#).ok();
     assert_eq!(shell.run_line(&rollback).fails(0), "");
     shell.run_line("delete db -e prod").ok();
-    shell.run_line("env update prod --no-base").ok();
+    shell.run_line("env update prod --no-base --allow in_use").ok();
     assert!(shell.run_line(&rollback).fails(2).contains("guardian env update prod --base"));
 }
 
@@ -145,7 +145,7 @@ async fn a_rollback_defaults_to_the_previous_version() {
 #[tokio::test]
 async fn a_rollback_returns_to_an_inherited_document_and_passes_over_bindings() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run(&["schema", "set", "any", "{}"]).ok();
     let check = |lines: &[&str], n: &str| {
         for line in lines {
@@ -178,7 +178,7 @@ async fn a_narrow_history_keeps_the_message_and_names_what_it_omits() {
 async fn the_creation_of_an_environment_is_no_change_of_its_base() {
     let shell = Shell::new().await;
     shell.run_line("set db 10").ok();
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     let said = shell.run_line("history db -e prod").fails(0);
     assert_eq!(said, "prod has no versions of db. These changes come from its base.\n");
     shell.run_line("set db 1").ok();

@@ -74,7 +74,7 @@ async fn configs_are_read_by_key_or_prefix_across_environments() {
     let shell = Shell::new().await;
     for line in [
         "env create common --abstract",
-        "env create prod --base common",
+        "env create prod --unprotected --base common",
         r#"set app.a {"port":80} -e common"#,
         r#"set app.a {"rate":1,"hosts":["h"]} --merge -e prod"#,
         r#"set app.b {"port":81,"rate":0.5,"hosts":[],"note":null}"#,

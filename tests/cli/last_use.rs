@@ -46,9 +46,9 @@ async fn programs_keep_keys_in_use_and_tools_do_not() {
 }
 
 #[tokio::test]
-async fn every_way_to_remove_a_key_in_use_warns() {
+async fn a_key_in_use_is_removed_only_by_name() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line("env create empty").ok();
     shell.run_line("set idle 1").ok();
     let without_db = shell.write("export.jsonl", shell.run_line("export").ok()).display().to_string();
@@ -60,30 +60,44 @@ async fn every_way_to_remove_a_key_in_use_warns() {
     shell.run_line("get db -e prod").ok();
     await_names(&shell, "list --unused", &["idle"]).await;
 
-    let warning = "this removes db from prod, where a program used it";
+    let removal = "this removes db from prod, where a program used it";
+    let check = |line: &str, is_refused: bool| {
+        let output = shell.run_line(line);
+        let text = format!("{}{}", output.out, output.err);
+        assert!(text.contains(removal), "{line}: {text}");
+        assert!(!text.contains("removes idle") && !text.contains("from default, where"), "{line}: {text}");
+        assert_eq!(
+            (output.status != 0, text.contains("--allow in_use")),
+            (is_refused, is_refused),
+            "{line}: {text}"
+        );
+    };
+    for line in [
+        "env update prod --base empty".to_owned(),
+        format!("import {without_db} --mode replace --yes"),
+        format!("plan -f {folder} --prune --overwrite"),
+        format!("apply -f {folder} --prune --overwrite --yes"),
+    ] {
+        check(&line, true);
+    }
     for line in [
         "delete db -e default --dry-run".to_owned(),
         "delete db -e prod --hide --dry-run".to_owned(),
         "move db database --dry-run".to_owned(),
-        "env update prod --base empty --dry-run".to_owned(),
         "env delete prod --inherited --dry-run".to_owned(),
         format!("rollback --all --to {revision} -e default --dry-run"),
-        format!("import {without_db} --mode replace --dry-run"),
-        format!("plan -f {folder} --prune"),
+        format!("plan -f {folder} --prune --overwrite --allow in_use"),
         "delete db -e default --propose".to_owned(),
         "delete db -e default".to_owned(),
     ] {
-        let output = shell.run_line(&line);
-        let text = output.out + &output.err;
-        assert!(text.contains(warning), "{line}: {text}");
-        assert!(!text.contains("removes idle") && !text.contains("from default, where"), "{line}: {text}");
+        check(&line, false);
     }
 }
 
 #[tokio::test]
 async fn a_caller_learns_only_the_uses_of_what_it_may_read() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     for line in ["set cart.a 1", "set cart.b 1", "set db 1", "get cart.a -e prod"] {
         shell.run_line(line).ok();
     }

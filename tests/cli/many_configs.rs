@@ -143,9 +143,12 @@ async fn an_apply_keeps_a_base_that_was_set_during_its_question() {
 async fn a_comparison_has_one_row_for_each_value() {
     let shell = Shell::new().await;
     let long = format!("set big [{}0] -e prod", "0,".repeat(300));
-    for line in
-        ["env create prod", r#"set db {"a":1,"b":2} -e default"#, r#"set db {"a":5,"c":3} -e prod"#, &long]
-    {
+    for line in [
+        "env create prod --unprotected",
+        r#"set db {"a":1,"b":2} -e default"#,
+        r#"set db {"a":5,"c":3} -e prod"#,
+        &long,
+    ] {
         shell.run_line(line).ok();
     }
     assert!(shell.run_line("diff --from default --to prod").err.contains("--values"));

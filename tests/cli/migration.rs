@@ -161,7 +161,24 @@ async fn spring_profiles_inherit_from_the_environment_of_the_command() {
     assert_eq!(import("shared").ok(), "Imported: 1 created, 1 updated.");
     assert_eq!(import("shared").ok(), "No changes.");
 
-    assert!(import("default").fails(4).contains("guardian env update prod --base default"));
+    assert!(import("default").fails(4).contains("add --env shared"));
     assert_eq!(shell.run(&["list", "-o", "name"]).ok(), "");
     assert!(import("prod").fails(2).contains("would be its own base"));
+}
+
+#[tokio::test]
+async fn an_existing_environment_gets_a_base_that_has_only_imported_configs() {
+    let shell = Shell::new().await;
+    shell.write("spring/web.yml", "db: {pool: 5, url: a}\n");
+    shell.write("spring/web-prod.yml", "db: {url: b}\n");
+    shell.run_line("env create prod").ok();
+    shell.run_line("set own 1 -e prod").ok();
+    shell.run_line("set other 2 -e default").ok();
+
+    let import =
+        |base: &str| shell.run_line(&format!("import --from spring spring --profiles prod -e {base} --yes"));
+    assert!(import("default").fails(4).contains("guardian env update prod --base default"));
+    import("common").ok();
+    assert_eq!(shell.run_line("get web -e prod").ok(), r#"{"db":{"pool":5,"url":"b"}}"#);
+    assert_eq!(shell.run_line("list -e prod -o name").ok(), "own\nweb");
 }

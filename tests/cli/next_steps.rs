@@ -11,7 +11,7 @@ async fn layered() -> Shell {
     let shell = Shell::new().await;
     for line in [
         "env create common",
-        "env create prod --base common",
+        "env create prod --unprotected --base common",
         r#"set web {"db":{"n":1}} -e common"#,
         "set web 2 --pointer /db/n -e prod",
     ] {
@@ -31,7 +31,7 @@ fn usage_and_help_name_the_right_form() {
     for line in ["backup", "backup create"] {
         check(&shell.run_line(line).fails(2), "guardian cluster backup");
     }
-    check(&shell.run_line("get --help").ok(), "`-o raw` prints JSON, which has them");
+    check(&shell.run_line("get --help").ok(), "A string keeps its quotes, also with `-o raw`");
     check(&shell.run_line("rollout --help").ok(), "Rollouts of configs");
 }
 

@@ -59,7 +59,7 @@ async fn a_comment_has_text_as_text_and_no_secret() {
     let text = "\n```\n</pre> @team [a](b) <img> ```";
     shell.write(
         "f/default/db.json",
-        json!({"pin": "hunter2-new", "password": "hunter2-x", text: text}).to_string(),
+        json!({"pin": "hunter2-new", "password": "hunter2-changeme", text: text}).to_string(),
     );
     shell.write("f/\n```\n@team", "");
     let comment = check_places(&shell, 0, &[]);
@@ -118,14 +118,14 @@ async fn errors_have_their_file_and_line() {
 async fn an_error_is_in_the_layer_that_has_the_value() {
     let shell = folder().await;
     shell.write("f/default/s.a.toml", "[db]\nn = 1");
-    shell.write("f/prod/.merge/s.a.yaml", "no: {password: hunter2}\ndb:\n  typo: 1");
+    shell.write("f/prod/.merge/s.a.yaml", "no: {password: hunter2-changeme}\ndb:\n  typo: 1");
     check_places(&shell, 5, &[("prod/.merge/s.a.yaml", 1), ("prod/.merge/s.a.yaml", 3)]);
     shell.write("f/prod/.merge/s.a.yaml", "other: 1");
     shell.run_line("apply -f f --yes").ok();
     shell.run_line(r#"contract set s.a web {"properties":{"token":{"maxLength":1}}} -e prod"#).ok();
     shell.write("f/default/s.a.toml", "[db]\ntypo = 1");
     check_places(&shell, 5, &[("default/s.a.toml", 2)]);
-    shell.write("f/default/s.a.toml", "\ntoken = 'hunter2'");
+    shell.write("f/default/s.a.toml", "\ntoken = 'hunter2-changeme'");
     assert!(check_places(&shell, 5, &[("default/s.a.toml", 2)]).contains("consumer web cannot read"));
 }
 

@@ -48,7 +48,7 @@ async fn one_value_changes_and_the_rest_keeps_its_text() {
 #[tokio::test]
 async fn only_that_value_enters_the_layer() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line(r#"set a {"db":{"pool":10,"url":"u"},"tls":{"on":1,"ca":"c"},"l":[1,2]}"#).ok();
     let shell = shell.with("GUARDIAN_ENVIRONMENT", "prod");
     let check = |change: &str, layer: &str| {
@@ -74,7 +74,7 @@ async fn only_that_value_enters_the_layer() {
 async fn concurrent_changes_are_all_kept() {
     const WRITERS: usize = 8;
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     for environment in ["prod", "default"] {
         shell.run_line(r#"set a {"l":[]}"#).ok();
         std::thread::scope(|scope| {

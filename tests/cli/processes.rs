@@ -166,6 +166,8 @@ async fn a_watch_with_a_state_folder_repeats_and_misses_nothing() {
     assert_eq!(watch(), "");
     shell.run(&["set", "a", "2"]).ok();
     shell.run(&["delete", "b"]).ok();
+    let failed = shell.run(&["watch", "--once", "--state-dir", "state", "--", "sh", "-c", "exit 9"]);
+    assert_eq!(failed.status, 9, "{}", failed.err);
     assert_eq!(watch(), "put a 2\ndelete b");
 }
 
@@ -216,10 +218,9 @@ async fn a_change_does_not_restart_a_command_that_is_shutting_down() {
     shell.run(&["set", "web", "1"]).ok();
     let script =
         "trap 'echo draining >> log' TERM; echo $WEB >> log; until [ -e drained ]; do sleep 0.05; done";
-    let child = spawn(
-        &shell,
-        &["run", "--key", "web", "--restart", "--state-dir", "state", "--", "sh", "-c", script],
-    );
+    // The copy follows every change as long as the command has never been ready.
+    let options = ["run", "--key", "web", "--restart", "--health", "false", "--state-dir", "state"];
+    let child = spawn(&shell, &[&options[..], &["--", "sh", "-c", script]].concat());
     wrote(&shell, "log", "1\n").await;
     signal(&child, "TERM");
     wrote(&shell, "log", "draining\n").await;

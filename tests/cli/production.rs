@@ -82,6 +82,20 @@ fn options_that_do_not_fit_are_named() {
 }
 
 #[test]
+fn plain_http_is_chosen_once_and_missing_backups_are_named() {
+    let shell = Shell::empty();
+    let init = "init --out c --member a=a.test:9080=http://a.test:8080";
+    let refused = shell.run_line(&format!("{init} --http-listen 0.0.0.0")).fails(64);
+    assert!(refused.contains("http.allow_plaintext") && !shell.path("c").exists(), "{refused}");
+
+    let printed = shell.run_line(&format!("{init} --set http.allow_plaintext=true")).ok();
+    assert!(printed.contains("schedule backups"), "{printed}");
+    shell.run_line("add-member --cluster c --member b=b.test:9080=http://b.test:8080").ok();
+    let settings = fs::read_to_string(shell.path("c/b/guardian.toml")).expect("the settings");
+    assert!(settings.contains("listen = \"0.0.0.0:8080\""), "{settings}");
+}
+
+#[test]
 fn an_https_url_without_tls_or_a_proxy_is_a_warning() {
     let shell = Shell::empty();
     let is_warned = |line: &str| shell.run_line(line).err.contains("begins with https://");
@@ -111,9 +125,9 @@ fn certificates_for_clients_are_issued_and_renewed() {
 fn a_url_that_no_proxy_can_serve_is_a_warning() {
     for (member, warning) in [
         ("127.0.0.1:9080=https://127.0.0.1:8084", "no proxy can listen"),
-        ("a.test:9080=https://a.test:8443 --http-listen 0.0.0.0", "no proxy can listen"),
+        ("a.test:9080=https://a.test:8443 --set http.allow_plaintext=true", "no proxy can listen"),
         ("a.test:9080=http://a.test:8080", "no proxy can reach"),
-        ("a.test:9080=http://a.test:8080 --http-listen 0.0.0.0", ""),
+        ("a.test:9080=http://a.test:8080 --set http.allow_plaintext=true", ""),
     ] {
         let shell = Shell::empty();
         shell.run_line(&format!("init --out c --set http.trusted_proxies=1 --member a={member}")).ok();

@@ -59,6 +59,44 @@ async fn a_syntax_is_named_and_never_guessed() {
 }
 
 #[tokio::test]
+async fn only_a_schema_gives_the_type_of_a_value_that_readers_of_yaml_disagree_on() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let manifest = format!("project: {project}\nenvironments: {{default: {{}}}}\n");
+    shell.write("f/guardian.yaml", &manifest);
+    shell.write("f/default/app.yaml", "port: 80\ndebug: no\nmode: 0666\n");
+    let import = "import --from dir f/default --yes";
+    for line in ["set app @f/default/app.yaml", "plan -f f", import] {
+        let refused = shell.run_line(line).fails(2);
+        assert!(refused.contains("app.yaml: line 2, column 8: yes, no"), "{line}: {refused}");
+    }
+
+    shell.write("f/guardian.yaml", manifest + "bindings: {app: app, cart: guardian.flag}\n");
+    shell.write(
+        "f/schemas/app.json",
+        r#"{"properties":{"debug":{"type":"boolean"},"mode":{"type":"string"}}}"#,
+    );
+    let rule = "targeting: {if: [{var: beta}, on, off]}";
+    let flag = format!("state: ENABLED\nvariants: {{on: true, off: false}}\ndefaultVariant: off\n{rule}\n");
+    shell.write("f/default/cart.yaml", flag);
+    shell.run_line("apply -f f --yes").ok();
+    assert_eq!(shell.run_line("get app").ok(), r#"{"port":80,"debug":false,"mode":"0666"}"#);
+    assert_eq!(shell.run_line("pull -f f").ok(), "f: 0 files written, 0 removed.");
+
+    // A placeholder does not stop an import.
+    shell.write("f/default/later.properties", "# port=81\n");
+    let imported = shell.run_line(import);
+    assert!(imported.err.contains("skipped f/default/later.properties"), "{}", imported.err);
+    assert_eq!(imported.ok(), "No changes.");
+
+    shell.run_line("set app on --syntax yaml --pointer /debug").ok();
+    let editor = shell.script("editor", "sed -i s/true/off/ \"$1\"");
+    let shell = shell.with("EDITOR", &editor);
+    assert_eq!(shell.run_line("edit app").ok(), "app has version 3.");
+    assert_eq!(shell.run_line("get app --pointer /debug").ok(), "false");
+}
+
+#[tokio::test]
 async fn empty_input_replaces_no_document() {
     let shell = Shell::new().await;
     shell.run(&["set", "a", "1"]).ok();

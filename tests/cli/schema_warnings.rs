@@ -1,4 +1,4 @@
-//! A keyword that checks nothing gets a warning: in the API's response, in `schema set`, `plan` and `apply`.
+//! A misspelt check refuses a schema. Any other keyword that checks nothing gets a warning.
 
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;
@@ -15,20 +15,50 @@ async fn api(shell: &Shell) -> (TestClient, String) {
 }
 
 #[tokio::test]
+async fn a_misspelt_check_is_refused_on_every_way_in() {
+    let shell = Shell::new().await;
+    shell.run_line("pull -f config").ok();
+    shell.write("config/schemas/t.json", TYPO);
+    shell.run_line("schema set s @config/schemas/t.json --allow unknown_keyword").ok();
+    shell.write("export.jsonl", shell.run_line("export --all").ok());
+    shell.run_line("schema set s true").ok();
+
+    for line in [
+        "schema set s @config/schemas/t.json",
+        "plan -f config",
+        "apply -f config --yes",
+        "import export.jsonl",
+    ] {
+        let output = shell.run_line(line);
+        assert_ne!(output.status, 0, "{line}");
+        assert!(output.err.contains("did you mean `maximum`"), "{line}: {}", output.err);
+        assert!(output.err.contains("--allow unknown_keyword"), "{line}: {}", output.err);
+    }
+    shell.run_line("import export.jsonl --allow unknown_keyword").ok();
+
+    for schema in [r#"{"x-secret":"true"}"#, r#"{"format":"emial"}"#, r#"{"tyep":"string"}"#] {
+        shell.run(&["schema", "set", "u", schema]).fails(4);
+    }
+    let real = r#"{"note":"n","example":1,"markdownDescription":"m","descripton":"d","format":"url"}"#;
+    shell.run(&["schema", "set", "u", real]).ok();
+}
+
+#[tokio::test]
 async fn the_commands_print_the_position_and_a_suggestion() {
     let shell = Shell::new().await;
     let warning =
         "/properties/n/maximun: `maximun` is not a keyword and checks nothing; did you mean `maximum`?\n";
     shell.write("typo-schema.json", TYPO);
     for options in [" --dry-run", "", " --dry-run -o json", " -o json"] {
-        let output = shell.run_line(&format!("schema set s @typo-schema.json{options}"));
+        let output =
+            shell.run_line(&format!("schema set s @typo-schema.json --allow unknown_keyword{options}"));
         assert_eq!(output.err, format!("warning: schema s: {warning}"));
         assert_eq!(output.ok().contains("\"suggestion\": \"maximum\""), options.contains("json"));
     }
     shell.run_line("pull -f config").ok();
     shell.write("config/schemas/t.json", TYPO);
     for command in ["plan -f config", "apply -f config --yes"] {
-        let said = shell.run_line(command).fails(0);
+        let said = shell.run_line(&format!("{command} --allow unknown_keyword")).fails(0);
         assert_eq!(said.matches(&format!("schemas/t.json: {warning}")).count(), 1, "{command}: {said}");
     }
     let many: Value = (0..25).map(|n| (format!("k{n}"), n)).collect();
@@ -40,7 +70,13 @@ async fn the_commands_print_the_position_and_a_suggestion() {
 async fn a_replayed_response_has_the_warnings_and_a_read_has_none() {
     let (client, path) = api(&Shell::new().await).await;
     let body = json!({ "name": "s", "schema": { "requried": ["a"] } });
-    let create = || client.post(&path).header("Idempotency-Key", &path).json(&body).send();
+    let create = || {
+        client
+            .post(&format!("{path}?allow=unknown_keyword"))
+            .header("Idempotency-Key", &path)
+            .json(&body)
+            .send()
+    };
     let first = create().await.is(201).json();
     assert_eq!(
         (&first["warnings"][0]["suggestion"], &first["warnings_total"]),
@@ -77,8 +113,9 @@ async fn only_keywords_of_schemas_that_check_nothing_are_listed() {
         (json!({ "$comment": "c", "description": "d", "markdownDescription": "m", "readOnly": true }), ""),
         (json!(true), ""),
     ] {
-        let call =
-            client.post(&format!("{path}?dry_run=true")).json(&json!({ "name": "s", "schema": schema }));
+        let call = client
+            .post(&format!("{path}?dry_run=true&allow=unknown_keyword"))
+            .json(&json!({ "name": "s", "schema": schema }));
         let answer = call.send().await.is(201).json();
         let text = |warning: &Value| {
             let parts = ["pointer", "suggestion"].into_iter().filter_map(|name| warning[name].as_str());

@@ -5,7 +5,7 @@ use serde_json::Value;
 use std::fs;
 
 const ON_OR_OFF: &str = r#"{"fractional":[["on",10],["off",90]]}"#;
-const TENTH: &str = r#"{"==":[{"fractional":[{"var":"targetingKey"},["in",10],["out",90]]},"in"]}"#;
+const TENTH: &str = r#"{"==":[{"fractional":[["in",10],["out",90]]},"in"]}"#;
 
 /// Runs commands that must succeed. Returns the messages of the last one.
 #[track_caller]
@@ -23,6 +23,12 @@ fn run(shell: &Shell, lines: &[&str]) -> String {
 fn check_says(shell: &Shell, line: &str, words: &str) {
     let messages = run(shell, &[line]);
     assert!(messages.contains(words), "{line}: {messages}");
+}
+
+#[track_caller]
+fn check_refuses(shell: &Shell, line: &str, words: &str) {
+    let refused = shell.run_line(line).fails(4);
+    assert!(refused.contains(words) && refused.contains("--allow"), "{line}: {refused}");
 }
 
 /// Those of ann, bob and cy for whom the flag is true.
@@ -78,7 +84,14 @@ async fn no_rollback_succeeds_silently_if_only_a_segment_has_changed() {
 #[tokio::test]
 async fn a_layer_is_rolled_back_although_a_segment_has_changed_in_its_base() {
     let shell = with_beta().await;
-    run(&shell, &["env create prod --base default", "flag off cart -e prod", "segment set beta --add bob"]);
+    run(
+        &shell,
+        &[
+            "env create prod --unprotected --base default",
+            "flag disable cart -e prod",
+            "segment set beta --add bob",
+        ],
+    );
     run(&shell, &["rollback cart -e prod"]);
     assert_eq!(served(&shell, "cart -e prod"), ["ann", "bob"]);
 }
@@ -86,7 +99,13 @@ async fn a_layer_is_rolled_back_although_a_segment_has_changed_in_its_base() {
 #[tokio::test]
 async fn a_change_of_a_segment_does_not_tie_a_kill_to_that_of_the_base() {
     let shell = with_beta().await;
-    run(&shell, &["env create prod --base default", "flag set cart --segment beta --split on=100 -e prod"]);
+    run(
+        &shell,
+        &[
+            "env create prod --unprotected --base default",
+            "flag set cart --segment beta --split on=100 -e prod",
+        ],
+    );
     run(&shell, &["flag kill cart -e prod", "flag kill cart", "segment set beta --add bob", "flag on cart"]);
     assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
     assert!(served(&shell, "cart -e prod").is_empty());
@@ -150,13 +169,12 @@ async fn a_new_segment_for_everyone_is_refused_on_each_way() {
     ];
     let check = |environment: &str| {
         for way in &ways {
-            let refused = shell.run_line(&format!("{way} -e {environment}")).fails(5);
-            assert!(refused.contains(TENTH), "{way}: {refused}");
+            let refused = shell.run_line(&format!("{way} -e {environment}")).fails(4);
+            assert!(refused.contains(TENTH) && refused.contains("--allow idle_rule"), "{way}: {refused}");
         }
     };
     check("default");
-    // With layers, the effective documents are checked instead.
-    run(&shell, &["env create prod --base default"]);
+    run(&shell, &["env create prod --unprotected --base default"]);
     check("default");
 }
 
@@ -168,12 +186,13 @@ async fn a_stored_segment_for_everyone_keeps_its_members_and_its_flags() {
     let export = fs::read_to_string(shell.path("all.ndjson")).expect("the export");
     shell.write("all.ndjson", export.replace(r#"{"var":"staff"}"#, ON_OR_OFF));
     run(&shell, &["delete cart", "delete some"]);
-    check_says(&shell, "import all.ndjson", "the segment matches everyone");
+    check_refuses(&shell, "import all.ndjson", "matches everyone");
+    run(&shell, &["import all.ndjson --allow idle_rule"]);
 
     run(&shell, &[r#"set some "testers" --pointer /description"#, "flag kill cart", "flag on cart"]);
-    run(&shell, &["env create prod --base default", "flag set cart --split on=0 -e prod"]);
-    check_says(&shell, "flag set search --segment some --on", "rule 1 (segment some) matches everyone");
-    for flag in ["cart", "cart -e prod", "search"] {
+    run(&shell, &["env create prod --unprotected --base default", "flag set cart --split on=0 -e prod"]);
+    check_refuses(&shell, "flag set search --segment some --on", "rule 1 (segment some) matches everyone");
+    for flag in ["cart", "cart -e prod"] {
         assert_eq!(served(&shell, flag), ["ann", "bob", "cy"]);
     }
 }
@@ -182,35 +201,33 @@ async fn a_stored_segment_for_everyone_keeps_its_members_and_its_flags() {
 async fn a_block_list_is_put_first() {
     let shell = with_beta().await;
     run(&shell, &["segment set beta --add bob", "segment set blocked --add ann"]);
-    let warned = run(&shell, &["flag set cart --segment blocked=off"]);
-    assert!(warned.contains("rule 2 (segment blocked) can never apply"), "{warned}");
-    assert!(warned.contains("guardian flag set cart --first-segment blocked"), "{warned}");
-    check_says(&shell, "flag set cart --segment blocked=off --segment beta", "keep their order");
-    check_says(&shell, "segment set blocked --add cy", "does not block those of its users");
-    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
-
-    assert_eq!(run(&shell, &["flag set cart --first-segment blocked"]), "");
+    check_refuses(
+        &shell,
+        "flag set cart --segment blocked=off",
+        "guardian flag set cart --first-segment blocked",
+    );
+    run(&shell, &["flag set cart --segment blocked=off --segment beta"]);
     assert_eq!(served(&shell, "cart"), ["bob"]);
+
+    check_refuses(&shell, "flag set cart --first-segment beta", "rule 2 (segment blocked) does not block");
+    run(&shell, &["segment set blocked --add bob"]);
+    assert!(served(&shell, "cart").is_empty());
     assert!(shell.run_line("flag set cart --first-segment staff").fails(2).contains("--segment staff="));
 }
 
 #[tokio::test]
-async fn a_segment_that_selects_other_users_than_meant_gets_a_warning() {
+async fn a_segment_that_selects_other_users_than_meant_is_refused() {
     let shell = Shell::new().await;
     for (options, words) in [
-        (
-            r#"a --condition {"==":[{"fractional":[["in",50],["out",50]]},"in"]}"#,
-            "other members in each flag",
-        ),
         (r#"b --condition {"==":[{"fractional":[["in",50],["out",50]]},"on"]}"#, "matches nobody"),
-        ("c --attribute tenant --add acme", "0 matches the text"),
-        ("d --attribute tenant --add 007", "7 matches 007"),
         ("e --add ann,bob", "/users/0 looks like several users"),
-        ("e --add @users.txt", "/users/1 looks like a file"),
+        ("e --add ann --add @users.txt", "/users/1 looks like a file"),
     ] {
-        check_says(&shell, &format!("segment set {options}"), words);
+        check_refuses(&shell, &format!("segment set {options}"), words);
     }
-    for options in ["c --add initech", "e --add cy", &format!("a --condition {TENTH}")] {
+    run(&shell, &[&format!("segment set tenth --condition {TENTH}")]);
+    check_refuses(&shell, "move tenth some --yes", "the segment tenth splits users by its key");
+    for options in ["empty", "e --add cn=ann,o=acme --allow odd_user", "e --add cy"] {
         assert_eq!(run(&shell, &[&format!("segment set {options}")]), "", "{options}");
     }
 }
@@ -218,7 +235,7 @@ async fn a_segment_that_selects_other_users_than_meant_gets_a_warning() {
 #[tokio::test]
 async fn users_are_read_from_a_file() {
     let shell = with_beta().await;
-    shell.write("users.txt", "\u{feff}ann\r\n\r\n bob \r\nbob\r\n");
+    shell.write("users.txt", "\u{feff}ann\r\n\r\n bob \r\n\"bob\"\r\n");
     assert!(shell.run_line("segment set beta --add-file users.txt").ok().contains("It has 2 users."));
     assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
 
@@ -232,7 +249,7 @@ async fn users_are_read_from_a_file() {
 #[tokio::test]
 async fn a_block_list_in_a_base_names_the_environments_that_it_misses() {
     let shell = with_beta().await;
-    let environments = ["env create prod --base default", "env create staging --base default"];
+    let environments = ["env create prod --unprotected --base default", "env create staging --base default"];
     run(&shell, &environments);
     run(&shell, &["segment set blocked --add ann", "flag set cart --split on=100 -e prod"]);
 
@@ -250,7 +267,7 @@ async fn a_review_folds_the_copies_of_a_segment_but_no_other_change() {
     assert_eq!(page.matches("\"bob\"").count(), 1, "{page}");
     assert_eq!(page.matches("only its copies of the segments above").count(), 2, "{page}");
 
-    run(&shell, &["flag off theme --propose"]);
+    run(&shell, &["flag disable theme --propose"]);
     let page = shell.run_line("change show 2").ok();
     assert!(page.contains("DISABLED") && !page.contains("only its copies"), "{page}");
 }

@@ -63,3 +63,19 @@ async fn the_wrong_kind_of_file_is_named() {
     let imported = shell.run_line("import consul.json --from consul --strip-prefix app --yes");
     check(&imported.err, "ends inside a word of apple/x");
 }
+
+#[tokio::test]
+async fn a_key_of_another_environment_is_not_created_in_default_by_accident() {
+    let shell = Shell::new().await;
+    for line in ["env create eu", "set db 1 -e eu", "flag set cart --on -e eu", "set web 1"] {
+        shell.run_line(line).ok();
+    }
+    for line in ["set db 2", "set db 2 --dry-run", "flag set cart --on"] {
+        assert!(shell.run_line(line).fails(2).contains("exists only in eu"), "{line}");
+    }
+    assert_eq!(shell.run_line("list -o name").ok(), "web");
+
+    for line in ["set d 2", "set db 2 -e default", "set db 3"] {
+        shell.run_line(line).ok();
+    }
+}

@@ -81,7 +81,10 @@ async fn a_temporary_member_of_a_segment_leaves_its_flags() {
 #[tokio::test]
 async fn a_temporary_override_stops_no_later_commit_to_its_base() {
     let shell = Shell::new().await;
-    run(&shell, &[r#"set log {"level":1}"#, "env create prod --base default", "pull -f config"]);
+    run(
+        &shell,
+        &[r#"set log {"level":1}"#, "env create prod --unprotected --base default", "pull -f config"],
+    );
     run(
         &shell,
         &["set log 2 --pointer /level -e prod --for 1h --stages 100%+manual --bake 0 --allow-untested"],

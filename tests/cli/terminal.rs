@@ -80,7 +80,7 @@ async fn a_likely_slip_about_time_is_a_question_only_on_a_terminal() {
     assert!(long.status == 1 && long.out.contains("lasts 152"), "{long:?}");
     shell.run_line("policy show").fails(3);
     let words: Vec<_> = add.split(' ').chain(["--from", "mon 22:00", "--until", "mon 06:00"]).collect();
-    assert!(shell.run(&words).fails(0).contains("lasts 152"));
+    assert!(shell.run(&words).ok().contains("lasts 152"));
 }
 
 #[tokio::test]

@@ -41,16 +41,18 @@ async fn declared_files_keep_their_names_and_bytes() {
     // A pull replaces a file that wraps a text, and brings no comment back.
     manifest(&shell, "g", "[nginx/*, '*.yml']");
     let wrapped = shell.write("g/default/prometheus.yml.json", r#""old\n""#);
-    shell.run(&["pull", "-f", "g"]).ok();
+    has(&shell.run(&["pull", "-f", "g"]).fails(4), "g/default/prometheus.yml.json");
+    shell.run(&["pull", "-f", "g", "--overwrite"]).ok();
     assert!(!wrapped.exists());
     shell.write("g/default/prometheus.yml", "# Removed since\nglobal:   {}\n");
-    has(&shell.run(&["pull", "-f", "g"]).ok(), "1 file written");
+    has(&shell.run(&["pull", "-f", "g", "--overwrite"]).ok(), "1 file written");
     for (name, text) in FILES {
         assert_eq!(fs::read_to_string(shell.path(&format!("g/default/{name}"))).expect(name), text);
+        assert_eq!(shell.run(&["get", name, "--string"]).out, text);
     }
 
     fs::remove_file(shell.path("f/default/nginx/sites-enabled/default")).expect("the file");
-    has(&shell.run(&["apply", "-f", "f", "--yes", "--prune"]).ok(), "1 deleted");
+    has(&shell.run(&["apply", "-f", "f", "--yes", "--prune", "--allow", "in_use"]).ok(), "1 deleted");
 
     shell.write("f/default/nginx/my site.conf", "");
     has(&shell.run(&["plan", "-f", "f"]).fails(2), "`nginx/my site.conf` cannot be a key");
@@ -67,8 +69,7 @@ async fn a_changed_text_is_reviewed_by_its_lines() {
     let text = |port: u8, password: &str| format!("```\nport {port}\nrequirepass {password}\n\n\n\n{filler}");
     manifest(&shell, "f", "[redis.conf]");
     shell.write("f/default/redis.conf", text(1, "hunter2"));
-    let written = shell.run(&["set", "redis.conf", "--string", "@f/default/redis.conf"]);
-    has(&written.err, "default/redis.conf: line 3 looks like a password; ");
+    shell.run(&["set", "redis.conf", "--string", "@f/default/redis.conf"]).ok();
 
     shell.write("f/default/redis.conf", text(3, "hunter3"));
     let plan = shell.run(&["plan", "-f", "f", "-o", "markdown"]);
@@ -77,12 +78,11 @@ async fn a_changed_text_is_reviewed_by_its_lines() {
     has(&plan.out, hunk);
     assert!(!plan.out.contains("hunter") && !plan.err.contains("hunter"), "{}{}", plan.out, plan.err);
 
-    let edited = shell.run(&["edit", "redis.conf"]);
-    assert!(!edited.err.contains("password"), "the line is not new: {}", edited.err);
-    edited.ok();
+    shell.run(&["edit", "redis.conf"]).ok();
     let dry_run = shell.run(&["set", "redis.conf", "--string", "@f/default/redis.conf", "--dry-run"]);
     for output in [shell.run(&["diff", "redis.conf"]).ok(), dry_run.ok()] {
         has(&output, "port\t2\n");
+        assert!(!output.contains("hunter"), "{output:.2000}");
         assert!(output.lines().count() < 20 && output.len() < 1000, "{output:.2000}");
     }
 }

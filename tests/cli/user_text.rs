@@ -27,13 +27,27 @@ async fn names_are_escaped_for_people_and_exact_for_programs() {
 }
 
 #[tokio::test]
+async fn a_search_finds_a_path_and_prints_only_the_line_of_a_text() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "a", r#"{"pool":{"max":5},"conf":"first;\nlisten 80;\nlast;"}"#]).ok();
+    for option in ["", " --all-envs"] {
+        let row = |text: &str| {
+            let table = shell.run_line(&format!("search {text}{option}")).ok();
+            table.lines().skip(1).flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
+        };
+        assert!(row("pool.max").ends_with("/pool/max 5"), "{option}");
+        assert!(row("LISTEN").ends_with("/conf 2 listen 80;"), "{option}");
+    }
+}
+
+#[tokio::test]
 async fn pull_keeps_comments_or_names_them() {
     let shell = Shell::new().await;
     let read = |name: &str| std::fs::read_to_string(shell.path(name)).expect("a file");
     shell.run_line(r#"set db {"pool":6}"#).ok();
     shell.run_line("pull -f f --format yaml").ok();
     shell.write("f/default/db.yaml", "# measured\npool: 5\nold: 1 # private\n");
-    let log = shell.run_line("pull -f f").err;
+    let log = shell.run_line("pull -f f --overwrite").err;
     assert_eq!(read("f/default/db.yaml"), "# measured\npool: 6\n");
     assert_eq!(log.trim_end(), "warning: f/default/db.yaml lost the comment that was on line 3");
     shell.run_line(r#"set db {"pool":1e3}"#).ok();

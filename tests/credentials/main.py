@@ -22,7 +22,7 @@ def set_up(installation, database):
     installation.create("prod")
     installation.start()
     shell("""guardian project create shop
-        guardian env create live --base default
+        guardian env create live --unprotected --base default
         guardian set db '{"host": "db"}'
         echo old-password | guardian set db --secret /password
         guardian api-key create writer --permission config:document:write -o raw > writer.key

@@ -123,7 +123,7 @@ class Project:
 
     def environment(self, name, **options):
         """`options` are further members of the request, such as `base`."""
-        self.bed.change("POST", f"{self.path}/environments", {"name": name, **options})
+        self.bed.change("POST", f"{self.path}/environments", {"name": name, "unprotected": True, **options})
 
     def api_key(self, permissions=READER, **scope):
         """The secret of a new API key, once all nodes know it."""

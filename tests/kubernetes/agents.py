@@ -144,8 +144,8 @@ def agent_of_pod(cluster, program, pod):
                  env={"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT)})
 
 
-def agent_outside(node, settings, *, port=9101, credential='api_key_file = "../key"', timeout_ms=60000):
-    """An agent without stored state that names the API server, and uses the files `key` and `token` of the test."""
+def agent_outside(node, settings, *, port=9101, credential='api_key_file = "../reader"', timeout_ms=60000):
+    """An agent without stored state that names the API server, and uses the files `reader` and `token` of the test."""
     work = Path(node.cluster.work)
     folder = work / f"agent-{len(list(work.glob('agent-*')))}"
     folder.mkdir()

@@ -58,6 +58,8 @@ class ConfigMapCheck:
         permissions = ["config:document:read", "fleet:instance:report"]
         key = self.node.call("POST", "api-keys", {"name": "agent", "permissions": permissions})["key"]
         self.cluster.write(self.work / "key", key)
+        reader = self.node.call("POST", "api-keys", {"name": "reader", "permissions": permissions[:1]})["key"]
+        self.cluster.write(self.work / "reader", reader)
         self.call("POST", "/api/v1/namespaces", {"metadata": {"name": NAMESPACE, "labels": STRICT}})
         within(EVENTUALLY, "the namespace is ready", lambda: self.call("GET", f"{CORE}/serviceaccounts/default"))
         for workload in WORKLOADS:
@@ -74,6 +76,8 @@ class ConfigMapCheck:
     def documented(self):
         """the manifests of the documentation work, with no other rights"""
         manifests = re.search(r"```yaml\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)[1]
+        # The node of this test has no TLS.
+        manifests = re.sub(r" *ca_file = .*\n", "", manifests.replace("https://guardian.", "http://guardian."))
         kubectl("create", "secret", "generic", "guardian-agent", f"--from-file=key={self.work}/key")
         kubectl("apply", "--validate=strict", "--warnings-as-errors", "-f", "-", text=manifests)
         pod = within(EVENTUALLY, "the agent has a pod", lambda: self.pods("guardian-agent"))[0]
@@ -232,7 +236,7 @@ class ConfigMapCheck:
             self.cluster.processes["apiserver"].send_signal(signal.SIGSTOP)
             try:
                 self.node.change({"frozen/a": "2"})
-                within(EVENTUALLY, "the file", lambda: agent.log.with_name("a.json").read_text("utf-8") == '"2"\n')
+                within(EVENTUALLY, "the file", lambda: agent.log.with_name("a.json").read_text("utf-8") == "2")
                 agent.reaches("frozen", "rejected", "timed out")
             finally:
                 self.cluster.processes["apiserver"].send_signal(signal.SIGCONT)
@@ -258,11 +262,11 @@ class ConfigMapCheck:
             expect("the data", self.data("two"), {"b": "2"})
 
     def rollout(self):
-        """an agent with a trust rule does not report, and gets no candidate"""
+        """an agent whose trust rule may not report gets no candidate"""
         keys = self.cluster.write(self.work / "keys.json", json.dumps(self.call("GET", "/openid/v1/jwks")))
         output("env", f"GUARDIAN_CONFIG={self.node.folder}/config.toml", self.program, "trust-rule", "create", "pods",
                "--project", PROJECT, "--issuer", "https://kubernetes.default.svc", "--keys", str(keys),
-               "--claim", f"/kubernetes.io/namespace={NAMESPACE}")
+               "--claim", f"/kubernetes.io/namespace={NAMESPACE}", "--permission", "config:document:read")
         self.cluster.write(self.work / "identity", kubectl("create", "token", "outside", "--audience=guardian"))
         enrolment = '[enrolment]\ntrust_rule = "pods"\ntoken_file = "../identity"'
         self.node.change({"rollout/a": "stable"})
@@ -277,7 +281,7 @@ class ConfigMapCheck:
             expect("the fleet", (fleet["items"], fleet["silent_watchers"] > 0), ([], True))
 
     def instance(self) -> None:
-        """with [instance], the workloads test a change"""
+        """if the agent may report, its workloads test a change"""
         check_workloads(self)
 
     def empty_prefix_and_outage(self):

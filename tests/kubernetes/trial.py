@@ -23,8 +23,8 @@ WRITERS = 2
 # The longest time without an acknowledged write, in seconds.
 GAP_MAX = 1.0
 # Helm values of both releases. The CPU request is lowered, because the default requests of all pods would exceed the
-# CPUs of the host.
-VALUES = ["--set", f"image.repository={IMAGE},image.tag=old,resources.requests.cpu=10m", "--set",
+# CPUs of the host. The writers use plain HTTP.
+VALUES = ["--set", f"image.repository={IMAGE},image.tag=old,resources.requests.cpu=10m,http.scheme=http", "--set",
           "backup.volume.persistentVolumeClaim.claimName=backups,identity.database.secretName=database"]
 CLAIM = """{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"}, "spec": {
     "accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "10Gi"}}}}"""
@@ -72,6 +72,7 @@ class Trial:
         for writer in self.writers:
             writer.stop()
         self.measured("restore a backup", self.restore)
+        self.measured("install with HTTPS", self.install_with_https)
 
     def install(self, name, *values):
         """Installs a release. Later `guardian` commands connect to this release's Service."""
@@ -82,6 +83,14 @@ class Trial:
         os.environ["GUARDIAN_SERVER"] = f"http://{self.address(name)}:8080"
         # The status would be `degraded` without the database.
         within(10, "every part is ready", lambda: '"status":"ok"' in output("guardian", "api", "GET", "/readyz"))
+
+    @staticmethod
+    def install_with_https():
+        """Installs a release with the default scheme. Its test verifies the certificate of the Service."""
+        values = f"image.repository={IMAGE},image.tag=old,resources.requests.cpu=10m,replicas=1,initialMembers=1"
+        output("helm", "install", "secure", CHART, "--set", values, "--wait", "--timeout=3m")
+        output("kubectl", "wait", "--for=jsonpath={.status.readyReplicas}=1", "statefulset/secure", "--timeout=3m")
+        output("helm", "test", "secure")
 
     @staticmethod
     def upgrade(values):

@@ -50,7 +50,8 @@ class Application:
     def agent(self, more: str = "") -> Agent:
         """`more` follows `[instance]`."""
         restart = json.dumps(list(self.workloads))
-        return agent_outside(self.node, f'{self.target()}restart = {restart}\n[instance]\nid = "{self.name}"\n{more}')
+        settings = f'{self.target()}restart = {restart}\n[instance]\nid = "{self.name}"\n{more}'
+        return agent_outside(self.node, settings, credential='api_key_file = "../key"')
 
     def roll_out(self, mode: str, guard_seconds: int = 0) -> int:
         plan = {"stages": [{"bake_seconds": 2}], "guard_seconds": guard_seconds}

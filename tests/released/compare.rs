@@ -4,7 +4,7 @@
 //! `RENAMED` and `migrated.rs` say.
 
 use crate::archive::Exchange;
-use crate::migrated::{correct_watchers, migrate_projects, restart_rollouts};
+use crate::migrated::{correct_watchers, drop_warnings, migrate_projects, restart_rollouts};
 use crate::node::UpgradedNode;
 use serde_json::{Value, json};
 
@@ -74,6 +74,7 @@ fn differences(recorded: &Exchange, format_version: u64, status: u16, text: &str
     if let (3, Some(response)) = (format_version, expected.get_mut(0)) {
         restart_rollouts(&recorded.path, response);
     }
+    expected.get_mut(0).into_iter().for_each(drop_warnings);
     correct_watchers(&mut expected);
     rename_members(&recorded.path, &mut expected);
     compare("", &expected, &values(text), &mut found);

@@ -27,7 +27,7 @@ fn unpack(name: &str) -> UpgradedNode {
 }
 
 fn restore(node: &UpgradedNode, key: Option<&str>) -> Command {
-    let mut command = node.command("restore");
+    let mut command = node.restore_command();
     command.arg("--from").arg(node.archive.path("backups"));
     if let Some(key) = key {
         let file = node.archive.path("backup.key");
@@ -94,6 +94,24 @@ fn refusal(mut command: Command) -> String {
     let output = command.output().expect("the program can be run");
     assert!(!output.status.success(), "{command:?} has succeeded");
     String::from_utf8(output.stderr).expect("text")
+}
+
+#[test]
+fn a_restore_is_refused_without_the_revocations_of_the_identity_database() {
+    let node = unpack("0.5.0-plain");
+    let folder = node.folder();
+    write_private(&folder.join("damaged.db"), &"not a database\n".repeat(100));
+    write_private(&folder.join("empty.db"), "");
+    let with_database = |address: &str| {
+        let mut command = restore(&node, None);
+        command.args(["--set", "identity.database_file=", "--set", &format!("identity.database={address}")]);
+        command
+    };
+    for address in ["sqlite:damaged.db", "sqlite:empty.db", ""] {
+        let said = refusal(with_database(address));
+        assert!(said.contains("--skip-revocations"), "{address}: {said}");
+    }
+    run(with_database("").arg("--skip-revocations"));
 }
 
 #[test]

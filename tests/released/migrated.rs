@@ -1,5 +1,6 @@
 //! The intended changes to released responses: a project of format 1 gets an explicit unlimited retention, a running
-//! rollout of format 3 starts again, and every project shows the default quota of watchers that applies.
+//! rollout of format 3 starts again, every project shows the default quota of watchers that applies, and two warnings
+//! are gone.
 
 use serde_json::{Value, json};
 
@@ -42,5 +43,22 @@ pub fn correct_watchers(value: &mut Value) {
         Value::Object(members) => members.values_mut().for_each(correct_watchers),
         Value::Array(items) => items.iter_mut().for_each(correct_watchers),
         _ => {}
+    }
+}
+
+/// Removes the warnings that are no longer given: `inherited_change`, and `unmatched_exception` outside a preview. No
+/// recorded response has one of them beside another warning.
+pub fn drop_warnings(response: &mut Value) {
+    for (pointer, words) in [("/impact", " inherits this change: "), ("", " matches no config of ")] {
+        let Some(Value::Object(members)) = response.pointer_mut(pointer) else { continue };
+        let is_gone = |warning: &Value| warning.as_str().is_some_and(|text| text.contains(words));
+        if members
+            .get("warnings")
+            .and_then(Value::as_array)
+            .is_some_and(|all| all.iter().all(is_gone) && !all.is_empty())
+        {
+            members.remove("warnings");
+            members.remove("warning_details");
+        }
     }
 }

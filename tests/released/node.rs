@@ -39,7 +39,7 @@ impl UpgradedNode {
     /// A node of a new cluster with the backup of the archive, and the identity database after the clean stop.
     pub fn on_backup(archive: Archive) -> Self {
         let new = Self::before_restore(archive);
-        run(new.command("restore").arg("--from").arg(new.archive.path("cluster.backup")));
+        run(new.restore_command().arg("--from").arg(new.archive.path("cluster.backup")));
         new
     }
 
@@ -95,6 +95,10 @@ impl UpgradedNode {
         write_private(&self.node.folder().join("database"), &database(&self.archive.path(folder)));
     }
 
+    pub fn folder(&self) -> &Path {
+        self.node.folder()
+    }
+
     /// The program with the node's clock.
     pub fn program(&self) -> Command {
         let mut command = Command::new(guardian());
@@ -107,6 +111,15 @@ impl UpgradedNode {
         let mut command = self.program();
         command.arg(name).arg("--config").arg(self.node.folder().join("guardian.toml"));
         command.args(["--set", "identity.database_file=database"]);
+        // The upgrade step for the settings of the first release, which listen on all addresses.
+        command.args(["--set", "http.allow_plaintext=true"]);
+        command
+    }
+
+    /// `guardian restore` with the node's settings. It cannot read the identity database of the oldest releases.
+    pub fn restore_command(&self) -> Command {
+        let mut command = self.command("restore");
+        command.args((self.archive.manifest.format_version < 4).then_some("--skip-revocations"));
         command
     }
 

@@ -65,7 +65,7 @@ const NETWORKS_MAX: usize = 32;
 /// A new API key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(as = NewApiKeyBody, example = json!({
-    "name": "checkout service", "permissions": ["config:document:read"],
+    "name": "checkout service", "permissions": ["config:document:read", "fleet:instance:report"],
     "environments": ["production"], "key_prefixes": ["checkout."], "expires_at": "2027-11-21T00:00:00Z"
 })))]
 #[serde(deny_unknown_fields)]
@@ -196,6 +196,34 @@ pub struct CreatedApiKeyBody {
     /// The secret. Only this response contains it.
     #[cfg_attr(feature = "openapi", schema(value_type = String, example = "gdn_sk_0123456789abcdefghijABCDEFGHIJxyzXYZ"))]
     pub key: Secret,
+    #[serde(flatten)]
+    pub leftovers: KeyLeftoversBody,
+}
+
+/// What an API key leaves behind after its revocation, or after a rotation without an overlap.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct KeyLeftoversBody {
+    /// The first 100 change requests that a rotation has ended, such as `shop/changes/7`. A retry repeats one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withdrawn: Vec<String>,
+    /// The newest 100 things that the key has created, and that stay valid.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remaining: Vec<KeyLeftoverBody>,
+    /// The number of further ones, including those that the caller may not read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub unlisted: Option<u64>,
+}
+
+/// Something that an API key has created, and that stays valid without its secret.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct KeyLeftoverBody {
+    /// `api_key`, `join_token`, `trust_rule` or `webhook`. Before format version 7 is active, also `change_request`.
+    pub kind: String,
+    /// Its name in the audit, such as `shop/webhooks/1`.
+    pub id: String,
 }
 
 /// The schema of a list of permissions.
@@ -212,12 +240,12 @@ pub(crate) fn permission_list() -> Array {
 
 #[cfg(feature = "openapi")]
 pub(crate) fn environment_list() -> Array {
-    names("The environments in scope; all if left out.", "name", NAME_BYTES_MAX)
+    names("The environments in scope. Without them, a new access has all.", "name", NAME_BYTES_MAX)
 }
 
 #[cfg(feature = "openapi")]
 pub(crate) fn prefix_list() -> Array {
-    let description = "The prefixes of config keys in scope; all if left out.";
+    let description = "The prefixes of config keys in scope. Without them, a new access has all.";
     names(description, KEY_PREFIX_PATTERN, CONFIG_KEY_BYTES_MAX)
 }
 

@@ -217,6 +217,8 @@ codes! {
         "A rollback keeps a secret that was changed after its version. This one was changed together with other values, or is all that differs. Repeat the rollback with `secrets=keep` or `secrets=restore`.",
     SecretOmitted = 409 "secret_omitted" "The document omits a secret"
         "A write without an expected version lacks a secret of the config, which would be lost. Include its ciphertext or a new value, change the other values with a patch, or remove the secret by name.",
+    UnsafeChange = 409 "unsafe_change" "The change has a hazard"
+        "The change would lose something, leak something, or not do what it says. Nothing was changed. `detail` has the cause. Correct the change. If it is intended, repeat the request with the value of `allow` in the parameter `allow` (`--allow`).",
     SecretLost = 409 "secret_lost" "The secret is lost"
         "The key that sealed a value of the config was given up. Write all secrets of the config again, in one change.",
     SeedChangeRefused = 409 "seed_change_refused" "The seeds cannot be changed safely"

@@ -14,7 +14,8 @@ pub struct ContractPut {
     /// A JSON Schema without references to other schemas. The consumer can read every document that satisfies it.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub schema: Document,
-    /// Whether it stays without a live instance. Default: false, so it is retired after 24 hours without one.
+    /// Whether it stays without a live instance, and also holds in inheriting environments. With `false`, it is retired
+    /// after 24 hours without an instance. Default: true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub permanent: Option<bool>,
 }
@@ -23,7 +24,7 @@ pub struct ContractPut {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"environment": "prod", "key": "checkout.limits", "consumer": "proxy-2.4", "permanent": false, "suspended": false, "revision": 1042, "updated_at": "2026-11-21T09:30:00.125Z", "updated_by": "api-key:0198c0de"})))]
 pub struct ContractBody {
-    /// The environment.
+    /// The environment in which it was set. In a list, that may be a base.
     pub environment: String,
     /// The config key.
     pub key: String,

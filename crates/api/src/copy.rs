@@ -22,7 +22,7 @@ pub struct CopyBody {
     #[serde(default, rename = "move")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub is_move: bool,
-    /// `true`: move a flag although its percentages then select other users. A dry run only warns of that.
+    /// `true`: move a flag although its percentages then select other users. The same as `allow=new_buckets`.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub allow_new_buckets: bool,

@@ -25,6 +25,10 @@ pub struct NewEnvironment {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_length = 1000, pattern = "text"))]
     pub description: Option<String>,
+    /// `true` declines the automatic policy that an environment gets if a word of its name is `prod`, `production`, `prd`
+    /// or `live`, and no other is `pre` or `non`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unprotected: Option<bool>,
 }
 
 /// A change to an environment; omitted fields do not change.

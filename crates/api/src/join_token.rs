@@ -143,9 +143,9 @@ pub struct NewTrustRuleBody {
     /// The values that 1 to 16 further claims must have. A name that begins with `/` is a JSON Pointer. A value that ends in `*`
     /// is a prefix.
     pub claims: BTreeMap<String, String>,
-    /// Whether to refuse a rule that would have a `warning`.
+    /// `true` accepts claims that do not name one owner, so that the jobs of others can get access.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub require_owner: bool,
+    pub any_owner: bool,
     /// The issuer's public keys as a JWK set, for an issuer that the nodes cannot reach. At most 16 KiB.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<Object>))]

@@ -82,8 +82,8 @@ pub use account::{
 pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, SuspectUndoBody};
 pub use all_projects::{FeedItem, ProjectAlertItem, ProjectSearchItem};
 pub use api_key::{
-    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
-    PERMISSIONS,
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, KeyLeftoverBody,
+    KeyLeftoversBody, NewApiKeyBody, PERMISSIONS,
 };
 pub use audit::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody};
 pub use audit_retention::{AuditRetentionBody, AuditRetentionChange, ChainAnchorBody};

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "openapi")]
 use utoipa::ToSchema;
 
-/// A role to grant.
+/// A role to grant. It keeps the limits of the subject's present role, unless it has others or removes them.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "role": "editor" })))]
 #[serde(deny_unknown_fields)]
@@ -12,12 +12,18 @@ pub struct MemberPut {
     /// `viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub role: String,
-    /// The environments it covers. Default: all.
+    /// The environments it covers.
     #[cfg_attr(feature = "openapi", schema(schema_with = crate::api_key::environment_list))]
     pub environments: Option<Vec<String>>,
-    /// The key prefixes it covers. Default: all.
+    /// `true` removes the present limit to environments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_environments: bool,
+    /// The key prefixes it covers.
     #[cfg_attr(feature = "openapi", schema(schema_with = crate::api_key::prefix_list))]
     pub key_prefixes: Option<Vec<String>>,
+    /// `true` removes the present limit to key prefixes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_key_prefixes: bool,
 }
 
 /// A granted role.

@@ -108,7 +108,7 @@ pub struct SearchItem {
     pub more: bool,
 }
 
-/// A value that contains the text, or whose name does.
+/// A value that contains the text, or whose name or path does.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct SearchMatchBody {
@@ -116,7 +116,11 @@ pub struct SearchMatchBody {
     pub environments: Vec<String>,
     /// The first 200 characters of the JSON Pointer.
     pub pointer: String,
-    /// The first 200 characters of the JSON text.
+    /// In a text of several lines: the number of the line with the match, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub line: Option<u64>,
+    /// At most 200 characters of the JSON text, or of that line.
     pub preview: String,
 }
 

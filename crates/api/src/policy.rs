@@ -111,10 +111,14 @@ pub struct PolicyBody {
     /// Whether clients start the demanded rollouts by themselves, and some changes skip the stages. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub automatic: bool,
+    /// Whether the environment has it for its name, and nobody has set a policy since. It then demands nothing of a direct
+    /// change that no instance reads, and any other policy may replace it. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub by_name: bool,
     /// The period of a weekly freeze that is in force, or else the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_weekly_freeze: Option<FreezeBody>,
-    /// The exceptions that match no config or never apply, and a lack of approvers. Absent in lists.
+    /// The exceptions that never apply, and a lack of approvers. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
@@ -198,7 +202,11 @@ pub struct PolicyExceptionBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(maximum = 10))]
     pub approvals: Option<u32>,
-    /// The least careful plan. Default: no rollout is needed.
+    /// The least careful plan. Default: that of the policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_plan: Option<crate::RolloutPlanBody>,
+    /// `false`: its keys need no rollout, and it has no `min_plan`. Default: what the stored exception with the same keys,
+    /// prefixes and schema has, or else `true`. A response has it only if it is `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollout: Option<bool>,
 }

@@ -157,6 +157,9 @@ pub struct ProblemBody {
     /// The result of each readiness check (`not_ready`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<crate::HealthCheck>>,
+    /// The hazard of the change, which the parameter `allow` accepts (`unsafe_change`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow: Option<String>,
     /// Members that this version does not know.
     #[serde(flatten)]
     #[cfg_attr(feature = "openapi", schema(ignore))]

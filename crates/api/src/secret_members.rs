@@ -144,6 +144,8 @@ wire_forms! {
         inherit_schema: bool,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         mode: Option<LayerModeBody>,
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        seals: Vec<String>,
         content: Document,
     }
 }

@@ -94,6 +94,10 @@ pub struct ConfigLine {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
+    /// The JSON Pointers that are sealed although the document has no value there. A later value becomes a secret.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(required = false, max_items = 256))]
+    pub seals: Vec<String>,
     /// The document; `null` for a hidden config.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Document,

@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct WarningBody {
-    /// The stable code, such as `kill_ended` or `emptied`. Later releases may add codes.
+    /// The stable code, such as `kill_ended` or `frozen`. Later releases may add codes.
     pub code: String,
     /// One line for people. Its wording may change.
     pub message: String,

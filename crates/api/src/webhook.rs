@@ -40,7 +40,7 @@ pub struct NewWebhookBody {
     pub format: Option<WebhookFormatBody>,
 }
 
-/// A change to a webhook. Absent members stay as they are.
+/// A change to a webhook. Absent members stay as they are, and so does a filter whose list is empty.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"enabled": true})))]
 #[non_exhaustive]
@@ -50,14 +50,20 @@ pub struct WebhookChangeBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_length = 2000, pattern = "url"))]
     pub url: Option<String>,
-    /// The event types. Empty: all.
+    /// The event types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_items = 64))]
     pub events: Option<Vec<String>>,
-    /// The environments. Empty: all.
+    /// `true` removes the filter of event types.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_events: bool,
+    /// The environments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(schema_with = environment_names, required = false))]
     pub environments: Option<Vec<String>>,
+    /// `true` removes the filter of environments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all_environments: bool,
     /// The form of the messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<WebhookFormatBody>,
@@ -149,7 +155,6 @@ pub struct RedeliveryBody {
 fn environment_names() -> utoipa::openapi::schema::Array {
     use utoipa::openapi::schema::{ArrayBuilder, ObjectBuilder, Type};
     let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("name")).max_length(Some(63));
-    let description =
-        "Only events that reach these environments, and those of the whole project. Empty: all.";
+    let description = "Only events that reach these environments, and those of the whole project. An empty list counts as left out.";
     ArrayBuilder::new().items(name.build()).max_items(Some(64)).description(Some(description)).build()
 }

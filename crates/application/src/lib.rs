@@ -65,7 +65,7 @@ mod services;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 
-pub use api_keys::{Access, CreateApiKey, CreatedApiKey};
+pub use api_keys::{Access, CreateApiKey, CreatedApiKey, KeyLeftover, KeyLeftovers};
 pub use backups::{BackupCheck, BackupSchemas};
 pub use cluster::{AddedMember, Cluster, UpdateMember};
 pub use cohorts::{RolloutPhase, RolloutProgress};
@@ -82,7 +82,8 @@ pub use documents::{
 pub use domain::{EffectAction, KeyFilter, ResourceKind};
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
-    FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal, StepFailure,
+    FAILURES_LISTED_MAX, Hazard, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal,
+    StepFailure, UnsafeChange,
 };
 pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Purges};
 pub use last_use::{ConfigUses, LastUse, ReportedUses, UnknownUse, UseState};

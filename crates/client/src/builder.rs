@@ -33,6 +33,8 @@ pub struct ClientBuilder {
     attempt_timeout: Duration,
     user_agent: String,
     is_management: bool,
+    is_urgent: bool,
+    companion: Option<Client>,
     ca: Vec<Vec<u8>>,
     identity: Option<Vec<u8>>,
     on_attempt: Option<AttemptHook>,
@@ -49,6 +51,8 @@ impl Default for ClientBuilder {
             attempt_timeout: patient(ATTEMPT_TIMEOUT),
             user_agent: concat!("guardian-client/", env!("CARGO_PKG_VERSION")).to_owned(),
             is_management: false,
+            is_urgent: false,
+            companion: None,
             ca: Vec::new(),
             identity: None,
             on_attempt: None,
@@ -99,6 +103,19 @@ impl ClientBuilder {
     /// Says that the program manages configs, as a backup or a dashboard does. Its reads then keep no config in use.
     pub fn for_management(mut self) -> Self {
         self.is_management = true;
+        self
+    }
+
+    /// Asks the next node too if one has not responded within a second, for a program that stops harm. This applies to
+    /// reads and to changes with an idempotency key, which are still made only once.
+    pub fn urgent(mut self) -> Self {
+        self.is_urgent = true;
+        self
+    }
+
+    /// Uses the same node as another client with the same endpoints, so that only one of them waits for a failed node.
+    pub fn failing_over_with(mut self, other: &Client) -> Self {
+        self.companion = Some(other.clone());
         self
     }
 
@@ -174,9 +191,11 @@ impl ClientBuilder {
             let identity = Identity::from_pem(pem);
             http = http.identity(identity.map_err(|error| invalid("invalid client certificate", error))?);
         }
+        let shared = self.companion.and_then(|other| other.endpoints().shared_for(&urls));
         let nodes = Nodes {
             http: http.build().map_err(|error| invalid("TLS cannot be set up", error))?,
-            endpoints: Endpoints::new(urls),
+            endpoints: shared.unwrap_or_else(|| Endpoints::new(urls)),
+            is_urgent: self.is_urgent,
             on_attempt: self.on_attempt,
             on_warning: self.on_warning,
             on_coded_warning: self.on_coded_warning,

@@ -2,6 +2,7 @@
 
 use crate::builder::ClientBuilder;
 use crate::call::Call;
+use crate::endpoints::Endpoints;
 use crate::environment::EnvironmentClient;
 use crate::operation;
 use crate::project::ProjectClient;
@@ -21,6 +22,10 @@ impl Client {
 
     pub(crate) fn new(transport: Transport) -> Self {
         Self(Arc::new(transport))
+    }
+
+    pub(crate) fn endpoints(&self) -> &Endpoints {
+        &self.0.nodes.endpoints
     }
 
     pub fn project(&self, name: impl Into<String>) -> ProjectClient {

@@ -4,6 +4,7 @@ use crate::error::{Error, is_watcher_quota, root};
 use guardian_api::{Code, ProblemBody, ProblemCode};
 use std::error::Error as StdError;
 use std::time::Duration;
+use tokio::time::error::Elapsed;
 
 /// A failed attempt to make a call.
 #[derive(Debug)]
@@ -111,6 +112,12 @@ impl AttemptFailure {
     pub(crate) fn is_silence(&self) -> bool {
         let Self::Transport { source, sent } = self else { return false };
         *sent || source.downcast_ref().is_some_and(reqwest::Error::is_timeout)
+    }
+
+    /// Whether the attempt has waited in vain, for a connection or for the response.
+    pub(crate) fn is_timeout(&self) -> bool {
+        let Self::Transport { source, .. } = self else { return false };
+        source.is::<Elapsed>() || source.downcast_ref().is_some_and(reqwest::Error::is_timeout)
     }
 
     /// The failure in words, without the node.

@@ -13,7 +13,7 @@ pub const FLAG_SCHEMA: &str = "guardian.flag";
 #[non_exhaustive]
 pub struct FlagEvaluation {
     pub key: String,
-    /// The value of the variant. `None` if the flag is off, or lacks the default variant that it would serve: the
+    /// The value of the variant. `None` if the flag is disabled, or lacks the default variant that it would serve: the
     /// application then uses its own default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<Document>,

@@ -80,6 +80,7 @@ mod short_lived;
 mod slashes;
 mod snapshot;
 mod transport;
+mod urgent;
 mod watch;
 
 /// The name of this client in requests and reports.

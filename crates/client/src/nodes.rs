@@ -4,20 +4,26 @@ use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::endpoints::Endpoints;
+use crate::patience::patient;
 use crate::request::Request;
 use crate::{flag, foreign, operation};
 use guardian_api::{ProblemBody, Secret};
 use reqwest::header::{HeaderValue, RETRY_AFTER};
-use reqwest::{Body, Response, StatusCode};
+use reqwest::{Body, Method, Response, StatusCode};
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
+
+/// How long a node may take to respond before the next one is asked, where no time may be lost.
+pub(crate) const PROMPT_RESPONSE: Duration = Duration::from_secs(1);
 
 /// The nodes, and the connections to them.
 #[derive(Debug)]
 pub(crate) struct Nodes {
     pub(crate) http: reqwest::Client,
     pub(crate) endpoints: Endpoints,
+    /// Whether calls ask the next node after [`PROMPT_RESPONSE`].
+    pub(crate) is_urgent: bool,
     pub(crate) on_attempt: Option<AttemptHook>,
     pub(crate) on_warning: Option<fn(&str)>,
     pub(crate) on_coded_warning: Option<fn(&str, &str)>,
@@ -39,6 +45,7 @@ impl Nodes {
         Self {
             http: self.http.clone(),
             endpoints: Endpoints::new(vec![url.to_owned()]),
+            is_urgent: self.is_urgent,
             on_attempt: self.on_attempt.clone(),
             on_warning: self.on_warning,
             on_coded_warning: self.on_coded_warning,
@@ -58,6 +65,25 @@ impl Nodes {
         }
     }
 
+    /// Moves on to a node that responds promptly, if there is one. This is for a request that must not be at two nodes
+    /// at once, and cannot wait for a frozen one.
+    pub(crate) async fn find_responsive(&self) {
+        if self.endpoints.len() == 1 {
+            return;
+        }
+        let request = Request::new(Method::GET, "/livez".to_owned());
+        let request_id = new_request_id();
+        for _ in 0..self.endpoints.len() {
+            let (at, _) = self.endpoints.current();
+            let extra =
+                Extra { request_id: &request_id, limit: patient(PROMPT_RESPONSE), ..Extra::default() };
+            match self.attempt(&request, extra, &ApiResponse::read).await {
+                Err(AttemptFailure::Transport { .. }) => self.endpoints.leave(at),
+                _ => return,
+            }
+        }
+    }
+
     /// Sends a request to the node in use. If the response is successful, passes it to `read`.
     pub(crate) async fn attempt<T>(
         &self,
@@ -65,7 +91,7 @@ impl Nodes {
         extra: Extra<'_>,
         read: &impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, AttemptFailure> {
-        let (_, endpoint) = self.endpoints.current();
+        let (at, endpoint) = self.endpoints.current();
         let started = Instant::now();
         let status = AtomicU16::new(0);
         let mut message = request.to(&self.http, endpoint).header("X-Request-ID", extra.request_id);
@@ -78,6 +104,7 @@ impl Nodes {
         let answer = timeout(extra.limit, async {
             let response = message.send().await?;
             status.store(response.status().as_u16(), Ordering::Relaxed);
+            self.endpoints.note_response(at);
             let is_success =
                 response.status().is_success() && !foreign::is_web_page(request.path(), &response);
             if is_success || response.status() == StatusCode::NOT_MODIFIED {
@@ -101,6 +128,9 @@ impl Nodes {
         let answer = answer.unwrap_or_else(|elapsed| {
             Err(AttemptFailure::Transport { source: Box::new(elapsed), sent: true })
         });
+        if answer.as_ref().is_err_and(AttemptFailure::is_timeout) {
+            self.endpoints.note_silence(at);
+        }
         answer.inspect_err(|failure| self.endpoints.failures.record(endpoint, failure))
     }
 }

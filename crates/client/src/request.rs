@@ -2,6 +2,7 @@
 
 use crate::error::Error;
 use crate::operation;
+use reqwest::header::HeaderValue;
 use reqwest::{Method, RequestBuilder};
 use std::fmt;
 use std::time::Duration;
@@ -53,9 +54,15 @@ impl Request {
         self.path.split('?').next().unwrap_or_default()
     }
 
-    /// Whether the request changes something.
+    /// Whether the request changes something. A dry run does not.
     pub(crate) fn is_change(&self) -> bool {
-        operation::is_change(&self.method, &self.path)
+        let is_dry_run = self.query.iter().any(|(name, value)| name == "dry_run" && value == "true");
+        !is_dry_run && operation::is_change(&self.method, &self.path)
+    }
+
+    /// Whether several nodes may have the request at once. One with its own timeout may wait on purpose.
+    pub(crate) fn may_overlap(&self) -> bool {
+        self.timeout.is_none() && (self.idempotency_key.is_some() && self.is_repeatable || !self.is_change())
     }
 
     pub(crate) fn set_header(&mut self, name: &str, value: String) {
@@ -63,8 +70,16 @@ impl Request {
         self.headers.push((name.to_owned(), value));
     }
 
-    /// Fails if no node would read the URL and the headers. The error names their longest part.
+    /// Fails if no node would read the URL and the headers. The error names the part that is at fault.
     pub(crate) fn check_head(&self) -> Result<(), Error> {
+        let named = self.headers.iter().map(|(name, value)| (name.as_str(), value));
+        let mut all = named.chain(self.idempotency_key.iter().map(|key| ("Idempotency-Key", key)));
+        if let Some((name, _)) = all.find(|(_, value)| HeaderValue::from_str(value).is_err()) {
+            return Err(Error::Invalid(format!(
+                "`{name}` must not have a line break or another control character"
+            )));
+        }
+
         let encoded = |byte: u8| if byte.is_ascii_alphanumeric() || b"*-._ ".contains(&byte) { 1 } else { 3 };
         let query = self.query.iter().map(|(name, value)| (name.as_str(), value.bytes().map(encoded).sum()));
         let headers = self.headers.iter().map(|(name, value)| (name.as_str(), value.len()));

@@ -150,6 +150,8 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
     request.set_header("Content-Type", "application/json".to_owned());
     let body = serde_json::to_vec(&RefreshBody { refresh_token: Some(token) });
     request.body = Some(body.map_err(|error| Error::Invalid(error.to_string()))?);
+    // A frozen node would use up the time for retries, and might present the token once it counts as stolen.
+    Box::pin(nodes.find_responsive()).await;
     let request_id = new_request_id();
     let deadline = Instant::now() + REFRESH_TIMEOUT;
     let mut earlier = None;

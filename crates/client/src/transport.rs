@@ -37,7 +37,7 @@ pub(crate) struct Transport {
 struct RetryState<'a> {
     transport: &'a Transport,
     request: &'a Request,
-    request_id: String,
+    request_id: &'a str,
     deadline: Instant,
     pauses: ExponentialBackoff,
     /// Number of nodes that failed since the last pause.
@@ -60,19 +60,38 @@ impl Transport {
         read: impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, Error> {
         request.check_head()?;
-        let mut attempts = RetryState::new(self, request);
+        if self.nodes.is_urgent && self.nodes.endpoints.len() > 1 && request.may_overlap() {
+            return Box::pin(self.race(request, &read)).await;
+        }
+        let request_id = new_request_id();
+        self.retry(request, &request_id, self.deadline(request), &read).await.map(|(answer, _)| answer)
+    }
+
+    /// When a call that begins now gives up.
+    pub(crate) fn deadline(&self, request: &Request) -> Instant {
+        Instant::now() + request.timeout.unwrap_or(self.timeout)
+    }
+
+    /// Makes one attempt after another. Also returns the index of the node that has responded.
+    pub(crate) async fn retry<T>(
+        &self,
+        request: &Request,
+        request_id: &str,
+        deadline: Instant,
+        read: &impl AsyncFn(Response) -> Result<T, reqwest::Error>,
+    ) -> Result<(T, usize), Error> {
+        let mut attempts = RetryState::new(self, request, request_id, deadline);
         loop {
             let token =
                 self.credential.token(&self.nodes).await.map_err(|error| attempts.credential_error(error))?;
             let (at, _) = self.nodes.endpoints.current();
-            let request_id = attempts.request_id.as_str();
             let limit = attempts.limit();
             let extra = || Extra { request_id, token: token.as_ref(), body: None, limit };
             let failure = if let Err(failure) = self.slashes.before(&self.nodes, request, extra()).await {
                 failure
             } else {
-                match self.nodes.attempt(request, extra(), &read).await {
-                    Ok(answer) => return Ok(answer),
+                match self.nodes.attempt(request, extra(), read).await {
+                    Ok(answer) => return Ok((answer, at)),
                     Err(failure) => failure,
                 }
             };
@@ -97,10 +116,11 @@ impl Transport {
     /// Makes a call without retries, because its body can be read only once.
     pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<ApiResponse, Error> {
         request.check_head()?;
-        let mut attempts = RetryState::new(self, request);
+        let request_id = new_request_id();
+        let mut attempts = RetryState::new(self, request, &request_id, self.deadline(request));
         let token = self.credential.token(&self.nodes).await?;
-        let request_id = attempts.request_id.as_str();
-        let extra = Extra { request_id, token: token.as_ref(), body: Some(body), limit: UPLOAD_TIMEOUT };
+        let extra =
+            Extra { request_id: &request_id, token: token.as_ref(), body: Some(body), limit: UPLOAD_TIMEOUT };
         let sent = self.nodes.attempt(request, extra, &ApiResponse::read).await;
         sent.map_err(|failure| {
             attempts.unsettled = failure.disposition() == Disposition::Unknown;
@@ -110,13 +130,13 @@ impl Transport {
 }
 
 impl<'a> RetryState<'a> {
-    fn new(transport: &'a Transport, request: &'a Request) -> Self {
+    fn new(transport: &'a Transport, request: &'a Request, request_id: &'a str, deadline: Instant) -> Self {
         let pauses = ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX);
         Self {
             transport,
             request,
-            request_id: new_request_id(),
-            deadline: Instant::now() + request.timeout.unwrap_or(transport.timeout),
+            request_id,
+            deadline,
             pauses: pauses.with_jitter().without_max_times().build(),
             left: 0,
             unsettled: false,
@@ -160,9 +180,15 @@ impl<'a> RetryState<'a> {
             self.unreachable_since = None;
         }
         if disposition != Disposition::Later {
-            self.transport.nodes.endpoints.leave(at);
+            let endpoints = &self.transport.nodes.endpoints;
+            endpoints.leave(at);
             self.left += 1;
-            if self.left < self.transport.nodes.endpoints.len() {
+            // While the others elect a leader, a frozen node would cost another timeout in each round. A call with its
+            // own timeout, such as a report, keeps the order in which state streams go round the nodes.
+            if self.answered.is_some() && self.request.timeout.is_none() {
+                self.left += endpoints.skip_silent();
+            }
+            if self.left < endpoints.len() {
                 return if now < self.deadline { Ok(()) } else { Err(self.error(failure)) };
             }
         }
@@ -201,7 +227,7 @@ impl<'a> RetryState<'a> {
 
     /// The error of the call after its last failure.
     fn error(&self, failure: AttemptFailure) -> Error {
-        let request_id = self.request_id.clone();
+        let request_id = self.request_id.to_owned();
         if self.unsettled && !failure.settles_earlier_attempts() {
             return failure.into_unknown(request_id);
         }
@@ -211,7 +237,7 @@ impl<'a> RetryState<'a> {
     /// The error of a call that gets no token. An earlier attempt may be the change that has ended the credential.
     fn credential_error(&self, error: Error) -> Error {
         if self.unsettled {
-            Error::OutcomeUnknown { request_id: self.request_id.clone(), source: Box::new(error) }
+            Error::OutcomeUnknown { request_id: self.request_id.to_owned(), source: Box::new(error) }
         } else {
             error
         }

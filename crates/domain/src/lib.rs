@@ -98,8 +98,8 @@ pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
 pub use entities::policy::{
-    Freeze, Policy, PolicyClause, PolicyCommand, PolicyEvent, PolicyException, PolicyRules,
-    ShadowedException, WeekTime, WeeklyFreeze, ZoneOffset,
+    FollowedMoves, Freeze, LoweringMove, Policy, PolicyClause, PolicyCommand, PolicyEvent, PolicyException,
+    PolicyRules, ShadowedException, WeekTime, WeeklyFreeze, ZoneOffset,
 };
 pub use entities::project::{
     FIRST_ENVIRONMENT, Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange,

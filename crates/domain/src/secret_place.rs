@@ -26,6 +26,9 @@ pub enum SecretForm {
     /// A value that its writer wants to be an ordinary one again.
     #[serde(skip)]
     Unsealing,
+    /// A pointer that becomes secret, whether or not the document has a value there.
+    #[serde(skip)]
+    Marked,
 }
 
 /// Whether the pointer `inner` is `outer`, or leads into its value.

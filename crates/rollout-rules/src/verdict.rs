@@ -85,6 +85,12 @@ pub enum HoldReason {
     /// The bake is over, and the reports from after its end are on their way.
     ConfirmingBake,
     Guarding,
+    /// The guard's time is over, but not every instance has reported since.
+    ConfirmingGuard,
+    /// The guard's time is over, but it judges afresh after another change was stopped.
+    GuardingAfresh,
+    /// The guard's time is over, but instances fail under a newer candidate.
+    GuardingBesideRollout,
     /// The guard has found a failure. See the rule `newest_guard_first`.
     NewerGuard,
     /// A manual stage is healthy, and somebody must advance it.
@@ -268,7 +274,9 @@ impl HoldReason {
             Self::AwaitingReaders => "awaiting_readers",
             Self::Admitting => "admitting",
             Self::Baking | Self::BakingUntested | Self::ConfirmingBake => "baking",
-            Self::Guarding => "guarding",
+            Self::Guarding | Self::ConfirmingGuard | Self::GuardingAfresh | Self::GuardingBesideRollout => {
+                "guarding"
+            }
             Self::NewerGuard => "newer_guard",
             Self::Manual => "manual",
             Self::NextStepNeedsNode => "unheard_node",

@@ -70,7 +70,8 @@ async fn project_with(bed: &TestBed, environments: impl IntoIterator<Item = Valu
 /// The rates and times are only reported. A write that is refused because of the other writers is a violation.
 pub async fn hot_base(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let preparing = bed.preparing.lock().await;
-    let environments = vec![json!({ "name": "prod", "base": "default" }), json!({ "name": "plain" })];
+    let environments =
+        vec![json!({ "name": "prod", "base": "default", "unprotected": true }), json!({ "name": "plain" })];
     let project = project_with(&bed, environments).await;
     for config in ["plain/configs/hot", "default/configs/hot", "prod/configs/other"] {
         let put = project.client.put(&project.path(&format!("/environments/{config}")));

@@ -107,7 +107,28 @@ async fn a_promotion_leaves_secrets_out_and_says_so() {
         assert_eq!(owner.content("prod/new").await, json!({ "host": "h" }));
         owner.assert_sealed("prod/plain", "prod").await;
         owner.read("prod/whole", "").await.is(404);
+
+        editor.merge("prod/new", json!({ "pw": "first" }), "").await.is(200);
+        owner.assert_sealed("prod/new", "first").await;
     }
+}
+
+#[tokio::test]
+async fn a_promoted_seal_that_meets_plaintext_needs_a_choice() {
+    let (owner, _) = desks().await;
+    owner.environment(&json!({ "name": "next" })).await;
+    owner.put("next/db", &database("own"), "").send().await.is(201);
+    owner.seal(DB, "source").send().await.is(201);
+    let promotion = json!({ "from": "default", "to": "next", "prefix": "" });
+    let promote =
+        async |query: &str| owner.post(&format!("/promotions{query}")).json(&promotion).send().await;
+
+    promote("").await.refused(409, "unsafe_change");
+    promote("?allow=plaintext").await.is(200);
+    assert_eq!(owner.content("next/db").await, database("own"));
+    owner.merge(DB, json!({ "host": "other" }), "").await.is(200);
+    promote("?seal=true").await.is(200);
+    owner.assert_sealed("next/db", "own").await;
 }
 
 #[tokio::test]
@@ -138,4 +159,18 @@ async fn a_move_seals_the_secrets_of_every_layer_again() {
     owner.assert_sealed("default/new", "base").await;
     owner.assert_sealed("prod/new", "own").await;
     owner.read("prod/db", "").await.is(404);
+}
+
+#[tokio::test]
+async fn the_seal_of_a_whole_document_follows_a_renamed_file_and_no_other() {
+    let (owner, _) = desks().await;
+    owner.store("default/a", json!({ "content": "text", "secrets": [""] })).await.is(201);
+    for (old, new, content, is_sealed) in [("a", "b", "text", true), ("b", "c", "other", false)] {
+        let operations = json!({ "operations": [
+            { "op": "delete", "environment": "default", "key": old, "expected_version": 1 },
+            { "op": "put", "environment": "default", "key": new, "expected_version": 0, "content": content },
+        ] });
+        owner.post("/transactions").json(&operations).send().await.is(200);
+        assert_eq!(owner.secrets(&format!("default/{new}")).await == json!([""]), is_sealed, "{new}");
+    }
 }

@@ -1,6 +1,8 @@
 //! Secret values: who gets which form, on every way of writing and reading. The canary test searches for leaks.
 
+mod history;
 mod layers;
+mod plaintext;
 mod reads;
 mod schemas;
 mod writes;

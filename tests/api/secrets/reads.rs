@@ -87,6 +87,23 @@ async fn each_watcher_gets_its_own_form_and_one_without_a_form_gets_none() {
 }
 
 #[tokio::test]
+async fn a_seal_without_a_value_travels_with_an_export() {
+    let (owner, _) = desks().await;
+    let (other, _) = desks().await;
+    owner.seal(DB, "hidden").send().await.is(201);
+    owner.merge(DB, json!({ "pw": null }), "").await.is(200);
+    let file = owner.get("/export").await.is(200);
+    let import =
+        async || in_turn(async || other.post("/import").text(NDJSON, file.text()).send().await).await;
+
+    other.put(DB, &json!({ "host": "h" }), "").send().await.is(201);
+    assert_eq!(import().await.is(200).json()["configs"]["updated"], 1);
+    assert_eq!(import().await.is(200).json()["configs"]["unchanged"], 1);
+    other.merge(DB, json!({ "pw": "first" }), "").await.is(200);
+    other.assert_sealed(DB, "first").await;
+}
+
+#[tokio::test]
 async fn an_export_returns_to_its_project_sealed_and_moves_to_another_revealed() {
     let (owner, editor) = desks().await;
     let (other, _) = desks().await;

@@ -35,22 +35,52 @@ async fn a_schema_marks_through_references_branches_and_arrays() {
     assert_eq!(editor.secrets(DB).await, json!(["/api_key", "/keys/x~1y", "/pw", "/users"]));
     assert_eq!(owner.revealed(DB).await, document);
     owner.merge(DB, json!({}), "?unseal=/pw").await.refused(422, "invalid_secret");
-    let slip = editor.new_schema("slip", json!({ "x-secret": "true" })).await;
+    let slip = json!({ "name": "slip", "schema": { "x-secret": "true" } });
+    editor.post("/schemas").json(&slip).send().await.refused(409, "unsafe_change");
+    let slip = editor.post("/schemas?allow=unknown_keyword").json(&slip).send().await.is(201).json();
     assert_eq!(each(&slip["warnings"], "keyword"), json!(["x-secret"]));
 }
 
 #[tokio::test]
-async fn a_new_mark_warns_of_stored_plaintext_and_seals_the_next_write() {
+async fn a_new_mark_is_refused_while_it_meets_stored_plaintext() {
     let (owner, editor) = desks().await;
     editor.new_schema("db", json!({})).await;
-    editor.store(DB, bound(&database("old"), "db")).await.is(201);
+    editor.store(DB, bound(&database("quiet"), "db")).await.is(201);
     let waiting = editor.propose(DB, &database("proposed")).await;
     let marking = json!({ "schema": { "properties": { "pw": { "x-secret": true } } } });
-    let warnings = editor.set("/schemas/db", &marking).send().await.is(200).json()["warnings"].to_string();
-    assert!(warnings.contains("default/db keeps plaintext"), "{warnings}");
+    let problem = editor.set("/schemas/db", &marking).send().await.refused(409, "unsafe_change").to_string();
+    assert!(problem.contains("/pw of default/db") && !problem.contains("quiet"), "{problem}");
+
+    editor.set("/schemas/db?allow=plaintext", &marking).send().await.is(200);
     editor.apply(&waiting).await.refused(409, "change_stale");
     editor.merge(DB, json!({ "host": "other" }), "").await.is(200);
-    owner.assert_sealed(DB, "old").await;
+    owner.assert_sealed(DB, "quiet").await;
+}
+
+#[tokio::test]
+async fn a_proposed_mark_does_not_pass_plaintext_that_was_stored_meanwhile() {
+    let (_, editor) = desks().await;
+    editor.new_schema("db", json!({})).await;
+    let marking = json!({ "schema": { "properties": { "pw": { "x-secret": true } } } });
+    let waiting = editor.set("/schemas/db?propose=true", &marking).send().await.is(202).json();
+    editor.store(DB, bound(&database("quiet"), "db")).await.is(201);
+    editor.apply(&waiting).await.refused(409, "change_stale");
+}
+
+#[tokio::test]
+async fn a_new_binding_is_refused_while_another_layer_has_plaintext_at_its_marks() {
+    let (owner, _) = desks().await;
+    owner.environment(&json!({ "name": "heir", "base": "default" })).await;
+    owner.new_schema("db", json!({ "properties": { "pw": { "x-secret": true } } })).await;
+    owner.put(DB, &database("base"), "").send().await.is(201);
+    let binding = json!({ "content": {}, "mode": "merge", "schema": { "name": "db" } });
+    owner.store("heir/db", binding).await.refused(409, "unsafe_change");
+
+    owner.merge("heir/db", json!({ "pw": "own" }), "").await.is(200);
+    owner.store(DB, bound(&database("base"), "db")).await.refused(409, "unsafe_change");
+    owner.merge("heir/db", json!({}), "?secret=/pw").await.is(200);
+    owner.store(DB, bound(&database("base"), "db")).await.is(200);
+    owner.assert_sealed(DB, "base").await;
 }
 
 #[tokio::test]

@@ -20,6 +20,7 @@ health = ["sh", "-c", "! cat crashed 2> /dev/null"]
 [[file]]
 key = "web"
 path = "web.json"
+format = "json"
 check = ["sh", "-c", "cat $0 >> checked; ! grep unchecked $0 && ! test -e crashed", "{path}"]
 reload = { command = ["sh", "-c", "cat web.json >> loaded; ! grep unloadable web.json"], debounce_ms = 0 }
 "#;
@@ -80,7 +81,7 @@ async fn a_candidate_is_not_served_or_reported_before_it_has_passed() {
     let health = wait("health");
     let settings = format!(
         "[instance]\nhealth = ['sh', '-c', 'grep 1 web.json && exit; {health}']\nhealth_timeout_ms = 600000\n[[file]]\nkey = 'web'\n\
-         path = 'web.json'\ncheck = ['sh', '-c', '{check}']\ncheck_timeout_ms = 600000"
+         path = 'web.json'\ncheck = ['sh', '-c', '{check}', '{{path}}']\ncheck_timeout_ms = 600000"
     );
     let (machine, operator) = started(&settings).await;
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").expect("a host name");
@@ -181,12 +182,14 @@ async fn an_agent_that_stops_takes_the_candidate_back_and_says_goodbye() {
 }
 
 #[tokio::test]
-async fn an_agent_without_the_table_stays_on_stable_until_the_rollout_is_applied() {
+async fn an_agent_that_may_not_report_stays_on_stable_until_the_rollout_is_applied() {
     let (machine, operator) = started(APPLICATION).await;
     let settings = "configs = ['mark']\n[[file]]\nkey = 'web'\npath = 'web.json'\n";
     let shell = Shell::without_project().await;
     let shell = shell.with("GUARDIAN_PROJECT", machine.shell.variable("GUARDIAN_PROJECT"));
     let mut plain = Machine::of(shell, Link::to(&machine.link.url).await, settings);
+    let reader = "api-key create reader --permission config:document:read -o raw";
+    plain.shell.write("admin.key", machine.shell.run_line(reader).ok());
     plain.start();
     let id = operator.roll_out(json!({"web": 2})).await;
     operator.sees_candidate(id, "applied").await;

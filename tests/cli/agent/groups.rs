@@ -1,4 +1,4 @@
-//! Targets that share a reload with `all_or_nothing`: the application never gets a part of a transaction.
+//! Targets that share a reload: the application never gets a part of a transaction.
 
 use super::candidates::started;
 use super::link::Network;
@@ -10,12 +10,13 @@ use testkit::until;
 /// A certificate, its key and a folder of trusted CAs. The reload fails if the file `down` exists, unless the agent
 /// has the variable `UP`. The check of the key refuses 13, and makes the replacement of 14 fail.
 async fn machine() -> Machine {
-    let reload = "reload = { command = ['sh', 'reload.sh'], debounce_ms = 0, all_or_nothing = true }";
+    let reload = "reload = { command = ['sh', 'reload.sh'], debounce_ms = 0 }";
     let machine = Machine::new(&format!(
         "configs = ['*']
         [[file]]\nkey = 'cert'\npath = 'cert.json'\n{reload}
         [[tree]]\nprefix = 'ca/'\npath = 'ca'\n{reload}
         [[file]]\nkey = 'key'\npath = 'key.json'\ncheck = ['sh', 'check.sh', '{{path}}']\n{reload}
+        check_in_place = false
         [[file]]\nkey = 'other'\npath = 'other.json'"
     ))
     .await;
@@ -67,10 +68,9 @@ async fn listed(machine: &Machine) -> Value {
 
 #[tokio::test]
 async fn an_instance_reports_the_key_that_its_group_holds_back() {
-    let reload = "reload = { command = ['true'], debounce_ms = 0, all_or_nothing = true }";
+    let reload = "reload = { command = ['true'], debounce_ms = 0 }";
     let (_machine, operator) = started(&format!(
-        "[instance]
-        [[file]]\nkey = 'web'\npath = 'web.json'\ncheck = ['grep', '-v', '13', '{{path}}']\n{reload}
+        "[[file]]\nkey = 'web'\npath = 'web.json'\ncheck = ['grep', '-v', '13', '{{path}}']\n{reload}
         [[tree]]\nprefix = 'ca/'\npath = 'ca'\nallow_empty = true\n{reload}"
     ))
     .await;

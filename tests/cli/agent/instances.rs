@@ -100,8 +100,10 @@ async fn a_later_rejection_brings_stable_back_without_a_node_and_spares_an_older
 async fn an_instance_without_the_permission_is_told_once_and_goes_on_reading() {
     let shell = Shell::new().await;
     let operator = Operator::of(&shell).await;
-    let created: Value =
-        serde_json::from_str(&shell.run_line("api-key create reader -o json").ok()).expect("JSON");
+    let created: Value = serde_json::from_str(
+        &shell.run_line("api-key create reader --permission config:document:read -o json").ok(),
+    )
+    .expect("JSON");
     let reports = Arc::new(AtomicUsize::new(0));
     let notices = watch::Sender::new(Vec::new());
     let counter = reports.clone();

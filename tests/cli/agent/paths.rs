@@ -119,9 +119,10 @@ async fn a_mount_point_is_rejected_with_advice_and_without_a_reload() {
     if !may_unshare("a target that is a mount point") {
         return;
     }
-    let check = "check = ['sh', '-c', 'echo >> attempts']\n";
+    let check = "check = ['sh', '-c', 'echo >> attempts', '{path}']\n";
+    let reload = RELOAD.replace(" }", ", all_or_nothing = false }");
     let mut machine =
-        machine(&[file("web.json") + RELOAD + check, tree("tree") + RELOAD, file("fixed/a.json")]).await;
+        machine(&[file("web.json") + &reload + check, tree("tree") + &reload, file("fixed/a.json")]).await;
     let mounts = "mkdir tree volume fixed; echo old | tee host fixed/a.json > web.json
         mount --bind host web.json; mount --bind volume tree
         mount --bind -o ro fixed fixed; mount --bind host fixed/a.json";

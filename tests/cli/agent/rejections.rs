@@ -19,22 +19,22 @@ async fn content_that_fails_its_check_is_not_used() {
     .await;
     machine.shell.run(&["set", "web", "\"good\""]).ok();
     machine.start();
-    machine.has("web.json", "\"good\"\n").await;
+    machine.has("web.json", "good").await;
     machine.shell.run(&["set", "web", "\"bad\""]).ok();
     let rejected = machine.is_in("web.json", "rejected", "no bad values").await;
     assert_eq!(rejected["version"], 1, "the version of the present content");
     machine.shell.run(&["set", "web", "\"slow\""]).ok();
     machine.is_in("web.json", "rejected", "did not end within 500 ms").await;
-    assert_eq!(machine.text("web.json"), "\"good\"\n");
+    assert_eq!(machine.text("web.json"), "good");
 
     // After a restart, the last accepted content is used, even if the file is lost.
     machine.has_copy("good").await;
     machine.kill();
     std::fs::remove_file(machine.shell.path("web.json")).expect("the file exists");
     machine.start();
-    machine.has("web.json", "\"good\"\n").await;
+    machine.has("web.json", "good").await;
     machine.shell.run(&["set", "web", "\"better\""]).ok();
-    machine.has("web.json", "\"better\"\n").await;
+    machine.has("web.json", "better").await;
 }
 
 #[tokio::test]

@@ -25,8 +25,7 @@ async fn nginx_keeps_its_tree_unless_it_takes_the_new_one() {
         return skip_without("the reloads of nginx", "nginx");
     };
     let mut machine = Machine::new(&format!(
-        "[instance]
-        [[tree]]\nprefix = 'nginx/'\npath = 'conf'\nformat = 'raw'\ncheck_in_place = true
+        "[[tree]]\nprefix = 'nginx/'\npath = 'conf'
         check = ['{nginx}', '-t', '-e', 'stderr', '-c', '{{path}}/nginx.conf']
         reload = {{ signal = 'HUP', pid_file = 'pid' }}"
     ))

@@ -1,4 +1,4 @@
-//! `guardian run` as an instance.
+//! `guardian run` and `guardian watch` as instances.
 
 use super::fleet::Operator;
 use crate::shell::Shell;
@@ -10,7 +10,7 @@ async fn started() -> (Shell, Operator, Supervisor) {
     let shell = shell().await;
     let wait = "while [ -e config.toml ] && [ ! -e crash.$WEB ]; do sleep 0.05; done";
     shell.write("app.sh", format!("echo $WEB >> started; {wait}; exit 3"));
-    let line = "exec $G run --instance=web-1 --label zone=a --state-dir state -k web -- sh app.sh 2> log";
+    let line = "exec $G run --restart --label zone=a --state-dir state -k web -- sh app.sh 2> log";
     let operator = Operator::of(&shell).await;
     let run = Supervisor::start(&shell, line);
     assert_eq!(operator.sees_current(1).await["labels"], json!({"zone": "a"}));
@@ -51,6 +51,36 @@ async fn an_abort_restarts_the_command_and_a_failure_on_stable_ends_the_run() {
     assert_eq!(operator.instances().await.len(), 1, "it has said no goodbye");
     let crashed = operator.sees("has crashed", |instance| instance["crash"].is_string()).await;
     assert_eq!(crashed["crash"], "the command exited with status 3 on stable values");
+}
+
+#[tokio::test]
+async fn a_watch_tries_candidates_takes_them_back_and_repeats_a_change_that_has_failed() {
+    let shell = shell().await;
+    let operator = Operator::of(&shell).await;
+    shell.write(
+        "apply.sh",
+        "web=$(cat); [ ! -e refuse.$web ] || exit 3; echo $web$GUARDIAN_CHANGE_REQUEST >> applied",
+    );
+    let mut watch = Supervisor::start(&shell, "exec $G watch --key web --state-dir state -- sh apply.sh");
+    operator.sees_current(1).await;
+
+    shell.write("refuse.2", "");
+    let id = operator.roll_out(json!({"web": 2})).await;
+    assert_eq!(operator.sees_candidate(id, "rejected").await, "the command for web exited with status 3");
+    operator.step(id, "abort").await;
+
+    shell.write("refuse.3", "");
+    let revision = operator.set("web", json!(3)).await;
+    operator.sees("rejects", |instance| instance["rejected"][0]["key"] == "web").await;
+    std::fs::remove_file(shell.path("refuse.3")).expect("the file exists");
+    operator.sees_current(revision).await;
+
+    let id = operator.roll_out(json!({"web": 4})).await;
+    operator.sees_candidate(id, "applied").await;
+    watch.signal("TERM");
+    watch.end().await;
+    operator.sees_nobody().await;
+    assert_eq!(wrote(&shell, "applied", "").await, format!("1\n1\n3\n4{id}\n3\n"));
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@ use super::config_maps::{ApiServer, Fault, TARGET};
 use super::fleet::{Operator, one_stage};
 use super::link::Network;
 use super::machine::{Machine, SOON};
-use crate::shell::Shell;
 use crate::supervision::supervisor::signal;
 use serde_json::json;
 use testkit::until;
@@ -15,7 +14,7 @@ async fn prepared(more: &str) -> (ApiServer, Machine) {
     server.objects().fault = None;
     let settings = machine.text("agent.toml");
     let (settings, _) = settings.split_once("[[file]]").expect("a file");
-    let check = "check = ['test', '!', '-e', 'refuse']";
+    let check = "check = ['sh', '-c', 'test ! -e refuse', '{path}']";
     machine.shell.write("agent.toml", format!("{settings}{check}\n[instance]\nid = 'web'\n{more}"));
     (server, machine)
 }
@@ -156,20 +155,4 @@ async fn the_first_config_gives_an_adopted_entry_back_and_a_secret_never_arrives
     machine.shell.run_line("set web/db @db.json --secret /password --stages 100% --bake 1h").ok();
     assert!(operator.sees_end(id + 1, "aborted").await.contains("sealed_config"));
     assert_eq!(server.objects().restarts, 2);
-}
-
-#[test]
-fn an_enrolment_alone_gives_a_config_map_no_candidates() {
-    let shell = Shell::empty().with("GUARDIAN_SERVER", "http://127.0.0.1:1").with("GUARDIAN_PROJECT", "shop");
-    let settings = "[enrolment]\ntrust_rule = 'pods'\ntoken_file = 'token'\n\
-                    [kubernetes]\nserver = 'http://127.0.0.1:1'\n\
-                    [[configmap]]\nname = 'web'\nnamespace = 'shop'\nprefix = 'web/'\n";
-    let check = |more: &str| {
-        shell.write("agent.toml", format!("{settings}{more}"));
-        shell.run_line("check-config --config agent.toml")
-    };
-    let file = "[[file]]\nkey = 'a'\npath = 'a.json'\n";
-    check("").ok();
-    check(&format!("{file}[instance]")).ok();
-    assert!(check(file).fails(64).contains("add [instance]"));
 }

@@ -10,7 +10,7 @@ const APPLY: &str = "apply -f config --propose --wait";
 
 /// Pulls the project into the folder `config`, and changes `web` there to 2.
 fn edit_folder(shell: &Shell) {
-    shell.run(&["pull", "-f", "config"]).ok();
+    shell.run(&["pull", "-f", "config", "--overwrite"]).ok();
     shell.write("config/prod/web.json", "2");
 }
 

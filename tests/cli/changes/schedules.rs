@@ -15,17 +15,17 @@ fn scheduled(shell: &Shell, line: &str) -> Value {
 #[tokio::test]
 async fn commands_work_from_the_document_at_their_time() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     for name in ["default", "prod"] {
         shell.run(&["set", name, r#"{"a": 0, "b": 0}"#]).ok();
         shell.run_line(&format!("flag set sale-{name}")).ok();
-        shell.run_line(&format!("flag off sale-{name}")).ok();
+        shell.run_line(&format!("flag disable sale-{name}")).ok();
         let step = |line: String| scheduled(&shell, &format!("{line} -e {name}"));
         step(format!("set {name} 20 --pointer /a --at 1h"));
         assert_eq!(step(format!("set {name} 1 --pointer /b --at 2h")), json!({ "a": 20, "b": 1 }));
         assert_eq!(step(format!("set {name} 0 --pointer /a --at 3h")), json!({ "a": 0, "b": 1 }));
         assert_eq!(step(format!("flag on sale-{name} --at 1h"))["state"], "ENABLED");
-        assert_eq!(step(format!("flag off sale-{name} --at 2h"))["state"], "DISABLED");
+        assert_eq!(step(format!("flag off sale-{name} --at 2h"))["targeting"]["if"][1], "off");
     }
     assert!(shell.run_line("set default 5 --at 10m").fails(4).contains("change request 1 is scheduled"));
     shell.write("export", shell.run_line("export").ok().replace(r#""a":0"#, r#""a":9"#) + "\n");

@@ -31,7 +31,7 @@ impl Team {
         let author = shell();
         let approver = shell();
         author.run(&["project", "create", &project]).ok();
-        for line in ["env create prod", "set web 1", "policy set prod"] {
+        for line in ["env create prod --unprotected", "set web 1", "policy set prod"] {
             author.run_line(line).ok();
         }
         author.run_with(PASSWORD, &["user", "create", &email, "--name", "Ann", "--password"]).ok();

@@ -4,7 +4,6 @@ use super::issuer::{JoseIssuer, key, now};
 use super::protocol::check_refused;
 use super::{Site, agent};
 use crate::supervision::supervisor::wrote;
-use crate::terminal::on_terminal;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::{Json, Router};
 use serde_json::{Value, json};
@@ -141,17 +140,13 @@ async fn a_rule_that_would_admit_too_much_is_refused_and_an_absent_issuer_is_nam
 }
 
 #[tokio::test]
-async fn a_rule_that_names_no_owner_gets_a_question_and_a_warning() {
+async fn a_rule_that_names_no_owner_needs_its_own_option() {
     let site = Site::start(1, None).await;
     let admin = site.admin();
     let create = "trust-rule create wide --issuer https://ci.test --claim sub=repo:acme*";
-    let asked = on_terminal(&admin, "n\n", create);
-    assert!(asked.status == 1 && asked.out.contains("anyway? [y/N]"), "{asked:?}");
-    let body = json!({"name": "wide", "issuer": "https://ci.test", "audience": "guardian", "claims": {"sub": "repo:*"},
-        "permissions": ["config:document:read"], "require_owner": true});
-    let refused = site.cluster.client(0).post(&site.project.path("/trust-rules")).json(&body).send().await;
-    assert_eq!(refused.refused(422, "invalid_body")["field"], "claims");
-    for line in [create, "trust-rule list", "trust-rule get wide"] {
+    assert!(admin.run_line(create).fails(2).contains("--any-owner"));
+    admin.run_line(&format!("{create} --any-owner")).ok();
+    for line in ["trust-rule list", "trust-rule get wide"] {
         let output = admin.run_line(line);
         assert!(output.status == 0 && output.err.contains("do not name one owner"), "{output:?}");
     }

@@ -84,6 +84,9 @@ async fn check_every_tool(mode: &str, version: &str) {
     };
     let refusal = mcp.fails("propose", patch(r#"{"max":9007199254740994}"#));
     assert!(refusal["errors"][0].to_string().contains("/max"), "{refusal}");
+    let mut faulty = patch("{}");
+    faulty["version_tag"] = json!("1\n");
+    assert!(mcp.fails("preview", faulty)["error"].to_string().contains("version_tag"));
     let good = patch(&format!(r#"{{"max":{LONG}}}"#));
     assert!(mcp.ok("preview", good.clone())["effects"].to_string().contains(LONG));
     assert_eq!(admin.run_line("change list -o name").ok(), "");
@@ -148,8 +151,8 @@ async fn an_incident_leads_from_the_alert_to_a_confirmed_rollback() {
     // The assistant finds the key through the instance, and the last good version through the history.
     let environment = &recent["open_alerts"][0]["environment"];
     let readers = mcp.ok("readers", json!({"environment": environment, "state": "rejected"}));
-    let rejection = &readers["items"][0]["rejected"][0];
-    assert_eq!(rejection["untrusted"]["reason"], "expected a number");
+    let rejection = &readers["items"][0]["untrusted"]["rejected"][0];
+    assert_eq!(rejection["reason"], "expected a number");
     let config = json!({"environment": environment, "key": rejection["key"]});
     let good = mcp.ok("history", config.clone())["items"][1]["version"].take();
     let tag = mcp.ok("read_config", config)["version_tag"].take();

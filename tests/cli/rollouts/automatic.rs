@@ -108,7 +108,7 @@ async fn every_change_to_documents_prints_what_it_prints_without_a_policy() {
         "promote web --from dev --to default --strategy from --yes",
         "schema bind any --key db",
         "flag set sale --on",
-        "flag off sale",
+        "flag disable sale",
         "segment set beta --add ann",
         "apply -f config --yes",
         "import import.ndjson",

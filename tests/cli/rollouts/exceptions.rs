@@ -27,14 +27,14 @@ async fn a_config_without_readers_gets_advice_at_once_that_runs_as_printed() {
     let elsewhere = Shell::without_project().await;
     let project = shell.variable("GUARDIAN_PROJECT");
     let text = elsewhere
-        .run_line(&format!("flag off sale -p {project} --propose --wait --wait-timeout 0"))
+        .run_line(&format!("flag disable sale -p {project} --propose --wait --wait-timeout 0"))
         .fails(15);
     assert!(text.contains("Untested: no instance uses default/sale."), "{text}");
     assert!(text.contains(&format!("again: guardian change wait 1 --project {project}\n")), "{text}");
     for words in ["change undo 1", "policy exception set"] {
         elsewhere.run_line(hinted(&text, words)).ok();
     }
-    shell.run_line("flag off sale").ok();
+    shell.run_line("flag disable sale").ok();
 
     shell.run_line("delete old --stages 10% --allow-untested").fails(2);
     elsewhere.run_line(hinted(&text, "policy set default --allow-untested --propose")).ok();
@@ -70,7 +70,13 @@ async fn a_policy_loses_nothing_that_a_command_does_not_name() {
     shell.run_line(&format!("policy set --approvals 0 {plan}")).ok();
     let edit = |line: &str| shell.run_line(&format!("policy {line} --propose --wait"));
     assert!(!edit("exception set --key web --prefix w --min-stages 50%").fails(0).contains("warning"));
-    assert!(edit("exception set --prefix nothing.").fails(0).contains("warning: "));
+    assert!(
+        shell
+            .run_line("policy exception set --prefix nothing. --dry-run")
+            .fails(0)
+            .contains("matches no config")
+    );
+    edit("exception set --prefix nothing.").ok();
 
     let mut expected = fleet.json("policy show");
     edit("exception set --prefix w --key web --approvals 2").ok();
@@ -86,15 +92,16 @@ async fn a_policy_loses_nothing_that_a_command_does_not_name() {
         "  Stages  @default+5%+1m,100%+1m\n",
         "  Pace    at most 10% of a service at a time\n  Signals each stage waits for 50 events\n  Allows  untested",
         "Exception for --key web --prefix w: 2 approvals, and a rollout at least as careful as this:\n  Stages  50%",
-        "Exception for --prefix nothing.: no approval, and no rollout.\n",
+        "Exception for --prefix nothing.: no approval, and the policy's rollout.\n",
     ] {
         assert!(page.contains(fact), "{fact}: {page}");
     }
 
     edit("exception remove --key web").fails(3);
     shell.run_line("policy exception remove --key web --prefix w --emergency over").ok();
-    assert!(edit("exception set --prefix nothing.more").fails(0).contains("again with --first"));
-    assert!(!edit("exception set --prefix nothing.more --first").fails(0).contains("never applies"));
+    assert!(edit("exception set --prefix nothing.more").fails(2).contains("--first"));
+    edit("exception set --prefix nothing.more --first --no-min-plan").ok();
+    assert_eq!(fleet.json("policy show")["exceptions"][0]["rollout"], false);
     edit("exception remove --prefix nothing.more").ok();
     edit("set --min-guard 0").ok();
     edit("exception remove --prefix nothing.").ok();

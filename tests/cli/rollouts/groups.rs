@@ -10,7 +10,7 @@ const STAGED: &str = "--stages 10% --bake 5m --wait --wait-timeout 1m";
 async fn an_environment_that_overrides_the_change_has_no_canary() {
     let lines = [
         "set db 10",
-        "env create prod --base default",
+        "env create prod --unprotected --base default",
         "env create staging --base default",
         "set db 5 -e staging --replace",
         "policy set prod --approvals 0 --min-stages 10%",
@@ -84,7 +84,7 @@ async fn a_folder_with_stages_cannot_change_a_base() {
         "set db 10",
         "env create other",
         "set db 0 -e other",
-        "env create prod --base default",
+        "env create prod --unprotected --base default",
         "pull -f config",
     ];
     let mut fleet = RunningFleet::new(&lines).await;

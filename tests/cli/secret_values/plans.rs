@@ -78,6 +78,49 @@ async fn what_a_schema_marks_and_what_looks_like_a_password_is_not_printed() {
 }
 
 #[tokio::test]
+async fn no_diff_or_table_prints_what_looks_like_a_password() {
+    let shell = Shell::new().await;
+    let document = |n: u8| format!(r#"{{"password":"hunter{n}","conf":"port 1\nrequirepass hunter{n}\n"}}"#);
+    shell.run(&["set", "db", &document(1)]).ok();
+    shell.run(&["set", "db", &document(2)]).ok();
+    shell.run_line("env create test").ok();
+    shell.run(&["set", "db", &document(3), "-e", "test"]).ok();
+    shell.write("db.json", document(4));
+    for line in [
+        "set db @db.json --dry-run",
+        "diff db",
+        "diff db --effective",
+        "diff --from default --to test",
+        "diff --from default --to test --values",
+        "log --diff",
+        "history db 1",
+        "blame db",
+        "search pass",
+        "search pass --all-envs",
+    ] {
+        check(&shell, line, 0, &["(hidden"]);
+    }
+    check(&shell, "set db @db.json --propose", 0, &[]);
+    check(&shell, "change show 1", 0, &["requirepass (hidden, changed)"]);
+}
+
+#[tokio::test]
+async fn the_copies_of_a_secret_are_sealed_with_it() {
+    let shell = Shell::new().await;
+    shell.write("d/app.env", "PIN=hunter1\nLOGIN=robot/${PIN}\n");
+    check(&shell, "set app @d/app.env --variables expand --secret /PIN", 0, &["sealed too: /LOGIN"]);
+    assert_eq!(revealed(&shell, "app"), r#"{"PIN":"hunter1","LOGIN":"robot/hunter1"}"#);
+
+    // An import knows the stored secrets, and those of `--seal`.
+    shell.write(
+        "d/app.env",
+        "PIN=hunter1\nLOGIN=robot/${PIN}\nNEW=${LOGIN}\nDB_PASS=hunter2\nCOPY=a${DB_PASS}\n",
+    );
+    check(&shell, "import --from dir d --dotenv --variables expand --seal --yes", 0, &[]);
+    assert!(revealed(&shell, "app").ends_with(r#""COPY":"ahunter2"}"#));
+}
+
+#[tokio::test]
 async fn a_folder_does_not_bring_a_rotated_secret_back() {
     let shell = Shell::new().await;
     shell.run_line(r#"set db {"host":"old.example","a":"hunter1","b":"hunter1"} --secret /a"#).ok();

@@ -22,7 +22,7 @@ async fn ciphertext_is_never_passed_off_as_the_value() {
     }
     check(&shell, "get db --pointer /pin --string", 4, &["--reveal"]);
     check(&shell, "get db --pointer /pin/inner", 4, &["--reveal"]);
-    assert_eq!(check(&editor, "get db --pointer /host --string", 0, &[]), "a\n");
+    assert_eq!(check(&editor, "get db --pointer /host --string", 0, &[]), "a");
     assert_eq!(shell.run_line("get db --pointer /pin --string --reveal").ok(), "hunter1");
 }
 
@@ -30,7 +30,7 @@ async fn ciphertext_is_never_passed_off_as_the_value() {
 async fn other_commands_work_and_name_the_secret() {
     let shell = sealed().await;
     shell.run_line("env create above --base default").ok();
-    shell.run_line("env create prod").ok();
+    shell.run_line("env create prod --unprotected").ok();
     let revision = shell.run_line("set other 1 -o json").ok();
     let revision = &serde_json::from_str::<serde_json::Value>(&revision).expect("JSON")["revision"];
     editor(&shell).await.run_with("hunter2", &["set", "db", "--secret", "/pin"]).ok();

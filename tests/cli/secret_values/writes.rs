@@ -23,6 +23,28 @@ async fn every_form_of_a_write_seals() {
 }
 
 #[tokio::test]
+async fn one_option_seals_the_passwords_that_a_protected_environment_refuses() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    shell.run_line("policy set default --approvals 0").ok();
+    shell.write("c/guardian.yaml", format!("project: {project}\nenvironments: {{default: {{}}}}"));
+    shell.write("c/default/web.json", r#"{"password":"hunter1"}"#);
+    shell.write("app.env", "DB_PASSWORD=hunter2\nPORT=80\n");
+
+    for line in ["set app @app.env", "apply -f c --yes"] {
+        check(&shell, line, 4, &["looks like a password", "add --seal", "--allow plaintext"]);
+        check(&shell, &format!("{line} --seal"), 0, &[]);
+    }
+    check(&shell, "plan -f c --exit-code", 0, &["No changes."]);
+    check(&shell, "set other --seal @app.env", 0, &["--seal covers /DB_PASSWORD"]);
+    shell.run_line("set stored @app.env --allow plaintext").ok();
+    check(&shell, "set stored --seal", 0, &["rotate"]);
+    for key in ["app", "web", "other", "stored"] {
+        assert!(revealed(&shell, key).contains("hunter"), "{key}");
+    }
+}
+
+#[tokio::test]
 async fn standard_input_is_one_string() {
     let shell = Shell::new().await;
     let enter = |input: &str, line: &str, status| {
@@ -86,7 +108,7 @@ async fn sealing_a_stored_value_warns_of_the_history() {
 #[tokio::test]
 async fn plaintext_in_overrides_and_restored_versions_is_named() {
     let shell = Shell::new().await;
-    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line(r#"set db {"pin":"hunter1"}"#).ok();
     shell.run_line(r#"set db {"pin":"hunter2"} --merge -e prod"#).ok();
     let warned = check(&shell, "set db --seal /pin", 0, &["prod/db still has its own plaintext for /pin"]);
@@ -101,7 +123,7 @@ async fn plaintext_in_overrides_and_restored_versions_is_named() {
 #[tokio::test]
 async fn layers_get_secrets_once_their_base_is_repaired() {
     let shell = Shell::new().await;
-    editor(&shell).await.run_line("env create prod --base default").ok();
+    editor(&shell).await.run_line("env create prod --unprotected --base default").ok();
     let warned =
         check(&shell, r#"set db {"pin":"hunter1","x":{"y":1}} --secret /pin"#, 0, &["prod gets no secrets"]);
     check(&shell, "env list", 0, &["withheld"]);
@@ -133,9 +155,9 @@ async fn a_flag_keeps_its_secret() {
     let flag = r#"{"state":"ENABLED","variants":{"a":"hunter1"},"defaultVariant":"a"}"#;
     shell.run_line(&format!("set part {flag} --schema guardian.flag --secret /variants/a")).ok();
     shell.run_line(&format!("set whole {flag} --schema guardian.flag --secret=")).ok();
-    check(&shell, "flag off part", 0, &["It is off"]);
+    check(&shell, "flag disable part", 0, &["It is disabled"]);
     check(&shell, "flag on part", 0, &["It is on"]);
-    check(&shell, "flag off whole", 4, &["secret"]);
+    check(&shell, "flag disable whole", 4, &["secret"]);
     check(&shell, "flag list", 0, &["part", "whole"]);
     assert_eq!(revealed(&shell, "part"), flag);
 }

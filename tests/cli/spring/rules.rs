@@ -150,6 +150,7 @@ async fn what_has_no_certain_meaning_is_refused() {
         ("web.yaml", "spring.config.activate.on-profile: ${P}", "depend on a placeholder"),
         ("web.yaml", "spring.config.activate.on-cloud-platform: kubernetes", "is not supported"),
         ("web.yaml", "myKey: 1\nmy_key: 2", "line 2: my_key repeats myKey"),
+        ("web.yaml", "server:\n  port:\u{a0}8080", "line 2, column 3: the line has a no-break space"),
         ("web.yaml", "a: !!binary AQ==", "has no form in JSON"),
         ("web.yaml", "a: 1\n---\nb: [", "not YAML"),
         ("web.properties", "a[0]=1\na[0].b=2", "both a value and an object"),

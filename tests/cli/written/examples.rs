@@ -39,8 +39,8 @@ async fn the_extension_chooses_the_format_in_any_letter_case() {
     assert_eq!(text(&shell, "web.YML"), "v: pa$$w0rd\n");
     assert_eq!(text(&shell, "web.Env"), "V='pa$$w0rd'\n");
     assert_eq!(text(&shell, "tree/web.env"), "V=pa$$w0rd\n");
-    let message = agent(&shell, &file(".env")).fails(2);
-    assert!(message.contains("env, dotenv, docker, systemd"), "{message}");
+    let message = agent(&shell, &file(".env")).fails(1);
+    assert!(message.contains("env, dotenv, docker or systemd"), "{message}");
 }
 
 #[tokio::test]

@@ -66,10 +66,10 @@ hook = guardian.NewWebhook(url=f"{URL}/healthz", events=["alert.*"], environment
 webhook = webhooks.create_webhook(PROJECT, hook)
 assert webhooks.update_webhook(PROJECT, webhook.id, guardian.WebhookChange(enabled=False)).environments == ["prod"]
 
-# `from_dict` sends `null` for what is not set, so the server warns.
+# `from_dict` sends `null` for what is not set, which removes the schema.
 unset = guardian.ConfigPut.from_dict({"content": {"max": 30}})
 tried = configs.put_config_with_http_info(*LIMITS, unset, if_match="*", dry_run=True)
-assert "schema_removed" in tried.headers["guardian-warning-codes"], tried
+assert b'"unbound":true' in tried.raw_data, tried
 
 # `patch_config` takes only a JSON Patch.
 replace = guardian.PatchOperation(guardian.PatchOperationReplace(op="replace", path="/max", value=3))

@@ -88,7 +88,7 @@ fn keys<'a>(parts: &'a [Value], pointer: &str) -> Vec<&'a str> {
 async fn start() -> (TestCluster, Project) {
     let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
     let project = Project::create(cluster.client(0)).await;
-    let prod = json!({ "name": "prod", "base": "default" });
+    let prod = json!({ "name": "prod", "base": "default", "unprotected": true });
     project.client.post(&project.path("/environments")).json(&prod).send().await.is(201);
     for key in ["a", "b", "c"] {
         project.create_config(key, &json!(1)).await;

@@ -63,7 +63,7 @@ async fn a_removed_override_is_no_deletion() {
     let cluster = TestCluster::with(options(1)).await;
     let project = Project::create(cluster.client(0)).await;
     let (_, ada) = admin_named(&project, "Ada").await;
-    let prod = json!({ "name": "prod", "base": "default" });
+    let prod = json!({ "name": "prod", "base": "default", "unprotected": true });
     project.client.post(&project.path("/environments")).json(&prod).send().await.is(201);
     let path = |place: &str| project.path(&format!("/environments/{}", place.replace('/', "/configs/")));
     for (place, status) in [("default/db", 201), ("prod/db", 200), ("prod/own", 201), ("default/own", 201)] {

@@ -153,7 +153,11 @@ async fn a_restored_cluster_sends_nothing_until_its_webhooks_are_enabled() {
     hook.endpoint.listen();
 
     let keys = old.node(0).folder().join("secrets").display().to_string();
-    let restore = vec![format!("--from={file}"), format!("--set=secrets.key_dir={keys}")];
+    let restore = vec![
+        format!("--from={file}"),
+        format!("--set=secrets.key_dir={keys}"),
+        "--skip-revocations".to_owned(),
+    ];
     let mut options = Options { restore, ..options(1) };
     options.settings.push(("secrets.key_dir".to_owned(), keys));
     let new = TestCluster::with(options).await;

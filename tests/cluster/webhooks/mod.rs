@@ -109,7 +109,13 @@ async fn each_webhook_gets_the_events_that_its_filters_name() {
     let cluster = TestCluster::with(options(1)).await;
     let project = Project::create(cluster.client(0)).await;
     let other = Project::create(cluster.client(0)).await;
-    project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
+    project
+        .client
+        .post(&project.path("/environments"))
+        .json(&json!({ "name": "prod", "unprotected": true }))
+        .send()
+        .await
+        .is(201);
     project.create_config("earlier", &json!(1)).await;
     let all = Hook::create(&project, Endpoint::up(), json!({})).await;
     let by_type =

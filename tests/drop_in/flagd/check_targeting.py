@@ -31,7 +31,7 @@ def write_flags(bed, project, generator):
     accepted = {}
     for number in range(RULES_PER_ROUND):
         key, flag = f"team.flag-{number}", generator.flag()
-        written = bed.change("PUT", project.config_path("default", key),
+        written = bed.change("PUT", project.config_path("default", key) + "?allow=idle_rule",
                              {"content": flag, "schema": {"name": "guardian.flag"}}, {"If-None-Match": "*"}, (201, 422))
         if written.status == 201:
             accepted[key] = flag

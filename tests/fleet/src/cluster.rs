@@ -125,7 +125,7 @@ impl SimulatedCluster {
         let has_base = scenario.layout != Layout::OnlyProd;
         for name in ["prod", "staging"] {
             let base = has_base.then(|| environment("default").name);
-            let new = CreateEnvironment { base, ..environment(name).into() };
+            let new = CreateEnvironment { base, is_unprotected: true, ..environment(name).into() };
             block_on(projects.create_environment(&test.admin, new)).expect("an environment");
         }
         let count = if scenario.node_fault().is_some() { 3 } else { 1 };

@@ -59,6 +59,7 @@ fn applied(runtime: &Runtime, patch: &Patch, document: &Content) -> Option<Conte
 
 fn check_difference(runtime: &Runtime, from: &Content, to: &Content) {
     let versions = Versions {
+        key: None,
         from: Version(1),
         from_content: Some(from.clone()),
         to: Version(2),

@@ -3,7 +3,7 @@
 use crate::Result;
 use crate::account::{ServiceAccount, answer, stored_object};
 use crate::restart::is_ready;
-use reqwest::Method;
+use reqwest::{Method, StatusCode};
 use serde_json::Value;
 
 /// How many pods of a workload are read.
@@ -31,6 +31,18 @@ impl ServiceAccount {
         let list = stored_object(answer(response, "pods", selector).await?, "pods", selector)?;
         let pods = list["items"].as_array().into_iter().flatten();
         Ok(pods.filter_map(|pod| unready(pod, key, value)).collect())
+    }
+
+    /// Whether this pod exists, and the readiness probe of its container `guardian` uses HTTP without TLS.
+    pub async fn is_probed_without_tls(&self, name: &str) -> Result<bool> {
+        let response = self.request(Method::GET, "api/v1", &format!("pods/{name}")).send().await?;
+        if response.status() == StatusCode::NOT_FOUND {
+            return Ok(false);
+        }
+        let pod = answer(response, "Pod", name).await?;
+        let mut containers = pod["spec"]["containers"].as_array().into_iter().flatten();
+        Ok(containers
+            .any(|own| own["name"] == "guardian" && own["readinessProbe"]["httpGet"]["scheme"] == "HTTP"))
     }
 }
 

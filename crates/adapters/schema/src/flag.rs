@@ -5,7 +5,7 @@ use crate::pool::Pool;
 use application::ports::{CheckFault, Validator, Violation};
 use async_trait::async_trait;
 use domain::{Content, SEGMENT_SCHEMA, SchemaId};
-use flag_rules::{Flag, FlagFault, everyone_fault, misread_constants, segment_faults};
+use flag_rules::{Flag, FlagFault, misread_constants, segment_faults};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -49,22 +49,14 @@ impl FlagValidator {
             return Ok(violations);
         }
         if self.id.name.as_str() == SEGMENT_SCHEMA {
-            return self
-                .pool
-                .run(&self.id.project, move |_| segment_violations(&document, stored.as_ref()))
-                .await;
+            return self.pool.run(&self.id.project, move |_| segment_violations(&document)).await;
         }
         self.pool.run(&self.id.project, move |_| rule_violations(&document, stored.as_ref())).await
     }
 }
 
-fn segment_violations(document: &Content, stored: Option<&Content>) -> Vec<Violation> {
-    let faults = segment_faults(document.as_str());
-    if !faults.is_empty() {
-        return violations(faults, "segment");
-    }
-    let fault = everyone_fault(document.as_str(), stored.map(Content::as_str));
-    violations(Vec::from_iter(fault), Violation::FLAG_CONSTANT)
+fn segment_violations(document: &Content) -> Vec<Violation> {
+    violations(segment_faults(document.as_str()), "segment")
 }
 
 fn rule_violations(document: &Content, stored: Option<&Content>) -> Vec<Violation> {

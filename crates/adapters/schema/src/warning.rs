@@ -1,5 +1,6 @@
 //! Finds the keywords of a valid schema that check nothing: misspelt ones, those of another dialect, and those that
-//! `$ref` hides. JSON Schema requires a validator to ignore them, so they are warnings and not refusals.
+//! `$ref` hides. JSON Schema requires a validator to ignore them, so they are warnings. Only a misspelt check
+//! refuses a new version.
 
 use crate::dialect::names_no_draft;
 use crate::format::FORMATS;
@@ -49,6 +50,8 @@ const TOOL_ANNOTATIONS: [&str; 15] = [
 ];
 /// A longer name gets no suggestion, in bytes.
 const NAME_BYTES_MAX: usize = 40;
+/// The resemblance to a name of up to so many bytes may be chance.
+const SHORT_NAME_BYTES: usize = 4;
 
 /// The sub-schemas of one document with their dialects, by JSON Pointer.
 pub(crate) type SubSchemas<'a> = BTreeMap<&'a str, (&'a Json, Dialect)>;
@@ -81,9 +84,16 @@ pub(crate) fn find(schemas: &SubSchemas<'_>) -> SchemaWarnings {
                 continue;
             }
             found.total += 1;
-            if found.listed.len() < SchemaWarnings::LISTED_MAX {
-                found.listed.push(warning(pointer, name, cause, *dialect));
+            let has_room = found.listed.len() < SchemaWarnings::LISTED_MAX;
+            if !has_room && found.near_miss.is_some() {
+                continue;
             }
+
+            let warning = warning(pointer, name, cause, *dialect);
+            if found.near_miss.is_none() && is_near_miss(cause, &warning) {
+                found.near_miss = Some(warning.clone());
+            }
+            found.listed.extend(has_room.then_some(warning));
         }
     }
     found
@@ -111,6 +121,19 @@ fn cause(name: &str, value: &Json, dialect: Dialect, is_hidden: bool) -> Option<
             nearest(format, FORMATS.into_iter()).map(NoEffect::Format)
         }
         Some(_) => None,
+    }
+}
+
+/// Whether the author has almost certainly meant a check. Too many words resemble a short name, as `note` resembles `not`
+/// and `url` resembles `uri`.
+fn is_near_miss(cause: NoEffect, warning: &SchemaWarning) -> bool {
+    match cause {
+        NoEffect::Unknown | NoEffect::Format(_) => warning.suggestion.is_some_and(|meant| {
+            let is_short = meant.len() <= SHORT_NAME_BYTES && !["type", "enum", "$ref"].contains(&meant);
+            !is_short && !ANNOTATIONS.contains(&meant)
+        }),
+        NoEffect::NoSecret => true,
+        NoEffect::OtherDialect | NoEffect::NextToReference | NoEffect::NoDraft => false,
     }
 }
 

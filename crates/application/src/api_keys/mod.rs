@@ -3,6 +3,8 @@
 mod assistants;
 mod leftovers;
 
+pub use leftovers::{KeyLeftover, KeyLeftovers};
+
 use crate::commit::{ChangeResult, ChangeWarning, CommitMode, Committer, WarningCode};
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -56,6 +58,8 @@ pub struct CreatedApiKey {
     pub secret: String,
     /// Whether the caller may read the API key. If not, it may see only the values that a rotation has set.
     pub is_readable: bool,
+    /// Empty except after a rotation without an overlap.
+    pub leftovers: KeyLeftovers,
 }
 
 impl fmt::Debug for CreatedApiKey {
@@ -144,7 +148,7 @@ impl Access {
     }
 
     /// Rotates the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds. A rotation
-    /// without an overlap is the answer to a leak, so it warns of what the key has left behind.
+    /// without an overlap is the answer to a leak, so it ends what the key has started, and lists what stays.
     pub async fn rotate(
         &self,
         ctx: &RequestContext,
@@ -164,9 +168,10 @@ impl Access {
         let mut rotated = with_secret(self.commit(ctx, command).await?, minted.secret)?;
 
         if overlap_ms == 0 {
-            rotated.warnings.extend(self.leftovers(ctx, &key, KeyEnd::Rotation).await);
+            rotated.item.leftovers = self.leftovers(ctx, &key, KeyEnd::Rotation, &mut rotated).await;
         }
-        rotated.map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
+        rotated.item.is_readable = is_readable;
+        Ok(rotated)
     }
 
     /// Adds permissions to an API key. Its secret and its scope stay as they are.
@@ -190,17 +195,17 @@ impl Access {
         Ok(extended)
     }
 
-    /// Permanently revokes an API key, and warns of the credentials that it has created.
+    /// Permanently revokes an API key, and lists the credentials that it has created. They stay valid.
     pub async fn revoke(
         &self,
         ctx: &RequestContext,
         project: impl Into<Option<ProjectName>>,
         id: ApiKeyId,
-    ) -> Result<ChangeResult<()>, Error> {
+    ) -> Result<ChangeResult<KeyLeftovers>, Error> {
         let key = KeyRef { project: project.into(), id };
         let mut revoked = self.commit(ctx, Command::RevokeApiKey { key: key.clone() }).await?.done();
-        revoked.warnings.extend(self.leftovers(ctx, &key, KeyEnd::Revocation).await);
-        Ok(revoked)
+        let leftovers = self.leftovers(ctx, &key, KeyEnd::Revocation, &mut revoked).await;
+        revoked.map(|()| Ok(leftovers))
     }
 
     /// Commits a change of keys if the caller's secret is still valid. The command names only the caller's key, which
@@ -351,8 +356,10 @@ fn with_secret(changed: ChangeResult<Receipt>, secret: String) -> Result<ChangeR
     let tried = matches!(changed.mode, CommitMode::DryRun(_));
     changed.map(|receipt| match receipt {
         Receipt::ApiKey(key) if replayed => Err(Error::SecretShownOnce(key.key.id)),
-        Receipt::ApiKey(key) if tried => Ok(CreatedApiKey { key, secret: String::new(), is_readable: true }),
-        Receipt::ApiKey(key) => Ok(CreatedApiKey { key, secret, is_readable: true }),
+        Receipt::ApiKey(key) => {
+            let secret = if tried { String::new() } else { secret };
+            Ok(CreatedApiKey { key, secret, is_readable: true, leftovers: KeyLeftovers::default() })
+        }
         _ => Err(Error::unexpected_receipt()),
     })
 }

@@ -4,7 +4,8 @@ use crate::commit::{PlannedArchive, PlannedConfigs, planned_configs};
 use crate::layers::{MergeCache, present_blocking};
 use crate::ports::View;
 use domain::{
-    ChangeRequest, ChangeRequestId, Commit, ConfigKey, EnvironmentName, Event, ProjectName, Revision, State,
+    ChangeRequest, ChangeRequestId, Commit, ConfigId, ConfigKey, EnvironmentName, Event, ProjectName,
+    Revision, State,
 };
 use parking_lot::{Mutex, MutexGuard};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,17 @@ const NODE_BYTES_MAX: u64 = 2 * domain::limits::CHANGE_BYTES_PER_PROJECT_MAX;
 
 /// For each environment, the keys whose effective documents change.
 pub(crate) type AffectedKeys = BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>;
+
+/// The keys of these layers, in their environments and in all above them.
+pub(crate) fn keys_above<'a>(state: &State, layers: impl IntoIterator<Item = &'a ConfigId>) -> AffectedKeys {
+    let mut keys = AffectedKeys::new();
+    for layer in layers {
+        for environment in state.subtree(&layer.environment_id()) {
+            keys.entry(environment.name).or_default().insert(layer.key.clone());
+        }
+    }
+    keys
+}
 
 /// What one rollout would change.
 #[derive(Debug)]

@@ -5,6 +5,6 @@ mod cache;
 mod eviction;
 mod staged;
 
-pub(crate) use cache::{AffectedKeys, changed_keys, differing_keys};
+pub(crate) use cache::{AffectedKeys, changed_keys, differing_keys, keys_above};
 pub(crate) use eviction::CandidateEviction;
 pub(crate) use staged::{Candidates, PageSelection, StagedConfigs};

@@ -2,9 +2,11 @@
 
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, EnvironmentId, LayerMode,
-    Operation, State, Version,
+    BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, EnvironmentId,
+    FLAG_SCHEMA, LayerMode, Operation, State, Version,
 };
+use exact_json::parse;
+use flag_rules::is_killed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
@@ -72,7 +74,7 @@ impl LayerEdits {
         }
     }
 
-    fn delete(&mut self, id: &ConfigId) {
+    pub(crate) fn delete(&mut self, id: &ConfigId) {
         self.layers.insert(id.clone(), None);
     }
 
@@ -81,9 +83,28 @@ impl LayerEdits {
         self.layers.get(id).map_or_else(|| state.config(id).is_some(), Option::is_some)
     }
 
-    /// The environment that has a base before the change, and none after it.
-    pub(super) fn detached(&self) -> Option<&EnvironmentId> {
-        self.rebased.as_ref().filter(|(_, bases)| bases.is_empty()).map(|(environment, _)| environment)
+    /// Whether the change writes nothing but killed flags over flags.
+    pub(super) fn only_kills(&self, state: &State) -> bool {
+        let kills = |(id, layer): (&ConfigId, &Option<EditedLayer>)| {
+            state.has_built_in(id, FLAG_SCHEMA)
+                && layer
+                    .as_ref()
+                    .and_then(|layer| parse(layer.content.as_str()))
+                    .is_some_and(|flag| is_killed(&flag))
+        };
+        !self.layers.is_empty() && self.layers.iter().all(kills)
+    }
+
+    /// Whether an environment gets another base. That names none of the keys that it loses.
+    pub(super) fn changes_base(&self) -> bool {
+        self.rebased.is_some()
+    }
+
+    /// Whether an environment may lose a config or a layer of one.
+    pub(crate) fn may_remove(&self) -> bool {
+        let removes =
+            |layer: &Option<EditedLayer>| layer.as_ref().is_none_or(|layer| layer.mode == LayerMode::Hide);
+        self.changes_base() || self.deleted_heir.is_some() || self.layers.values().any(removes)
     }
 
     /// The environment and its bases after the change.

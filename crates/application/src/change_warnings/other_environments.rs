@@ -1,10 +1,8 @@
-//! The warnings that follow from the same key in the other environments of a project.
+//! The warning that follows from the same key in the other environments of a project.
 
 use super::edits::LayerEdits;
-use super::words::ShortList;
 use crate::commit::{ChangeWarning, WarningCode};
-use domain::{Config, ConfigId, FIRST_ENVIRONMENT, State};
-use std::ops::Bound;
+use domain::{Config, ConfigId, State};
 
 /// Maximum number of keys that are looked up in every environment. A project can have a thousand environments.
 const KEYS_COMPARED_MAX: usize = 100;
@@ -16,27 +14,6 @@ pub(super) struct OtherEnvironments<'a> {
 }
 
 impl OtherEnvironments<'_> {
-    /// Clients use `default` when no environment is named, so its first config may be meant for another one.
-    pub(super) fn empty_default(&self) -> Option<ChangeWarning> {
-        let layers = self.edits.layers.iter().filter(|(_, layer)| layer.is_some()).map(|(id, _)| id);
-        let mut written = layers.filter(|id| id.environment.as_str() == FIRST_ENVIRONMENT).peekable();
-        let chain = self.state.chain(&written.peek()?.environment_id());
-        if chain.iter().any(|source| self.state.configs_from(source, Bound::Unbounded).next().is_some()) {
-            return None;
-        }
-
-        written.take(KEYS_COMPARED_MAX).find_map(|id| {
-            let others = self.beside(id).filter(|other| self.state.stack(other).exists() && (self.may_read)(other));
-            let names = others.map(|other| other.environment.to_string()).collect::<ShortList>().text()?;
-            let message = format!(
-                "{FIRST_ENVIRONMENT} had no configs, but {} exists in {names}: check that {FIRST_ENVIRONMENT} is the \
-                 environment that you mean",
-                id.key
-            );
-            Some(ChangeWarning::new(WarningCode::EmptyDefault, message).about(id))
-        })
-    }
-
     /// For a config that is written without a schema. An environment may be unchecked on purpose, so the warning comes
     /// only once for each change to the config that has the schema.
     pub(super) fn missing_schema(&self, id: &ConfigId) -> Option<ChangeWarning> {

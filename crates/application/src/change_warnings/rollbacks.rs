@@ -34,5 +34,5 @@ pub(super) fn idle_rollback(view: &View, edits: &LayerEdits, id: &ConfigId) -> O
         None => format!("it already has the document of version {version}"),
     };
     let message = format!("{}/{}: the rollback changes nothing, because {cause}", id.environment, id.key);
-    Some(ChangeWarning::new(WarningCode::NothingUndone, message).about(id))
+    Some(ChangeWarning::new(WarningCode::ChangeMissed, message).about(id))
 }

@@ -85,11 +85,6 @@ impl<'a> EditedStack<'a> {
         !self.layers.is_empty()
     }
 
-    /// Whether the config exists in both stacks, and has a schema only in the earlier one.
-    pub(super) fn loses_schema(&self, before: &Self) -> bool {
-        before.is_bound && !self.is_bound && !before.layers.is_empty() && !self.layers.is_empty()
-    }
-
     /// Whether the lowest layer is a merge patch, with no document to apply to.
     pub(super) fn lacks_base(&self) -> bool {
         self.layers.last().is_some_and(|(mode, _)| *mode == LayerMode::Merge)

@@ -38,7 +38,7 @@ impl FromIterator<String> for ShortList {
     }
 }
 
-pub(crate) fn place_name(pointer: &str) -> String {
+pub(super) fn place_name(pointer: &str) -> String {
     match pointer.char_indices().find(|(at, _)| *at >= POINTER_BYTES_MAX) {
         Some((end, _)) => format!("{}...", &pointer[..end]),
         None if pointer.is_empty() => "the document".to_owned(),

@@ -5,13 +5,13 @@ use super::contract_cache::ContractCache;
 use crate::commit::{PlannedArchive, ScheduledView, apply_to_copy};
 use crate::debug::debug_by_name;
 use crate::error::{ContractViolation, Error};
-use crate::layers::{Merger, present};
+use crate::layers::{MergeCache, Merger, present};
 use crate::ports::{Clock, Freshness, SchemaEngine, Validator, View, Violation};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::SecretValues;
 use domain::{
-    Command, Commit, ConsumerName, Content, Contract, ContractCommand, ContractId, ContractResult,
+    Command, Commit, ConfigId, ConsumerName, Content, Contract, ContractCommand, ContractId, ContractResult,
     ContractVerdicts, Permission, Proposal, Resource, SchemaId, SchemaName, State,
 };
 use std::sync::Arc;
@@ -83,32 +83,77 @@ impl ContractChecks {
         let cache = Arc::default();
 
         for contract in reached {
-            let config = &contract.id.config;
-            if after.state.environment(&config.environment_id()).is_none() {
+            if after.state.environment(&contract.id.config.environment_id()).is_some() {
+                let is_satisfied = self.result(ctx, view, &after, contract, &cache).await?;
+                results.push(ContractResult { id: contract.id.clone(), is_satisfied });
+            }
+        }
+        Ok(results)
+    }
+
+    /// Whether the changed documents satisfy a contract. A suspended one is in force again only if all its documents do.
+    async fn result(
+        &self,
+        ctx: &RequestContext,
+        before: &View,
+        after: &View,
+        contract: &Contract,
+        cache: &Arc<MergeCache>,
+    ) -> Result<bool, Error> {
+        let Contract { id, is_permanent, is_suspended, .. } = contract;
+        let checked = before.state.configs_under_contract(&id.config, *is_permanent);
+        let configs = after.state.configs_under_contract(&id.config, *is_permanent);
+        let has_heirs = configs != std::slice::from_ref(&id.config);
+
+        let mut is_satisfied = true;
+        for config in &configs {
+            let is_same = before.state.stack(config).layers == after.state.stack(config).layers;
+            if has_heirs && is_same && !is_suspended && checked.contains(config) {
                 continue;
             }
-            let document = present(&after, config, Merger { cache: &cache, ctx })
-                .await?
-                .and_then(|resolved| resolved.config.content);
-            let violations = match document {
-                Some(document) => {
-                    let validator = self.validator_of(view, contract).await?;
-                    self.secrets.stored_violations(ctx, &after, config, &document, &*validator).await?
-                }
-                None if contract.is_suspended || view.state.stack(config).exists() => {
+            let violations = match self.violations(ctx, after, contract, config, cache).await? {
+                Some(violations) => violations,
+                None if (*is_suspended && !has_heirs) || before.state.stack(config).exists() => {
                     vec![absence_violation()]
                 }
                 None => Vec::new(),
             };
-
-            let is_satisfied = violations.is_empty();
-            if !is_satisfied && !contract.is_suspended && !may_break(ctx, &view.state, &contract.id.consumer)
-            {
-                return Err(self.violated(ctx, view, &contract.id, violations, None));
+            if violations.is_empty() {
+                continue;
             }
-            results.push(ContractResult { id: contract.id.clone(), is_satisfied });
+
+            let earlier =
+                if has_heirs { self.violations(ctx, before, contract, config, cache).await? } else { None };
+            // An heir may have broken the contract since before it was inherited. That must not bar its kill or rollback.
+            let was_broken = earlier.as_ref().is_some_and(|old| !old.is_empty());
+            if was_broken && !is_suspended && checked.contains(config) {
+                continue;
+            }
+
+            // A waiver in one environment does not end the contract in the others.
+            is_satisfied = false;
+            let is_in_force = !is_suspended || earlier.is_some_and(|old| old.is_empty());
+            if is_in_force && !may_break(ctx, &before.state, &id.consumer) {
+                let broken = ContractId { config: config.clone(), consumer: id.consumer.clone() };
+                return Err(self.violated(ctx, before, &broken, violations, None));
+            }
         }
-        Ok(results)
+        Ok(is_satisfied)
+    }
+
+    /// `None` if the config does not exist.
+    async fn violations(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        contract: &Contract,
+        config: &ConfigId,
+        cache: &Arc<MergeCache>,
+    ) -> Result<Option<Vec<Violation>>, Error> {
+        let resolved = present(view, config, Merger { cache, ctx }).await?;
+        let Some(document) = resolved.and_then(|resolved| resolved.config.content) else { return Ok(None) };
+        let validator = self.validator_of(view, contract).await?;
+        Ok(Some(self.secrets.stored_violations(ctx, view, config, &document, &*validator).await?))
     }
 
     /// The refusal. Violations quote the document and the schema, so they need the right to read the config.

@@ -7,8 +7,7 @@ use crate::replica::LocalReplica;
 use crate::request::RequestContext;
 use crate::secrets::{SecretValues, redacted};
 use domain::{
-    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Permission, Resource, SEGMENT_SCHEMA,
-    SchemaRef, Timestamp,
+    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Permission, Resource, SchemaRef, Timestamp,
 };
 use std::sync::Arc;
 
@@ -43,10 +42,7 @@ impl DocumentChecks {
 
         // The limits apply only to new numbers, so check again with those of the stored document allowed.
         if stored_numbers::hit_limit(&violations) {
-            // A document that only gets its binding is a new segment.
-            let is_new_segment = view.state.binds_built_in(id, binding.as_ref(), SEGMENT_SCHEMA)
-                && !view.state.has_built_in(id, SEGMENT_SCHEMA);
-            let stored = match view.state.config(id).filter(|_| !is_new_segment) {
+            let stored = match view.state.config(id) {
                 _ if kind.copies() => Some(content.clone()),
                 Some(current) => stored_numbers::content(&*view.archive, id, current.version)?,
                 None => None,

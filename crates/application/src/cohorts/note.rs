@@ -37,7 +37,10 @@ impl RolloutPhase {
             HoldReason::Baking
             | HoldReason::BakingUntested
             | HoldReason::ConfirmingBake
-            | HoldReason::Guarding => Self::Baking,
+            | HoldReason::Guarding
+            | HoldReason::ConfirmingGuard
+            | HoldReason::GuardingAfresh
+            | HoldReason::GuardingBesideRollout => Self::Baking,
             HoldReason::Manual => Self::Manual,
             HoldReason::Paused => Self::Paused,
             HoldReason::Blocked(_) | HoldReason::BrokenInvariant(_) => Self::Blocked,

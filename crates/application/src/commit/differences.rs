@@ -4,6 +4,7 @@ use super::Effect;
 use crate::documents::{Difference, Versions, difference};
 use crate::error::Error;
 use crate::request::{RequestContext, yield_now};
+use domain::ResourceKind;
 
 /// Maximum total size of the contents that are compared, in bytes.
 pub(crate) const COMPARED_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -57,6 +58,7 @@ fn is_comparable(effect: &Effect) -> bool {
 
 fn versions(effect: &Effect) -> Versions {
     Versions {
+        key: (effect.kind == ResourceKind::Config).then(|| effect.name.clone()),
         from: effect.from_version.unwrap_or_default(),
         from_content: effect.before.clone(),
         to: effect.to_version.unwrap_or_default(),

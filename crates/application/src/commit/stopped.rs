@@ -67,7 +67,7 @@ impl WatchedSchedule {
         let mut warnings: Vec<_> = self.0.iter().filter_map(|id| warning(after.change(id)?)).collect();
         if warnings.len() > NAMED_MAX {
             let all = format!("this change stops {} scheduled requests in all", warnings.len());
-            warnings.splice(NAMED_MAX.., [ChangeWarning::new(WarningCode::ScheduleStopped, all)]);
+            warnings.splice(NAMED_MAX.., [ChangeWarning::new(WarningCode::Overtaken, all)]);
         }
         warnings
     }
@@ -85,7 +85,7 @@ pub(crate) fn stop_warning(
     let message = format!(
         "with this change, change request {number}, which is scheduled{time}, can no longer be applied"
     );
-    ChangeWarning::new(WarningCode::ScheduleStopped, message)
+    ChangeWarning::new(WarningCode::Overtaken, message)
 }
 
 /// Whether a scheduled request may concern a key of the command. Writes to other keys skip the costlier checks.

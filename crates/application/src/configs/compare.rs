@@ -112,7 +112,7 @@ impl Configs {
             // The two batches may end at different keys. Compare only up to the smaller of these keys; the next batches
             // start there.
             let end = from.next.iter().chain(&to.next).min().cloned();
-            for config in paired(from.items, to.items) {
+            for mut config in paired(from.items, to.items) {
                 if end.as_ref().is_some_and(|end| config.key > *end) {
                     break;
                 }
@@ -120,6 +120,9 @@ impl Configs {
                 if config.is_equal(own) {
                     differing.equal += 1;
                 } else {
+                    for side in [&mut config.from, &mut config.to].into_iter().flatten() {
+                        self.cover(ctx, &view).version(&mut side.config).await?;
+                    }
                     let items = &mut differing.page.items;
                     bytes += config.bytes();
                     if items.len() == page.size || (bytes > COMPARED_BYTES_MAX && !items.is_empty()) {

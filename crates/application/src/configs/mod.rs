@@ -28,7 +28,7 @@ use crate::layers::ResolvedConfig;
 use crate::ports::{Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::{AtRevision, Page, PageRequest, RequestContext};
-use crate::secrets::SecretValues;
+use crate::secrets::{HistoryCover, SecretValues};
 use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::{
     BindingChange, Command, ConfigId, ConfigRevision, Content, DeletionRequest, LayerMode, Message,
@@ -96,7 +96,11 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<Page<ConfigRevision, Version>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        history::versions(&view, id, &page).await
+        let mut versions = history::versions(&view, id, &page).await?;
+        for version in &mut versions.items {
+            self.cover(ctx, &view).version(version).await?;
+        }
+        Ok(versions)
     }
 
     /// A version of a config. Works for deleted configs too.
@@ -109,6 +113,7 @@ impl Configs {
     ) -> Result<AtRevision<ConfigRevision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
         let mut stored = Self::read_version(&view, id, version)?;
+        self.cover(ctx, &view).version(&mut stored.item).await?;
         self.uses.note_fetch(ctx, &view.state, id);
         self.secrets.reveal_if_asked(ctx, &view, &mut stored.item).await?;
         Ok(stored)
@@ -164,6 +169,10 @@ impl Configs {
         let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         require_environment(&view, &id.environment_id())?;
         Ok(view)
+    }
+
+    fn cover<'a>(&'a self, ctx: &'a RequestContext, view: &'a View) -> HistoryCover<'a> {
+        HistoryCover { replica: &self.replica, ctx, view }
     }
 
     fn read_version(

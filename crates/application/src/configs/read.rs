@@ -42,7 +42,8 @@ impl Configs {
 
         let mut resolved = if moment != Moment::Now {
             let earlier = past(&view, id, instant, Some(self.replica.merger(ctx)), &mut 0).await?;
-            let item = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            let mut item = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            self.cover(ctx, &view).version(&mut item.config).await?;
             AtRevision { item, revision: instant.revision, stale_for_ms: view.stale_for_ms }
         } else if ctx.instance.is_some()
             && let Some(candidate) = Box::pin(self.staged_config(ctx, &view, id)).await?
@@ -107,7 +108,8 @@ impl Configs {
             own_now(&view, id)?
         } else {
             let earlier = history::as_of(&view, id, instant).await?;
-            let config = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            let mut config = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            self.cover(ctx, &view).version(&mut config).await?;
             AtRevision { item: config.into(), revision: instant.revision, stale_for_ms: view.stale_for_ms }
         };
         self.uses.note_fetch(ctx, &view.state, id);
@@ -124,9 +126,14 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<Page<EffectiveChange, Revision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        let changes = effective_history(&view, id, &page, self.replica.merger(ctx)).await?;
+        let mut changes = effective_history(&view, id, &page, self.replica.merger(ctx)).await?;
         if page.after.is_none() && changes.items.is_empty() && changes.next.is_none() {
             return Err(Error::no_config(id));
+        }
+        for change in &mut changes.items {
+            if let EffectiveChange::Layer(layer) = change {
+                self.cover(ctx, &view).version(layer).await?;
+            }
         }
         Ok(changes)
     }
@@ -145,6 +152,7 @@ impl Configs {
             return Err(Error::VersionIsDeletion { id: id.clone(), version });
         }
 
+        self.cover(ctx, &view).version(&mut config).await?;
         // A program may keep to one version.
         self.uses.note_fetch(ctx, &view.state, id);
         self.secrets.reveal_if_asked(ctx, &view, &mut config).await?;
@@ -230,6 +238,11 @@ impl Configs {
                 continue;
             }
             let mut listed = listed?;
+            if list.with_content && !may_use_newer_view {
+                for item in &mut listed.items {
+                    self.cover(ctx, &view).version(&mut item.config).await?;
+                }
+            }
             if list.with_content && !list.deleted {
                 self.uses.note_list(ctx, &view.state, environment, &list.filter);
             }

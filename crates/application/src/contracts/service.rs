@@ -68,7 +68,7 @@ impl Contracts {
             }
 
             let validator = self.checks.compile_contract(&view, &id, &schema).await?;
-            self.require_satisfied(ctx, &view, &id, &*validator).await?;
+            self.require_satisfied(ctx, &view, &id, is_permanent, &*validator).await?;
             let new = ContractRegistration {
                 id: id.clone(),
                 schema: schema.clone(),
@@ -91,8 +91,30 @@ impl Contracts {
         Ok(self.checks.compile_contract(&view, id, schema).await?.warnings())
     }
 
-    /// Fails unless every document that is served for the config satisfies the validator.
+    /// Fails unless the documents under the contract satisfy the validator. The result would reveal something of an
+    /// inheriting config that the caller may not read, so it is left out, and `decide` refuses the contract.
     pub(super) async fn require_satisfied(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ContractId,
+        is_permanent: bool,
+        validator: &dyn Validator,
+    ) -> Result<(), Error> {
+        for config in view.state.configs_under_contract(&id.config, is_permanent) {
+            if ctx
+                .require(view, Permission::DocumentRead, Resource::Config(&config), self.replica.now())
+                .is_ok()
+            {
+                let id = ContractId { config, consumer: id.consumer.clone() };
+                self.require_satisfied_in(ctx, view, &id, validator).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails unless every document that is served for the config satisfies the validator.
+    async fn require_satisfied_in(
         &self,
         ctx: &RequestContext,
         view: &View,
@@ -135,7 +157,7 @@ impl Contracts {
             .done())
     }
 
-    /// A contract with its schema.
+    /// A contract with its schema: that of the environment, or else the nearest inherited one.
     pub async fn get(
         &self,
         ctx: &RequestContext,
@@ -148,11 +170,18 @@ impl Contracts {
             .await?;
         require_environment(&view, &id.config.environment_id())?;
         let missing = || Error::Rejected(ReviewRefusal::NoContract(id.consumer.clone()).into());
-        let contract = view.state.contract(id).ok_or_else(missing)?;
+        let inherited = || {
+            let mut all = view.state.inherited_contracts(&id.config.environment_id()).into_iter();
+            all.find(|contract| {
+                contract.id.config.key == id.config.key && contract.id.consumer == id.consumer
+            })
+        };
+        let contract = view.state.contract(id).or_else(inherited).ok_or_else(missing)?;
         Ok(AtRevision::new((contract.clone(), contract_schema(&view, contract)?), &view))
     }
 
-    /// The contracts of one key, or of all configs of the environment that the caller may read.
+    /// The contracts of one key, or of all configs of the environment that the caller may read, with the inherited
+    /// ones.
     pub async fn list(
         &self,
         ctx: &RequestContext,
@@ -175,8 +204,12 @@ impl Contracts {
         require_environment(&view, environment)?;
 
         let is_wanted = |contract: &&Contract| {
-            key.is_none_or(|key| contract.id.config.key == *key) && reads(&contract.id.config).is_ok()
+            let own = &contract.id.config.key;
+            key.is_none_or(|key| own == key) && reads(&environment.config(own)).is_ok()
         };
-        Ok(AtRevision::new(view.state.contracts_in(environment).filter(is_wanted).cloned().collect(), &view))
+        let all = view.state.contracts_in(environment).chain(view.state.inherited_contracts(environment));
+        let mut contracts: Vec<_> = all.filter(is_wanted).cloned().collect();
+        contracts.sort_by_key(|contract| (contract.id.config.key.clone(), contract.id.consumer.clone()));
+        Ok(AtRevision::new(contracts, &view))
     }
 }

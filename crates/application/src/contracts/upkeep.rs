@@ -42,7 +42,7 @@ impl ContractJob {
     /// The suspended contracts whose documents may have changed without a write.
     fn untried<'a>(&self, state: &'a State) -> Vec<&'a Contract> {
         let has_news = |contract: &Contract| {
-            let mark = state.rollout_mark(&contract.id.config.environment_id());
+            let mark = last_step(state, contract);
             mark > contract.revision && self.tried.get(&contract.id) != Some(&mark)
         };
         state.all_contracts().filter(|contract| contract.is_suspended && has_news(contract)).collect()
@@ -81,9 +81,10 @@ impl ContractJob {
     async fn resume(&self, ctx: &RequestContext, view: &View, contract: &Contract) -> Result<(), Error> {
         let id = contract.id.clone();
         let checked = view.state.revision();
-        if view.state.stack(&id.config).exists() {
+        let configs = view.state.configs_under_contract(&id.config, contract.is_permanent);
+        if configs.iter().any(|config| view.state.stack(config).exists()) {
             let validator = self.own.checks.validator_of(view, contract).await?;
-            self.own.require_satisfied(ctx, view, &id, &*validator).await?;
+            self.own.require_satisfied(ctx, view, &id, contract.is_permanent, &*validator).await?;
             self.own
                 .committer
                 .commit(ctx, Command::Contract(ContractCommand::Resume { id, checked }))
@@ -91,6 +92,12 @@ impl ContractJob {
         }
         Ok(())
     }
+}
+
+/// The last step of a rollout in an environment in which the contract holds.
+fn last_step(state: &State, contract: &Contract) -> Revision {
+    let configs = state.configs_under_contract(&contract.id.config, contract.is_permanent);
+    configs.iter().map(|config| state.rollout_mark(&config.environment_id())).max().unwrap_or_default()
 }
 
 #[async_trait]
@@ -137,10 +144,7 @@ impl Job for ContractJob {
             for contract in self.untried(state) {
                 match self.resume(&ctx, &view, contract).await {
                     Ok(()) | Err(Error::ContractViolated(_) | Error::CheckTooExpensive { .. }) => {
-                        self.tried.insert(
-                            contract.id.clone(),
-                            state.rollout_mark(&contract.id.config.environment_id()),
-                        );
+                        self.tried.insert(contract.id.clone(), last_step(state, contract));
                     }
                     // Something has changed since the view.
                     Err(Error::Rejected(Rejection::Review(_))) => {}

@@ -2,15 +2,20 @@
 
 use crate::error::Error;
 use domain::limits::DOCUMENT_BYTES_MAX;
-use domain::{Content, Version};
-use exact_json::{DiffSide, JsonChange, JsonNode, changes, parse, replacement, unified};
+use domain::{CIPHERTEXT_PREFIX, Content, SecretPlace, Version};
+use exact_json::{DiffSide, JsonChange, JsonNode, PasswordMask, changes, parse, replacement, unified};
 
 /// What the text of a diff shows for a secret, for a changed one, and for the value that a secret replaces.
 pub(crate) const MASKS: [&str; 3] = [r#""(secret)""#, r#""(secret changed)""#, r#""(hidden)""#];
 
+/// What an earlier version shows for plaintext at a pointer that was sealed since. Clients take it for ciphertext.
+pub(crate) const WITHHELD: &str = r#""guardian:secret:v1:withheld""#;
+
 /// Two versions of a config to compare.
 #[derive(Clone, Debug)]
 pub struct Versions {
+    /// The key; `None` if the documents are not those of a config, so that no value counts as a password.
+    pub key: Option<String>,
     /// The earlier version; 0 means before the first.
     pub from: Version,
     /// Its document; `None` for version 0 and for a deletion.
@@ -26,7 +31,7 @@ pub struct Versions {
 pub struct Difference {
     /// The operations that turn the first document into the second. A missing document counts as `null`.
     pub patch: Vec<JsonChange>,
-    /// The difference as a unified diff; empty if no line differs.
+    /// The difference as a unified diff, without secrets and passwords; empty if no line differs.
     pub text: String,
     /// Whether the text was truncated.
     pub truncated: bool,
@@ -43,14 +48,19 @@ pub struct ComparedDocument<'a> {
 
 /// Compares two versions. Runs synchronously and takes up to a second for large documents.
 pub fn difference(versions: &Versions) -> Result<Difference, Error> {
-    let Versions { from, from_content, to, to_content } = versions;
+    let Versions { key, from, from_content, to, to_content } = versions;
     let document =
         |version: Version, content| ComparedDocument { title: format!("version {version}"), content };
-    difference_between(document(*from, from_content.as_ref()), document(*to, to_content.as_ref()))
+    difference_between(
+        key.as_deref(),
+        document(*from, from_content.as_ref()),
+        document(*to, to_content.as_ref()),
+    )
 }
 
-/// Compares two documents. Blocks for up to a second if they are large.
+/// Compares two documents, which are those of a config if there is a key. Blocks for up to a second if they are large.
 pub fn difference_between(
+    key: Option<&str>,
     first: ComparedDocument<'_>,
     second: ComparedDocument<'_>,
 ) -> Result<Difference, Error> {
@@ -65,16 +75,37 @@ pub fn difference_between(
     };
 
     let (from, to) = masked([(from, first.content), (to, second.content)]);
+    let shown = key.map(|key| without_passwords(key, from.as_ref(), to.as_ref()));
+    let (from, to) = match &shown {
+        Some((from, to)) => (from.as_deref().and_then(parse), to.as_deref().and_then(parse)),
+        None => (from, to),
+    };
     let (text, truncated) = unified(&side(first.title, from.as_ref()), &side(second.title, to.as_ref()));
     Ok(Difference { patch, text, truncated })
 }
 
-/// The two documents as a diff shows them, with words in place of their ciphertext.
-pub(crate) fn masked_documents<'a>(
-    first: Option<&'a Content>,
-    second: Option<&'a Content>,
-) -> Result<(Option<JsonNode<'a>>, Option<JsonNode<'a>>), Error> {
-    Ok(masked([(read(first)?, first), (read(second)?, second)]))
+/// The texts of two documents as a diff shows them, with words in place of their ciphertext and their passwords.
+pub(crate) fn masked_documents(
+    key: &str,
+    first: Option<&Content>,
+    second: Option<&Content>,
+) -> Result<(Option<String>, Option<String>), Error> {
+    let (from, to) = masked([(read(first)?, first), (read(second)?, second)]);
+    Ok(without_passwords(key, from.as_ref(), to.as_ref()))
+}
+
+/// Hides the passwords of a config where its values are shown without being asked for.
+pub(crate) fn password_mask(key: &str) -> PasswordMask<'_> {
+    PasswordMask { key, ciphertext_prefix: CIPHERTEXT_PREFIX }
+}
+
+fn without_passwords(
+    key: &str,
+    from: Option<&JsonNode<'_>>,
+    to: Option<&JsonNode<'_>>,
+) -> (Option<String>, Option<String>) {
+    let mask = password_mask(key);
+    (from.map(|from| mask.document(from)), to.map(|to| mask.after(from, to)))
 }
 
 /// The two documents with words in place of their ciphertext.
@@ -82,8 +113,17 @@ fn masked<'a>(
     [(mut from, first), (mut to, second)]: [(Option<JsonNode<'a>>, Option<&Content>); 2],
 ) -> (Option<JsonNode<'a>>, Option<JsonNode<'a>>) {
     let [secret, changed, hidden] = MASKS;
-    let before = first.map_or(&[][..], Content::secrets);
+    let mut before = first.map_or(&[][..], Content::secrets).to_vec();
     let after = second.map_or(&[][..], Content::secrets);
+    // A withheld value was no secret yet, so ciphertext in its place shows that it was sealed, not that it has changed.
+    before.retain(|SecretPlace { pointer, .. }| {
+        let is_withheld = |document: Option<&JsonNode<'_>>| {
+            matches!(document.map(|document| document.place(pointer)), Some(Ok(JsonNode::Scalar(WITHHELD))))
+        };
+        !is_withheld(from.as_ref())
+            || is_withheld(to.as_ref())
+            || after.iter().all(|new| new.pointer != *pointer)
+    });
 
     if let Some(to) = &mut to {
         for place in after {
@@ -95,7 +135,7 @@ fn masked<'a>(
     }
 
     if let Some(from) = &mut from {
-        for place in before {
+        for place in &before {
             from.set_place(&place.pointer, JsonNode::Scalar(secret));
         }
         // Reviews and logs of pipelines should not spread a password while it is being sealed.
@@ -129,7 +169,13 @@ mod tests {
         let content = |text: Option<&str>| {
             text.map(|text| compact("test", text, DOCUMENT_BYTES_MAX).expect("a document"))
         };
-        Versions { from: Version(1), from_content: content(from), to: Version(2), to_content: content(to) }
+        Versions {
+            key: Some("a".to_owned()),
+            from: Version(1),
+            from_content: content(from),
+            to: Version(2),
+            to_content: content(to),
+        }
     }
 
     /// The patch as JSON text, and the unified diff.
@@ -160,6 +206,15 @@ mod tests {
         let (patch, _) = differs(Some(r#"{"a/b":{"m~n":1}}"#), Some(r#"{"a/b":{"m~n":2}}"#));
         assert_eq!(patch, r#"[{"op":"replace","path":"/a~1b/m~0n","value":2}]"#);
         assert_eq!(differs(Some("{}"), Some("{}")), ("[]".to_owned(), String::new()));
+    }
+
+    #[test]
+    fn the_text_has_no_password() {
+        let (_, text) = differs(Some(r#""requirepass hunter2\n""#), Some(r#""requirepass hunter3\n""#));
+        assert!(
+            text.ends_with("-\"requirepass (hidden)\\n\"\n+\"requirepass (hidden, changed)\\n\"\n"),
+            "{text}"
+        );
     }
 
     #[test]

@@ -6,9 +6,9 @@ mod list_request;
 mod parse;
 pub(crate) mod stored_numbers;
 
-pub(crate) use difference::MASKS;
-pub(crate) use difference::masked_documents;
 pub use difference::{ComparedDocument, Difference, Versions, difference, difference_between};
+pub(crate) use difference::{MASKS, WITHHELD};
+pub(crate) use difference::{masked_documents, password_mask};
 pub use history::LIST_CONTENT_BYTES_MAX;
 pub(crate) use list_request::require_retained;
 pub use list_request::{ConfigList, Moment};

@@ -1,8 +1,7 @@
 //! Checks of documents with numbers beyond the schema engine's limits.
 //!
 //! The limits apply only to new numbers. A number that is already stored, for example by the first release, can be
-//! written again and does not block a schema version. The same holds for a constant that the rule of a flag misreads,
-//! and for the condition of a segment that is always true.
+//! written again and does not block a schema version. The same holds for a constant that the rule of a flag misreads.
 
 use crate::ports::{Archive, CheckFault, Validator, Violation};
 use domain::{ConfigId, Content, Version};

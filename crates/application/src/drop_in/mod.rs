@@ -17,7 +17,7 @@ use crate::layers::{ResolvedConfig, past, present, read_error};
 use crate::ports::{ChangeSignal, Consistency, Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::RequestContext;
-use crate::secrets::SecretValues;
+use crate::secrets::{HistoryCover, SecretValues};
 use domain::access::{Denial, authorize_somewhere};
 use domain::{
     Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource,
@@ -177,6 +177,10 @@ impl ProjectReading<'_> {
             self.present(&id).await?
         };
         if let Some(resolved) = &mut resolved {
+            if at.is_some() {
+                let cover = HistoryCover { replica: self.replica, ctx: self.ctx, view: &self.view };
+                cover.version(&mut resolved.config).await?;
+            }
             self.uses.note_fetch(self.ctx, &self.view.state, &id);
             self.reveal(resolved).await?;
         }

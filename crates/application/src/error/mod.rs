@@ -5,6 +5,7 @@ mod audit;
 mod documents;
 mod failures;
 mod from;
+mod hazard;
 mod secrets;
 mod segments;
 
@@ -15,6 +16,7 @@ pub use failures::{
     BrokenDocuments, ContractViolation, DocumentFailure, FAILURES_LISTED_MAX, PromotionConflict,
     PromotionConflicts, StepFailure,
 };
+pub use hazard::{Hazard, UnsafeChange};
 pub use secrets::SecretError;
 pub use segments::SegmentRefusal;
 
@@ -112,6 +114,8 @@ pub enum Error {
     Secret(#[from] SecretError),
     #[error(transparent)]
     Segment(#[from] SegmentRefusal),
+    #[error("{0}")]
+    Unsafe(Box<UnsafeChange>),
     /// The replicated state rejected the command.
     #[error("{0}")]
     Rejected(Rejection),
@@ -362,6 +366,11 @@ pub(crate) struct UnexpectedReceipt;
 impl Error {
     pub(crate) fn unexpected_receipt() -> Self {
         Self::Internal(Box::new(UnexpectedReceipt))
+    }
+
+    /// The refusal of a change that has a hazard. `cause` may quote only what the caller may read.
+    pub(crate) fn unsafe_change(hazard: Hazard, config: Option<&ConfigId>, cause: impl Into<String>) -> Self {
+        Self::Unsafe(Box::new(UnsafeChange { hazard, config: config.cloned(), cause: cause.into() }))
     }
 
     /// The error for a config that does not exist.

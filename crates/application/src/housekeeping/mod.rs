@@ -6,6 +6,7 @@
 mod audit_chain;
 mod jobs;
 mod purge;
+mod trimming;
 
 pub use audit_chain::AuditCopy;
 pub use purge::{PurgeReport, PurgeSelection, Purges};
@@ -15,11 +16,12 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::yield_now;
-use domain::limits::{HISTORY_FULL_PERCENT, HISTORY_TRIMMED_PERCENT, PRUNED_VERSIONS_MAX};
+use domain::limits::PRUNED_VERSIONS_MAX;
 use domain::{
     Command, ConfigId, NumberGaps, Project, PruneRange, Rejection, Retention, Timestamp, Usage, Version,
 };
 use std::sync::Arc;
+use trimming::{KeptShares, kept_shares};
 
 /// Maximum number of configs that one command prunes.
 const CONFIGS_PER_COMMAND_MAX: usize = 500;
@@ -62,7 +64,8 @@ impl Housekeeping {
         let total = projects.len() as u64;
         for (project, done) in projects.into_iter().zip(0..) {
             let usage = view.state.usage(&project.name);
-            let rule = PruneRule::of(&project, &usage);
+            let rule =
+                PruneRule { retention: project.retention, shares: kept_shares(&view.state, &project).await };
             if !rule.may_apply(&usage) {
                 continue;
             }
@@ -143,37 +146,24 @@ impl PrunePlan {
 /// The pruning rule of one project.
 struct PruneRule {
     retention: Retention,
-    /// The share of each config's history to keep, in thousandths. Set only if the project has no retention and has
-    /// nearly used up its history quota.
-    part: Option<u64>,
+    /// Empty unless the project has no retention, and has nearly used up its history quota.
+    shares: KeptShares,
 }
 
 impl PruneRule {
-    fn of(project: &Project, usage: &Usage) -> Self {
-        let quotas = &project.quotas;
-        let history = [
-            (usage.history.bytes, quotas.history_bytes()),
-            (usage.history.versions, quotas.history_versions()),
-        ];
-        let fullest = history.into_iter().map(|(used, max)| used.saturating_mul(100) / max.max(1)).max();
-        let fullest = fullest.unwrap_or(0);
-        let trims = !project.retention.is_chosen() && fullest >= HISTORY_FULL_PERCENT;
-        let part = trims.then(|| HISTORY_TRIMMED_PERCENT * 1000 / fullest);
-        Self { retention: project.retention, part }
-    }
-
     /// Whether there may be something to prune. Looks only at the project's usage, not at each config.
     fn may_apply(&self, usage: &Usage) -> bool {
         let many = self.retention.versions().is_some_and(|count| usage.history.versions >= count);
-        many || self.part.is_some() || (self.retention.age_ms().is_some() && usage.history.versions > 0)
+        many || !self.shares.is_empty() || (self.retention.age_ms().is_some() && usage.history.versions > 0)
     }
 
     /// The oldest version to keep under the version count limit.
-    fn by_count(&self, retained_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
+    fn by_count(&self, id: &ConfigId, retained_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
         let after = |count: u64| Version(gaps.member((gaps.rank(newest.0) + 1).saturating_sub(count)));
         let by_retention = self.retention.versions().map_or(Version(0), after);
         let held = gaps.count(retained_from.0.max(1), newest.0 + 1);
-        let by_part = self.part.map_or(Version(0), |part| after((held.saturating_mul(part) / 1000).max(1)));
+        let share = self.shares.get(&id.environment);
+        let by_part = share.map_or(Version(0), |share| after((held.saturating_mul(*share) / 1000).max(1)));
         by_retention.max(by_part)
     }
 }
@@ -205,7 +195,7 @@ async fn oldest(
     rule: &PruneRule,
     now: Timestamp,
 ) -> Result<Version, Error> {
-    let by_count = rule.by_count(view.state.oldest_retained(id), newest, &view.state.version_gaps(id));
+    let by_count = rule.by_count(id, view.state.oldest_retained(id), newest, &view.state.version_gaps(id));
     let Some(age_ms) = rule.retention.age_ms() else { return Ok(by_count) };
     let since = Timestamp(now.0.saturating_sub(age_ms));
     // Scan newest first. The first version older than `since` was current at that time, so it is kept.

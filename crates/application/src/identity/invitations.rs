@@ -3,6 +3,7 @@
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::callers::AuthorizedCaller;
 use super::durations::later;
+use super::issuer_rights::has_ended_with_secret;
 use super::projector::Projector;
 use super::role_checks::{RoleChecks, project_of, scope_text};
 use super::{AuditAction, INVITATIONS_MAX, IdentityRules, RegistrationMode};
@@ -11,7 +12,7 @@ use crate::error::Error;
 use crate::ports::identity::{AdmissionStore, Invitation, OpaqueTokens, RoleScope, TokenKind, UniqueField};
 use crate::request::RequestContext;
 use domain::access::Scope;
-use domain::{Actor, Digest, Email, Permission, Resource, ResourceKind, RoleName};
+use domain::{Digest, Email, Permission, Resource, ResourceKind, RoleName};
 use secrecy::SecretString;
 use std::sync::Arc;
 
@@ -99,18 +100,12 @@ impl Invitations {
 
     /// The open invitations, the newest first.
     pub async fn list(&self, ctx: &RequestContext) -> Result<Vec<Invitation>, Error> {
-        self.checks.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
-        let limit = u32::try_from(INVITATIONS_MAX).unwrap_or(u32::MAX);
-        Ok(self.admissions.invitations(self.checks.callers.now(), limit).await?)
-    }
-
-    /// The open invitations of an actor, for a use case that checks the caller itself. They are compared as text,
-    /// because the release of format 1 stored an API key without its project.
-    pub(crate) async fn sent_by(&self, actor: &Actor) -> Result<Vec<Invitation>, Error> {
+        let caller = self.checks.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         let limit = u32::try_from(INVITATIONS_MAX).unwrap_or(u32::MAX);
         let mut open = self.admissions.invitations(self.checks.callers.now(), limit).await?;
-        let sender = actor.to_string();
-        open.retain(|invitation| invitation.invited_by.to_string() == sender);
+        open.retain(|invitation| {
+            !has_ended_with_secret(invitation, &invitation.invited_by, &caller.view.state)
+        });
         Ok(open)
     }
 

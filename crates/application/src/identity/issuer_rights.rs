@@ -11,7 +11,7 @@ use crate::ports::identity::{
     AdmissionStore, IdentityError, Invitation, NewUser, RegisterBy, RoleScope, UniqueField, User,
 };
 use crate::request::RequestContext;
-use domain::{Actor, KeyRef, Permission, Resource, ResourceKind};
+use domain::{Actor, KeyRef, Permission, Resource, ResourceKind, State};
 use std::sync::Arc;
 
 /// Checks the current rights of issuers.
@@ -35,6 +35,9 @@ impl IssuerRights {
 
     async fn check_could_invite(&self, invitation: &Invitation) -> Result<(), Error> {
         let issuer = self.issuer(self.inviter(invitation).await?).await?;
+        if has_ended_with_secret(invitation, &issuer.ctx.actor, &issuer.view.state) {
+            return Err(Error::Unauthenticated("the secret that sent the invitation has ended".to_owned()));
+        }
         let scope = invitation.role.as_ref().map(|(_, scope)| scope);
         let (permission, resource) =
             scope.map_or((Permission::UserWrite, Resource::Platform), grant_permission);
@@ -115,6 +118,11 @@ impl Registrations {
             }
         }
     }
+}
+
+/// Whether the issuer is an API key that was rotated without an overlap after it had sent the invitation.
+pub(super) fn has_ended_with_secret(invitation: &Invitation, issuer: &Actor, state: &State) -> bool {
+    state.key_of(issuer).and_then(|key| key.secrets_ended_at).is_some_and(|end| invitation.created_at <= end)
 }
 
 /// Converts refusals into false; other errors stay errors.

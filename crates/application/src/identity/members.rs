@@ -29,6 +29,14 @@ pub struct PutMember {
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
+    pub kept: KeptLimits,
+}
+
+/// The limits that a grant takes over from the subject's present role, in place of its own.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct KeptLimits {
+    pub environments: bool,
+    pub key_prefixes: bool,
 }
 
 impl Members {
@@ -59,12 +67,22 @@ impl Members {
 
     /// Grants a role and replaces the subject's earlier role in the scope.
     pub async fn put(&self, ctx: &RequestContext, request: PutMember) -> Result<RoleBinding, Error> {
-        let PutMember { scope, subject, role, environments, key_prefixes } = request;
+        let PutMember { scope, subject, role, mut environments, mut key_prefixes, kept } = request;
         let caller = self.checks.require_grant_rights(ctx, &scope).await?;
+        let present = self.checks.member(&scope, &subject).await?;
+        if let Some(RoleMember { binding, .. }) = &present {
+            if kept.environments {
+                environments.clone_from(&binding.environments);
+            }
+            if kept.key_prefixes {
+                key_prefixes.clone_from(&binding.key_prefixes);
+            }
+        }
+
         let environments_limit = environments.as_ref();
         let prefixes_limit = key_prefixes.as_ref();
         self.checks.check_may_grant(&caller, &role, &scope, environments_limit, prefixes_limit).await?;
-        if let Some(present) = self.checks.member(&scope, &subject).await? {
+        if let Some(present) = present {
             self.checks.check_holds_binding(&caller, &present.binding).await?;
         }
         if let RoleScope::Project(project) = &scope {

@@ -89,7 +89,7 @@ pub use locks::UserLocks;
 pub use lost_changes::{
     LostChangeReport, LostChangeWarning, RevocationStep, find_lost_changes, is_replaced_secret,
 };
-pub use members::{Members, PutMember};
+pub use members::{KeptLimits, Members, PutMember};
 pub use organisations::{Organisations, PutOrganisation};
 pub use page::UnversionedPage;
 pub use personal_data::PersonalData;

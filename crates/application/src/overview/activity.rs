@@ -13,6 +13,7 @@ use crate::error::Error;
 use crate::layers::{EffectiveChange, last_cause};
 use crate::ports::{Freshness, View};
 use crate::request::{Page, PageRequest, RequestContext, yield_now};
+use crate::secrets::HistoryCover;
 use domain::{
     Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, ProjectName, Revision, Timestamp, Version,
 };
@@ -261,7 +262,7 @@ impl Overview {
             let Some((position, version)) = candidates.first.pop_first() else { break };
             let environment = &position.environment;
             if let Some(key) = &position.key {
-                if let Some(layer) = candidates.take_version(view, &environment.config(key), version)? {
+                if let Some(mut layer) = candidates.take_version(view, &environment.config(key), version)? {
                     let viewer = viewers.get(&environment.project).copied();
                     is_over = filter.starts_after(layer.at);
                     if filter.covers(&layer.by, layer.at) && has_reached(view, viewer, &layer).await? {
@@ -271,6 +272,7 @@ impl Overview {
                             effect = retained(reader_effect(&self.replica, ctx, view, &seen, &layer).await)?;
                         }
                         compared_bytes += effect.as_ref().map_or(0, |effect| effect.bytes);
+                        HistoryCover { replica: &self.replica, ctx, view }.version(&mut layer).await?;
                         let change = EffectiveChange::Layer(ConfigRevision { content: None, ..layer });
                         items.push(ActivityEntry { change, effect });
                     }

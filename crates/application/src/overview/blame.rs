@@ -1,14 +1,15 @@
 //! The origin of each value of an effective document: its layer, and the change that set it.
 
-use super::{Overview, compute, preview};
+use super::{Overview, compute, preview, without_passwords};
 use crate::documents::history::Instant;
 use crate::error::Error;
 use crate::layers::{EffectiveChange, ResolvedConfig, effective_history, past};
 use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
 use crate::request::{AtRevision, PageRequest, RequestContext};
+use crate::secrets::HistoryCover;
 use domain::{ConfigId, Content, EnvironmentName, Permission, Resource, Revision};
-use exact_json::{JsonPlace, parse, visit};
+use exact_json::{JsonNode, JsonPlace, parse, visit};
 
 /// Maximum number of values in a result.
 const VALUES_MAX: usize = 10_000;
@@ -55,14 +56,14 @@ impl BlamedPart {
     async fn map<T: Send + 'static>(
         &self,
         ctx: &RequestContext,
-        other: Option<Content>,
+        other: Option<String>,
         mut each: impl FnMut(JsonPlace<'_>) -> T + Send + 'static,
     ) -> Result<Vec<T>, Error> {
         let Self { document, pointer } = self.clone();
-        let bytes = document.as_str().len() + other.as_ref().map_or(0, |other| other.as_str().len());
+        let bytes = document.as_str().len() + other.as_ref().map_or(0, String::len);
         compute(ctx, bytes, move || {
             let other = match &other {
-                Some(other) => Some(parse(other.as_str())?),
+                Some(other) => Some(parse(other)?),
                 None => None,
             };
             let mut results = Vec::new();
@@ -96,16 +97,17 @@ impl Overview {
         let config = self.document_at(ctx, &view, id, view.state.revision()).await?;
         let Some(ResolvedConfig { config, layers }) = config else { return Err(Error::no_config(id)) };
         let document = config.content.ok_or_else(|| Error::no_config(id))?;
+        let shown = without_passwords(ctx, &id.key, document.clone()).await?;
         let selection = BlamedPart { document, pointer: pointer.to_owned() };
 
         let layers = layers.unwrap_or_default();
         let lowest = layers.last().map_or(&id.environment, |layer| &layer.environment).clone();
         let mut bytes = 0;
-        let listed = selection.map(ctx, None, move |place| {
+        let listed = selection.map(ctx, Some(shown), move |place| {
             bytes += place.pointer.len();
             (bytes <= POINTER_BYTES_MAX).then(|| BlamedValue {
                 pointer: place.pointer.to_owned(),
-                preview: preview(&place.value.text()),
+                preview: preview(&place.other.map(JsonNode::text).unwrap_or_default()),
                 environment: lowest.clone(),
                 change: None,
             })
@@ -120,6 +122,7 @@ impl Overview {
             let own = ConfigId { environment: layer.environment.clone(), ..id.clone() };
             let pruned = || Error::HistoryPruned { config: own.clone(), oldest: layer.version.next() };
             let content = view.archive.config_revision(&own, layer.version)?.ok_or_else(pruned)?.content;
+            let content = content.map(|content| content.as_str().to_owned());
             let present = selection.map(ctx, content, |place| place.other.is_some()).await?;
             for (value, _) in blame.values.iter_mut().zip(present).filter(|(_, is_present)| *is_present) {
                 value.environment = layer.environment.clone();
@@ -127,6 +130,11 @@ impl Overview {
         }
 
         self.attribute(ctx, &view, id, &selection, &mut blame).await?;
+        for change in &mut blame.changes {
+            if let EffectiveChange::Layer(layer) = change {
+                HistoryCover { replica: &self.replica, ctx, view: &view }.version(layer).await?;
+            }
+        }
         Ok(AtRevision::new(blame, &view))
     }
 
@@ -159,6 +167,7 @@ impl Overview {
                     + earlier.as_ref().map_or(0, |content| content.as_str().len());
                 let is_new =
                     |place: JsonPlace<'_>| place.other.is_none_or(|other| other.text() != place.value.text());
+                let earlier = earlier.map(|content| content.as_str().to_owned());
                 let new = selection.map(ctx, earlier, is_new).await?;
 
                 let index = blame.changes.len();

@@ -9,6 +9,7 @@ use crate::layers::{ResolvedConfig, candidate_keys, content_bytes, past};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::{Page, PageRequest, RequestContext, yield_now};
+use crate::secrets::HistoryCover;
 use domain::{ConfigKey, Revision};
 use std::collections::BTreeSet;
 
@@ -136,17 +137,26 @@ impl<'a> KeyWalk<'a> {
         let mut configs = Vec::new();
         for reach in &self.reaches {
             self.reads += 1;
-            let config = if reach.covers(key) {
+            let mut config = if reach.covers(key) {
                 let id = reach.id.config(key);
                 let merger = self.replica.merger(self.ctx);
                 past(&self.view, &id, self.instant, Some(merger), &mut self.reads).await?
             } else {
                 None
             };
+            if let Some(found) =
+                config.as_mut().filter(|_| self.instant.revision < self.view.state.revision())
+            {
+                self.cover().version(&mut found.config).await?;
+            }
             self.bytes += content_bytes(config.as_ref().map(|found| &found.config));
             configs.push(config);
         }
         Ok(configs)
+    }
+
+    pub(super) fn cover(&self) -> HistoryCover<'_> {
+        HistoryCover { replica: self.replica, ctx: self.ctx, view: &self.view }
     }
 
     /// The key after which the walk of this project continues.

@@ -1,8 +1,8 @@
 //! The matrix: the keys of a project by its environments.
 
 use super::key_walk::KeyWalk;
-use super::{Overview, ProjectPart, compute, preview};
-use crate::documents::history;
+use super::{Overview, ProjectPart, compute, preview, without_passwords};
+use crate::documents::{history, password_mask};
 use crate::error::Error;
 use crate::layers::ResolvedConfig;
 use crate::ports::Freshness;
@@ -128,8 +128,8 @@ impl Overview {
         let mut rows = Vec::new();
         while let Some(key) = walk.next(rows.len())? {
             let configs = walk.configs(&key).await?;
-            let mut cells = cells(&walk, &key, &configs).await?;
-            mark_differences(ctx, &mut cells, &columns, &configs).await?;
+            let mut cells = cells(ctx, &walk, &key, &configs).await?;
+            mark_differences(ctx, &key, &mut cells, &columns, &configs).await?;
 
             let served = cells
                 .iter()
@@ -153,6 +153,7 @@ fn has_configs(state: &State, id: &EnvironmentId) -> bool {
 }
 
 async fn cells(
+    ctx: &RequestContext,
     walk: &KeyWalk<'_>,
     key: &ConfigKey,
     configs: &[Option<ResolvedConfig>],
@@ -183,15 +184,20 @@ async fn cells(
         let layers = config.layers.as_deref().unwrap_or_default();
         let is_inherited = config.is_inherited();
         let shown = if !is_inherited && layers.len() > 1 {
-            history::as_of(&walk.view, &id, walk.instant).await?.and_then(|layer| layer.content)
+            let own = history::as_of(&walk.view, &id, walk.instant).await?.and_then(|layer| layer.content);
+            walk.cover().document(&id, walk.instant.revision, own).await?
         } else {
             config.content.clone()
+        };
+        let shown = match shown {
+            Some(content) => Some(without_passwords(ctx, key, content).await?),
+            None => None,
         };
         cells.push(MatrixCell {
             version: (!is_inherited).then_some(config.version),
             source: layers.first().filter(|_| is_inherited).map(|layer| layer.environment.clone()),
             variant: Some(variant),
-            preview: shown.map(|content| preview(content.as_str())),
+            preview: shown.as_deref().map(preview),
             ..MatrixCell::empty(if is_inherited { CellState::Inherited } else { CellState::Own })
         });
     }
@@ -201,6 +207,7 @@ async fn cells(
 /// Compares each cell that has its own layer with its reference.
 async fn mark_differences(
     ctx: &RequestContext,
+    key: &ConfigKey,
     cells: &mut [MatrixCell],
     columns: &[MatrixColumn],
     configs: &[Option<ResolvedConfig>],
@@ -215,7 +222,14 @@ async fn mark_differences(
         }
         let (Some(from), Some(to)) = (content(reference), content(at)) else { continue };
         let bytes = from.as_str().len() + to.as_str().len();
-        let compare = move || Some(changes(&parse(from.as_str())?, &parse(to.as_str())?, DOCUMENT_BYTES_MAX));
+        let key = key.clone();
+        let compare = move || {
+            let mask = password_mask(key.as_str());
+            let from = parse(from.as_str())?;
+            let to = mask.after(Some(&from), &parse(to.as_str())?);
+            let from = mask.document(&from);
+            Some(changes(&parse(&from)?, &parse(&to)?, DOCUMENT_BYTES_MAX))
+        };
         let found = compute(ctx, bytes, compare).await?;
         let listed = found.iter().take(DIFFERENCES_MAX).map(|change| CellDifference {
             pointer: preview(&change.path),

@@ -34,6 +34,7 @@ pub use search::{FoundConfig, FoundValue};
 pub use used_by::SegmentUses;
 pub use uses::KeyLastUse;
 
+use crate::documents::password_mask;
 use crate::error::Error;
 use crate::last_use::ConfigUses;
 use crate::replica::LocalReplica;
@@ -55,6 +56,20 @@ fn preview(text: &str) -> String {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }
+}
+
+/// The text of a document, with words in place of its passwords.
+async fn without_passwords(
+    ctx: &RequestContext,
+    key: &domain::ConfigKey,
+    content: domain::Content,
+) -> Result<String, Error> {
+    let key = key.clone();
+    let bytes = content.as_str().len();
+    compute(ctx, bytes, move || {
+        Some(password_mask(key.as_str()).document(&exact_json::parse(content.as_str())?))
+    })
+    .await
 }
 
 /// Runs work on `bytes` of documents. Large work leaves the threads that serve requests, in the tenant's turn.

@@ -8,6 +8,7 @@ use crate::layers::past;
 use crate::ports::View;
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
+use crate::secrets::HistoryCover;
 use domain::{ChangeKind, ConfigId, ConfigRevision, Content, Revision};
 use exact_json::JsonNode;
 use std::collections::BTreeMap;
@@ -61,7 +62,8 @@ pub(super) async fn reader_effect(
         let config = past(view, seen, instant, Some(replica.merger(ctx)), &mut 0).await?;
         Ok::<_, Error>(config.and_then(|found| found.config.content))
     };
-    let before = document(Revision(layer.revision.0.saturating_sub(1))).await?;
+    let previous = Revision(layer.revision.0.saturating_sub(1));
+    let before = document(previous).await?;
     let after = document(layer.revision).await?;
 
     let kind = match (&before, &after) {
@@ -71,15 +73,25 @@ pub(super) async fn reader_effect(
         (_, None) => ReaderEffectKind::Removed,
         _ => ReaderEffectKind::Changed,
     };
+    let cover = HistoryCover { replica, ctx, view };
+    let before = cover.document(seen, previous, before).await?;
+    let after = cover.document(seen, layer.revision, after).await?;
     let bytes = before.iter().chain(&after).map(|content| content.as_str().len()).sum();
+    let key = seen.key.clone();
     let (values, value_count) =
-        compute(ctx, bytes, move || changed_values(before.as_ref(), after.as_ref())).await?;
+        compute(ctx, bytes, move || changed_values(key.as_str(), before.as_ref(), after.as_ref())).await?;
     Ok(ReaderEffect { kind, values, value_count, bytes })
 }
 
 /// The first values that differ, and the number of all.
-fn changed_values(before: Option<&Content>, after: Option<&Content>) -> Option<(Vec<ChangedValue>, usize)> {
-    let (from, to) = masked_documents(before, after).ok()?;
+fn changed_values(
+    key: &str,
+    before: Option<&Content>,
+    after: Option<&Content>,
+) -> Option<(Vec<ChangedValue>, usize)> {
+    let (from, to) = masked_documents(key, before, after).ok()?;
+    let from = from.as_deref().and_then(exact_json::parse);
+    let to = to.as_deref().and_then(exact_json::parse);
     let mut found = ValueComparison::default();
     found.compare(from.as_ref(), to.as_ref());
     Some((found.values, found.count))

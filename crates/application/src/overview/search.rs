@@ -1,12 +1,13 @@
 //! Finds text in the keys and the effective documents of a project.
 
 use super::key_walk::KeyWalk;
-use super::{Overview, PREVIEW_CHARS_MAX, ProjectPart, compute, preview};
+use super::{Overview, ProjectPart, compute, preview};
+use crate::documents::password_mask;
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{Page, PageRequest, RequestContext};
 use domain::{CIPHERTEXT_PREFIX, ConfigKey, Content, EnvironmentName};
-use exact_json::{parse, visit};
+use exact_json::{JsonNode, JsonPlace, SearchText, parse, visit};
 
 /// Maximum number of listed matches in the documents of one key.
 const MATCHES_MAX: usize = 20;
@@ -25,14 +26,16 @@ pub struct FoundConfig {
     pub has_more: bool,
 }
 
-/// A value that contains the text, or whose name does.
+/// A value that contains the text, or whose name or path does.
 #[derive(Clone, Debug)]
 pub struct FoundValue {
     /// The environments that get this value.
     pub environments: Vec<EnvironmentName>,
     /// The start of the JSON Pointer.
     pub pointer: String,
-    /// The start of the JSON text.
+    /// In a text of several lines: the number of the line, from 1.
+    pub line: Option<usize>,
+    /// An excerpt of the JSON text, or of the line.
     pub preview: String,
 }
 
@@ -59,10 +62,10 @@ pub(super) async fn search_walk(
     text: &str,
     listed: usize,
 ) -> Result<Vec<FoundConfig>, Error> {
-    let text = text.to_lowercase();
+    let text = SearchText::new(text);
     let mut items = Vec::new();
     while let Some(key) = walk.next(listed + items.len())? {
-        let key_matches = key.as_str().to_lowercase().contains(&text);
+        let key_matches = text.is_in(key.as_str());
         let configs = walk.configs(&key).await?;
         let mut found =
             FoundConfig { key, key_matches, environments: Vec::new(), values: Vec::new(), has_more: false };
@@ -77,8 +80,10 @@ pub(super) async fn search_walk(
             if known.is_none() {
                 let document = content.clone();
                 let wanted = text.clone();
-                let values =
-                    compute(ctx, content.as_str().len(), move || matches(document.as_str(), &wanted));
+                let key = found.key.clone();
+                let values = compute(ctx, content.as_str().len(), move || {
+                    matches(key.as_str(), document.as_str(), &wanted)
+                });
                 searched.push((content, values.await?));
             }
             found.add(config.config.id.environment, &searched[at].1);
@@ -94,8 +99,9 @@ pub(super) async fn search_walk(
 impl FoundConfig {
     fn add(&mut self, environment: EnvironmentName, values: &[FoundValue]) {
         for value in values {
-            let is_same =
-                |known: &FoundValue| known.pointer == value.pointer && known.preview == value.preview;
+            let is_same = |known: &FoundValue| {
+                known.pointer == value.pointer && known.line == value.line && known.preview == value.preview
+            };
             match self.values.iter().position(is_same) {
                 Some(known) => self.values[known].environments.push(environment.clone()),
                 None if self.values.len() == MATCHES_MAX => self.has_more = true,
@@ -108,38 +114,45 @@ impl FoundConfig {
     }
 }
 
-/// The part of a value that has the match. `text` is in lower case.
-fn preview_of_match(value: &str, text: &str) -> String {
-    const LEAD_CHARS: usize = 40;
-
-    // A letter's lower case can have another length, so the place is counted in letters.
-    let lower: String = value.chars().map(|letter| letter.to_lowercase().next().unwrap_or(letter)).collect();
-    let before = lower.find(text).map_or(0, |at| lower[..at].chars().count());
-    if before + text.chars().count() <= PREVIEW_CHARS_MAX || before <= LEAD_CHARS {
-        return preview(value);
-    }
-    let start = value.char_indices().nth(before - LEAD_CHARS).map_or(0, |(at, _)| at);
-    format!("…{}", preview(&value[start..]))
-}
-
-/// The first matches in a document, and one more if there is one. `text` is in lower case.
-fn matches(document: &str, text: &str) -> Option<Vec<FoundValue>> {
-    let contains = |candidate: &str| candidate.to_lowercase().contains(text);
-    // Ciphertext would match short texts by chance.
-    let is_match = |value: &str| !value.starts_with(CIPHERTEXT_PREFIX) && contains(value);
+/// The first matches in a document, and one more if there is one.
+fn matches(key: &str, document: &str, text: &SearchText) -> Option<Vec<FoundValue>> {
     let mut found = Vec::new();
-    // An escape may hide the text.
-    if document.contains('\\') || contains(document) {
-        visit(&parse(document)?, None, &mut |place| {
-            if found.len() <= MATCHES_MAX
-                && (contains(place.name) || place.scalars().any(|scalar| is_match(&scalar)))
-            {
-                let pointer = preview(place.pointer);
-                let preview = preview_of_match(&place.value.text(), text);
-                found.push(FoundValue { environments: Vec::new(), pointer, preview });
-            }
-        });
+    if !text.may_be_in(key, document) {
+        return Some(found);
     }
+
+    // A password is found, but not shown. The mask keeps the structure, and the lines of texts.
+    let document = parse(document)?;
+    let masked = password_mask(key).document(&document);
+    visit(&document, Some(&parse(&masked)?), &mut |place| {
+        let room = (MATCHES_MAX + 1).saturating_sub(found.len());
+        if room == 0 {
+            return;
+        }
+        // Ciphertext would match short texts by chance.
+        let value = place.scalars().find(|value| !value.starts_with(CIPHERTEXT_PREFIX) && text.is_in(value));
+        if value.is_none() && !text.is_in(place.name) && !text.leads_to(key, &place) {
+            return;
+        }
+
+        let Some(shown) = place.other else { return };
+        let item = |line, shown: &str| FoundValue {
+            environments: Vec::new(),
+            pointer: preview(place.pointer),
+            line,
+            preview: text.excerpt(shown),
+        };
+        let before = found.len();
+        let masked_place = JsonPlace { value: shown, ..place };
+        if let (Some(value), JsonNode::Scalar(_)) = (&value, shown) {
+            let lines = masked_place.scalars().next().unwrap_or_default();
+            let line = |number: usize| Some(item(Some(number), lines.lines().nth(number - 1)?));
+            found.extend(text.lines(value).take(room).filter_map(line));
+        }
+        if found.len() == before {
+            found.push(item(None, &shown.text()));
+        }
+    });
     Some(found)
 }
 
@@ -147,10 +160,19 @@ fn matches(document: &str, text: &str) -> Option<Vec<FoundValue>> {
 mod tests {
     use super::*;
 
+    fn check(text: &str, pointer: &str, line: Option<usize>, preview: &str) {
+        let document = r#"{"redis":{"host":"ΟΔΟΣΤΡΩΜΑ"},"conf":"a;\nlisten 80;\nrequirepass hunter2\n"}"#;
+        let found = matches("spring", document, &SearchText::new(text)).expect("JSON");
+        let found: Vec<_> =
+            found.iter().map(|one| (one.pointer.as_str(), one.line, one.preview.as_str())).collect();
+        assert_eq!(found, [(pointer, line, preview)], "{text}");
+    }
+
     #[test]
-    fn a_long_text_is_shown_where_it_matches() {
-        let found = matches(&format!(r#"{{"conf":"{}DB.internal;"}}"#, "İ".repeat(500)), "db.internal")
-            .expect("JSON");
-        assert_eq!(found[0].preview, format!("…{}DB.internal;\"", "İ".repeat(40)));
+    fn a_match_is_a_value_a_path_or_a_line() {
+        check("ΟΔΟΣ", "/redis/host", None, "\"ΟΔΟΣΤΡΩΜΑ\"");
+        check("spring.redis.host", "/redis/host", None, "\"ΟΔΟΣΤΡΩΜΑ\"");
+        check("LISTEN", "/conf", Some(2), "listen 80;");
+        check("hunter2", "/conf", Some(3), "requirepass (hidden)");
     }
 }

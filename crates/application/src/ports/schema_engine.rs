@@ -47,6 +47,8 @@ pub struct SchemaWarnings {
     pub listed: Vec<SchemaWarning>,
     /// The number of all warnings.
     pub total: u64,
+    /// The first keyword that is almost certainly a misspelt check. A new version with one is refused.
+    pub near_miss: Option<SchemaWarning>,
 }
 
 impl SchemaWarnings {

@@ -8,7 +8,7 @@ use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use crate::write::{Attempts, WriteOutcome};
 use domain::{
     Command, ConfigId, Description, Environment, EnvironmentDefinition, EnvironmentId, EnvironmentName,
-    Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
+    Permission, PolicyRules, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
 };
 use std::ops::Bound;
 
@@ -21,12 +21,20 @@ pub struct CreateEnvironment {
     /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     pub is_abstract: bool,
     pub description: Description,
+    /// Declines the protection that the name of a production environment would give it.
+    pub is_unprotected: bool,
 }
 
 impl From<EnvironmentId> for CreateEnvironment {
     /// An environment without a base.
     fn from(id: EnvironmentId) -> Self {
-        Self { id, base: None, is_abstract: false, description: Description::default() }
+        Self {
+            id,
+            base: None,
+            is_abstract: false,
+            description: Description::default(),
+            is_unprotected: false,
+        }
     }
 }
 
@@ -66,19 +74,23 @@ impl UpdateEnvironment {
             inherits_secrets: current.inherits_secrets()
                 && !matches!(base, BaseChange::Set(base) if base.as_ref() != current.base()),
             description: description.as_ref().unwrap_or(&current.description).clone(),
+            policy: None,
         }
     }
 }
 
 impl Projects {
-    /// Creates an environment. If it has a base, every inherited document is checked.
+    /// Creates an environment. If it has a base, every inherited document is checked. If its name says that it is
+    /// production, the same command gives it a policy.
     pub async fn create_environment(
         &self,
         ctx: &RequestContext,
         new: impl Into<CreateEnvironment>,
     ) -> Result<WriteOutcome<Environment>, Error> {
-        let CreateEnvironment { id, base, is_abstract, description } = new.into();
-        if base.is_none() && !is_abstract && description.is_empty() {
+        let CreateEnvironment { id, base, is_abstract, description, is_unprotected } = new.into();
+        let policy =
+            (id.name.is_production() && !is_unprotected).then(|| Box::new(PolicyRules::for_production()));
+        if base.is_none() && !is_abstract && description.is_empty() && policy.is_none() {
             return self.writer.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }
 
@@ -90,6 +102,7 @@ impl Projects {
             is_abstract,
             inherits_secrets: false,
             description,
+            policy,
         };
         self.define(ctx, &id, |_| false, |view| Ok(self.with_secrets(ctx, view, new.clone()))).await
     }

@@ -1,7 +1,8 @@
 //! What the author of a write says about it beside its documents and its route.
 
-use super::RequestContext;
-use domain::{FileMarkChange, RequestStart, RequestTerms};
+use super::{ChangeRoute, RequestContext};
+use crate::error::Hazard;
+use domain::{Actor, ChangeDirection, FileMarkChange, RequestStart, RequestTerms};
 use std::sync::Arc;
 
 static NO_OPTIONS: WriteOptions = WriteOptions {
@@ -11,6 +12,9 @@ static NO_OPTIONS: WriteOptions = WriteOptions {
     files: Vec::new(),
     is_undo: false,
     passed_turn: None,
+    allowed: Vec::new(),
+    seals_suspects: false,
+    prunes: false,
 };
 
 #[derive(Clone, Debug, Default)]
@@ -27,6 +31,12 @@ pub struct WriteOptions {
     pub files: Vec<FileMarkChange>,
     /// Whether it takes back only the values of one request. The use case sets it.
     pub is_undo: bool,
+    /// The hazards that do not refuse the change.
+    pub allowed: Vec<Hazard>,
+    /// Whether it stores the values that look like credentials as secrets.
+    pub seals_suspects: bool,
+    /// Whether it deletes configs because its source lacks them, and not because the author has named them.
+    pub prunes: bool,
 }
 
 /// A value that a write sets, even if the document has it already.
@@ -57,6 +67,24 @@ pub enum QueueManner {
 impl RequestContext {
     pub fn write_options(&self) -> &WriteOptions {
         self.options.as_deref().unwrap_or(&NO_OPTIONS)
+    }
+
+    /// Whether a change with this hazard is refused. A change is judged once, when its author sends it. The way back
+    /// to documents that were stored before is never barred.
+    pub fn refuses(&self, hazard: Hazard) -> bool {
+        let is_new = match &self.route {
+            ChangeRoute::Direct | ChangeRoute::Emergency(_) => true,
+            ChangeRoute::Propose(terms) => terms.retries.is_none(),
+            ChangeRoute::Apply(_)
+            | ChangeRoute::Finish(..)
+            | ChangeRoute::Review(_)
+            | ChangeRoute::Rebase(_)
+            | ChangeRoute::Undo(_) => false,
+        };
+        is_new
+            && self.actor != Actor::System
+            && self.direction == ChangeDirection::Forward
+            && !self.write_options().allowed.contains(&hazard)
     }
 
     /// How the request starts that the caller has asked for. No policy refuses it for being a request.

@@ -7,6 +7,7 @@ use crate::edits::stored_command;
 use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
+use crate::schemas::Schemas;
 use crate::write::{Attempts, ChangeSummary, Preparation};
 use domain::{
     ChangeEnd, ChangeRequestId, Command, ConfigWrite, Ending, Message, Operation, QueueWait, Receipt,
@@ -137,7 +138,10 @@ impl ChangeRequests {
             }
             Command::UpdateSchema(update) => {
                 let compiled = self.engine.compile(&update.id, &update.schema, &view).await?;
-                if compiled.uses != update.uses {
+                // Plaintext that was stored before the submission was judged then.
+                let since = view.state.change(id).map(|request| request.revision).unwrap_or_default();
+                let exposed = Schemas::exposed_layers(&view, &update.id, &compiled.validator, since);
+                if compiled.uses != update.uses || !Box::pin(exposed).await?.is_empty() {
                     return Err(stale(id));
                 }
 

@@ -123,6 +123,7 @@ impl ChangeRequests {
         let is_tried = effects.is_some();
         let mut effects = effects.map_or_else(|| written(ctx, &view, request, &command, now), Ok)?;
         if !is_tried {
+            self.cover_effects(ctx, &view, request, &mut effects).await?;
             add_differences(ctx, &mut effects).await?;
         }
         label_effects(ctx, &mut effects, &mut command).await?;

@@ -3,10 +3,10 @@
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::identity::Emails;
-use crate::ports::Freshness;
+use crate::ports::{Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::{AtRevision, RequestContext};
-use crate::write::{Attempts, WriteOutcome, Writer, unmatched_exceptions, unreachable_exceptions};
+use crate::write::{Attempts, WriteOutcome, Writer, hidden_exceptions};
 use domain::{
     Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Rejection,
     Resource, ResourceKind, ReviewRefusal, Revision,
@@ -26,7 +26,7 @@ debug_by_name!(Policies);
 impl Policies {
     /// Sets a policy. `expected` is the revision of the present one, or 0 for none. The identity database is needed only
     /// to add approvers. Rules without `exceptions` keep the optional members that they lack. Rules without
-    /// `weekly_freezes` or `automatic` keep those.
+    /// `weekly_freezes` or `automatic` keep those. A protection by name counts as no policy, and is replaced.
     pub async fn set(
         &self,
         ctx: &RequestContext,
@@ -52,19 +52,12 @@ impl Policies {
         policy.rules.next_weekly_freeze(self.replica.now())
     }
 
-    /// The warnings about exceptions that an earlier one keeps from applying.
+    /// Names the exceptions that an earlier one keeps from applying. Only an older release has accepted such a policy, or
+    /// a config has got its schema later.
     pub async fn order_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
         let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
-        let warnings =
-            unreachable_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
-        warnings.into_iter().map(|warning| warning.message).collect()
-    }
-
-    /// The warnings about exceptions that match no config. Empty unless the caller may read all configs there.
-    pub async fn unmatched_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
-        let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
-        let warnings = unmatched_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
-        warnings.into_iter().map(|warning| warning.message).collect()
+        let hidden = hidden_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
+        hidden.iter().map(ToString::to_string).collect()
     }
 
     /// The warning that too few users may approve. Only for a caller who may set the policy, and only while the identity
@@ -100,12 +93,19 @@ impl Policies {
             .await?;
         rules.plans().try_for_each(|plan| self.writer.check_plan(&id.project, Some(plan)))?;
 
+        let old = view.state.policy(&id).filter(|old| !old.is_by_name);
+        let no_rules = PolicyRules::default();
+        let old_rules = old.map_or(&no_rules, |old| &old.rules);
+
         // Omitted fields keep their stored values. The stored policy
         // then becomes the precondition, or the write could undo a concurrent change to those fields.
-        if rules.exceptions.is_none() || rules.weekly_freezes.is_none() {
-            let old = view.state.policy(&id);
+        let omits_rollout = rules
+            .exceptions()
+            .iter()
+            .any(|exception| exception.min_plan.is_none() && exception.keeps_plan.is_none());
+        if rules.exceptions.is_none() || rules.weekly_freezes.is_none() || omits_rollout {
             if rules.exceptions.is_none() {
-                rules.keep_members_of(old.map_or(&PolicyRules::default(), |old| &old.rules));
+                rules.keep_members_of(old_rules);
             }
             rules.weekly_freezes = rules.weekly_freezes.or_else(|| old?.rules.weekly_freezes.clone());
             expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
@@ -113,14 +113,13 @@ impl Policies {
         rules.weekly_freezes.take_if(|freezes| freezes.is_empty());
 
         // The same holds for the measures and routes that a minimum plan ignores.
-        let ignoring =
-            view.state.policy(&id).filter(|old| old.rules.plans().any(domain::RolloutPlan::ignores_anything));
-        rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
+        let ignoring = old.filter(|old| old.rules.plans().any(domain::RolloutPlan::ignores_anything));
+        rules.keep_ignored_of(ignoring.map_or(&no_rules, |old| &old.rules));
         expected = expected.or(ignoring.map(|old| old.revision));
+        rules.settle_exception_plans(old_rules, &view.state);
 
         // And for `automatic`, which a new policy is unless its author declines. `false` is not stored.
         if rules.automatic.is_none() {
-            let old = view.state.policy(&id);
             rules.automatic = Some(old.map_or(view.state.has_edits(), |old| old.rules.is_automatic()));
             if rules.is_automatic() {
                 expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
@@ -132,8 +131,9 @@ impl Policies {
             return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });
         }
 
-        let known =
-            view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
+        self.refuse_hidden_exception(ctx, &view, &id, old_rules, &rules).await?;
+
+        let known = old_rules.approvers.clone().unwrap_or_default();
         let added: BTreeSet<_> =
             rules.approvers.iter().flatten().filter(|user| !known.contains(user)).cloned().collect();
         // `decide` refuses a longer list, so it is not looked up.
@@ -149,12 +149,41 @@ impl Policies {
         self.writer.commit(ctx, command).await?.and_then(|changed| {
             let revision = changed.revision;
             changed.map(|receipt| match receipt {
-                Receipt::Policy { updated_at } => {
-                    Ok(Policy { id, rules, revision, updated_at, updated_by: ctx.actor.clone() })
-                }
+                Receipt::Policy { updated_at } => Ok(Policy {
+                    id,
+                    rules,
+                    revision,
+                    updated_at,
+                    updated_by: ctx.actor.clone(),
+                    is_by_name: false,
+                }),
                 _ => Err(Error::unexpected_receipt()),
             })
         })
+    }
+
+    /// Refuses an exception that an earlier one keeps from applying, unless the present policy has it just so.
+    async fn refuse_hidden_exception(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &EnvironmentId,
+        old: &PolicyRules,
+        new: &PolicyRules,
+    ) -> Result<(), Error> {
+        let now = self.replica.now();
+        let known = hidden_exceptions(ctx, view, id, old, now).await;
+        for hidden in hidden_exceptions(ctx, view, id, new, now).await {
+            let exception = &new.exceptions()[hidden.number - 1];
+            if !known
+                .iter()
+                .any(|known| known.scope == hidden.scope && old.exceptions()[known.number - 1] == *exception)
+            {
+                let message = format!("{hidden}; it must come before that one");
+                return Err(Error::Rejected(ReviewRefusal::InvalidException(message).into()));
+            }
+        }
+        Ok(())
     }
 
     pub async fn delete(

@@ -1,12 +1,13 @@
-//! Change requests that unseal values: when they get their plaintext, and what their readers see.
+//! Change requests and seals: when a request that unseals values gets their plaintext, and what readers of requests see.
 
 use super::ChangeRequests;
 use crate::commit::{Effect, add_differences};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext, yield_now};
-use crate::secrets::{hide_unsealed, label_unsealed};
-use domain::{ChangeRequestId, Command};
+use crate::secrets::{HistoryCover, hide_unsealed, label_unsealed};
+use domain::{ChangeRequest, ChangeRequestId, Command, ResourceKind, Revision};
+use std::collections::BTreeMap;
 
 impl ChangeRequests {
     /// Gives the command of a request its plaintext, if this step writes the documents.
@@ -51,6 +52,26 @@ impl ChangeRequests {
             }
         }
         Ok(is_hidden)
+    }
+
+    /// Withholds the plaintext that the stored documents of a request have at pointers which are sealed now.
+    pub(super) async fn cover_effects(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &ChangeRequest,
+        effects: &mut [Effect],
+    ) -> Result<(), Error> {
+        let cover = HistoryCover { replica: &self.replica, ctx, view };
+        let layers: BTreeMap<_, _> = request.layers().map(|id| (id.to_string(), id)).collect();
+        for effect in effects {
+            let Some(id) = layers.get(&effect.name).filter(|_| effect.kind == ResourceKind::Config) else {
+                continue;
+            };
+            effect.before = cover.document(id, Revision(0), effect.before.take()).await?;
+            effect.after = cover.document(id, Revision(0), effect.after.take()).await?;
+        }
+        Ok(())
     }
 }
 

@@ -4,8 +4,8 @@ use crate::cohorts::sentences::without_route;
 use crate::request::RequestContext;
 use domain::access::authorize;
 use domain::{
-    Alert, AlertState, ChangeRequest, ChangeRequestId, ConfigId, EarlierLayer, Permission, Resource,
-    Revision, State, SuspectChange, Timestamp, Version,
+    Alert, AlertKind, AlertState, ChangeRequest, ChangeRequestId, ConfigId, EarlierLayer, Permission,
+    Resource, Revision, State, SuspectChange, Timestamp, Version,
 };
 use std::collections::BTreeSet;
 
@@ -82,9 +82,7 @@ impl VisibleAlert {
         };
 
         let mut alert = alert.clone();
-        if let Some(message) =
-            without_route(&alert.cause.message).filter(|_| !may_know_route(&alert, ctx, state, now))
-        {
+        if let Some(message) = reduced_message(&alert).filter(|_| !may_know_cause(&alert, ctx, state, now)) {
             alert.cause.message = message;
         }
         let harm = alert.cause.harm.take().map(|harm| VisibleHarm {
@@ -105,17 +103,45 @@ impl VisibleAlert {
     }
 }
 
-/// A route belongs to a service that reads the keys of the change. That of a neighbour may read any key.
-fn may_know_route(alert: &Alert, ctx: &RequestContext, state: &State, now: Timestamp) -> bool {
+/// The message without what it says about configs: a reason, a route or a consumer. `None` if it has none of these.
+fn reduced_message(alert: &Alert) -> Option<String> {
+    use AlertKind as K;
+
+    let message = &alert.cause.message;
+    let start = match alert.cause.kind {
+        K::EmergencyChange => "an emergency change was made",
+        K::ContractSuspended => "a contract is suspended",
+        K::RolloutAborted | K::ChangeUndone | K::UndoFailed | K::ScheduleMissed | K::UntestedGuard => {
+            message.split_once(": ")?.0
+        }
+        K::HarmAfterChange => return without_route(message),
+        K::WebhookDisabled
+        | K::JoinTokenReused
+        | K::InstancesRejecting
+        | K::InstancesLost
+        | K::InstancesBehind
+        | K::InstancesRestarting
+        | K::RolloutPaused
+        | K::QuotaNearlyUsed
+        | K::SecretsOverdue
+        | K::ApiKeyExpiring
+        | K::SharedFailure
+        | K::AuditStopped => return None,
+    };
+    Some(format!("{start}; only those who may read its configs see the reason"))
+}
+
+/// Without its request, an alert may be about any key of its environment, or else of its project.
+fn may_know_cause(alert: &Alert, ctx: &RequestContext, state: &State, now: Timestamp) -> bool {
+    let is_own = alert.cause.kind == AlertKind::EmergencyChange && alert.actor == ctx.actor;
     let reads_request = alert.cause.change.is_some_and(|number| {
         let id = ChangeRequestId { project: alert.id.project.clone(), number };
         state.visible_change(ctx.principal(), &id, now).is_ok()
     });
-    reads_request
-        || alert.environment().is_some_and(|id| {
-            authorize(state, ctx.principal(), Permission::DocumentRead, Resource::Configs(&id, ""), now)
-                .is_ok()
-        })
+    let environment = alert.environment();
+    let all =
+        environment.as_ref().map_or(Resource::Project(&alert.id.project), |id| Resource::Configs(id, ""));
+    is_own || reads_request || authorize(state, ctx.principal(), Permission::DocumentRead, all, now).is_ok()
 }
 
 impl SuspectRequest {

@@ -2,8 +2,8 @@
 
 use super::{CreateSchema, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 use crate::commit::{ChangeResult, CommitMode};
-use crate::error::Error;
-use crate::ports::{CompiledSchema, Freshness, SchemaWarnings};
+use crate::error::{Error, Hazard};
+use crate::ports::{CompiledSchema, Freshness, SchemaWarnings, Validator};
 use crate::request::RequestContext;
 use crate::write::{Attempts, WriteOutcome};
 use domain::{
@@ -37,6 +37,7 @@ impl Schemas {
                 self.replica.authorized_view(ctx, freshness, Permission::SchemaWrite, resource).await?;
             let CompiledSchema { dialect, uses, validator } =
                 self.engine.compile(&id, &schema, &view).await?;
+            refuse_near_miss(ctx, &*validator)?;
             let warnings = self.admit_schema(ctx, &view, &id, &validator).await?;
 
             let body = Body { schema: schema.clone(), uses: uses.clone(), warnings };
@@ -95,6 +96,7 @@ impl Schemas {
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::SchemaWrite, resource)
             .await?;
         let mut offered = self.engine.compile(&id, &schema, &view).await?;
+        refuse_near_miss(ctx, &*offered.validator)?;
         let mut warnings = self.admit_schema(ctx, &view, &id, &offered.validator).await?;
 
         let mut checked = None;
@@ -106,6 +108,7 @@ impl Schemas {
             };
             // The caller chooses the schema, and could use it to test guesses of a secret.
             self.secrets.require_secrets(ctx, &view, view.state.secrets_checked_by(&id))?;
+            Box::pin(self.refuse_stored_plaintext(ctx, &view, &id, &offered.validator)).await?;
 
             let strict = mode.unwrap_or(current.mode) == SchemaMode::Strict;
             let mut breaks = None;
@@ -207,6 +210,18 @@ impl Schemas {
             let version = view.archive.schema_revision(id, version)?.ok_or_else(gone)?;
             Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None, warnings })
         })
+    }
+}
+
+/// Fails if the schema would accept what a misspelt keyword is meant to refuse.
+fn refuse_near_miss(ctx: &RequestContext, schema: &dyn Validator) -> Result<(), Error> {
+    match schema.warnings().near_miss.filter(|_| ctx.refuses(Hazard::UnknownKeyword)) {
+        Some(miss) => Err(Error::unsafe_change(
+            Hazard::UnknownKeyword,
+            None,
+            format!("{}: {}", miss.pointer, miss.message),
+        )),
+        None => Ok(()),
     }
 }
 

@@ -87,7 +87,7 @@ impl SecretValues {
     ) -> Result<Content, Error> {
         let withholding_environment = content.secrets().iter().find_map(|place| match &place.form {
             SecretForm::Sealed(owner) => view.state.withholding_environment(&id.environment_id(), owner),
-            SecretForm::Open | SecretForm::Unsealing => None,
+            SecretForm::Open | SecretForm::Unsealing | SecretForm::Marked => None,
         });
         let opened = match withholding_environment {
             Some(environment) => Err(SecretError::NotInherited { config: id.clone(), environment }.into()),

@@ -21,7 +21,7 @@ pub(super) fn bindings_of(state: &State, write: &ConfigWrite, others: &[Binding]
 
 /// The schemas of these bindings that mark secrets. In a version from before the project's seed, the keyword is the
 /// annotation that it was then.
-pub(super) async fn marking(
+pub(crate) async fn marking(
     engine: &dyn SchemaEngine,
     view: &View,
     id: &ConfigId,
@@ -63,11 +63,11 @@ pub(super) async fn marked_pointers(
     Ok(pointers)
 }
 
-/// The first pointer that a schema marks, and at which the stored document has plaintext.
-pub(crate) async fn first_exposed(
+/// The pointers that a schema marks, and at which the stored document has plaintext.
+pub(crate) async fn exposed_pointers(
     schemas: &[Arc<dyn Validator>],
     stored: &Content,
-) -> Result<Option<String>, Error> {
+) -> Result<Vec<String>, Error> {
     let is_plain = |pointer: &String| stored.secrets().iter().all(|place| place.pointer != *pointer);
-    Ok(marked_pointers(schemas, stored).await?.into_iter().find(is_plain))
+    Ok(marked_pointers(schemas, stored).await?.into_iter().filter(is_plain).collect())
 }

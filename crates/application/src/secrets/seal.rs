@@ -1,10 +1,12 @@
 //! Seals a write before anything checks it: finds its secrets, and checks the permissions that they need.
 
+use super::marks::take_seals;
 use super::opener::{ciphertext_at, effort};
-use super::schemas::{bindings_of, marked_pointers, marking};
+use super::plaintext::{PlainCredentials, credentials_refused, with_suspects_named};
+use super::schemas::{bindings_of, exposed_pointers, marked_pointers, marking};
 use super::service::SecretValues;
 use super::values::WrittenValues;
-use crate::error::{Error, SecretError};
+use crate::error::{Error, Hazard, SecretError};
 use crate::layers::{present, read_error};
 use crate::ports::{SchemaEngine, View};
 use crate::replica::LocalReplica;
@@ -38,14 +40,28 @@ pub(crate) struct WriteSealer<'a> {
 
 impl WriteSealer<'_> {
     /// Leaves only ciphertext at the secret places of the write. `others` are the bindings that the same transaction
-    /// gives to other layers near it.
+    /// gives to other layers near it. Fails if a new credential stays plaintext in a protected environment.
     pub(crate) async fn seal(
         self,
         write: &mut ConfigWrite,
         others: &[Binding],
     ) -> Result<SealOutcome, Error> {
         let state = &self.view.state;
-        let has_traces = write.content.has_secrets() || write.content.as_str().contains(CIPHERTEXT_PREFIX);
+        if write.content.has_secrets() {
+            take_seals(state, write)?;
+        }
+        let has_seals = !write.sealing.marked.is_empty();
+        if has_seals && self.needs_seed(&write.id.project)? {
+            return Ok(SealOutcome::NeedsSeed);
+        }
+        if self.ctx.write_options().seals_suspects {
+            let (id, content) = (write.id.clone(), write.content.clone());
+            let bytes = content.as_str().len();
+            write.content = Box::pin(self.ctx.work(bytes, move || with_suspects_named(&id, content))).await?;
+        }
+
+        let has_traces =
+            has_seals || write.content.has_secrets() || write.content.as_str().contains(CIPHERTEXT_PREFIX);
         if write.mode != LayerMode::Hide
             && (has_traces || state.seed(&write.id.project).is_some())
             && Box::pin(self.seal_values(write, others, has_traces)).await? == SealOutcome::NeedsSeed
@@ -53,10 +69,34 @@ impl WriteSealer<'_> {
             return Ok(SealOutcome::NeedsSeed);
         }
 
+        if self.ctx.refuses(Hazard::Plaintext) && state.policy(&write.id.environment_id()).is_some() {
+            Box::pin(self.refuse_credentials(write)).await?;
+        }
+
         // A write without secrets gets the stamp too, so that `decide` rejects it if one of its values was marked
         // since.
         write.sealing.stamp = state.seal_stamp(write);
         Ok(SealOutcome::Sealed)
+    }
+
+    /// Fails if the sealed document has a credential that the config did not show before.
+    pub(crate) async fn refuse_credentials(self, write: &ConfigWrite) -> Result<(), Error> {
+        let Self { replica, ctx, view, .. } = self;
+        let id = &write.id;
+        let found = PlainCredentials::of(ctx, id, &write.content, write.sealing.unsealed.clone()).await?;
+        let Some(found) = found else { return Ok(()) };
+
+        // For a writer who may not read the config, the comparison would confirm a guess.
+        let mut before = None;
+        let may_read =
+            ctx.require(view, Permission::DocumentRead, Resource::Config(id), replica.now()).is_ok();
+        if may_read {
+            let resolved = present(view, id, replica.merger(ctx)).await;
+            before =
+                resolved.map_err(|fault| read_error(view, fault))?.and_then(|stored| stored.config.content);
+        }
+        let new = found.new_since(ctx, id, before, may_read).await?;
+        new.map_or(Ok(()), |new| Err(credentials_refused(id, &new, true)))
     }
 
     /// Whether the project must get a seed before it has secrets. Fails if it cannot. A dry run needs none.
@@ -144,6 +184,7 @@ impl WriteSealer<'_> {
         let before = before.and_then(|resolved| resolved.config.content);
 
         let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
+        implied.extend(write.sealing.marked.iter().cloned());
         implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
         let mut settled = BTreeSet::new();
         let written = view.state.config(id).map(|layer| layer.revision);
@@ -258,6 +299,6 @@ impl WriteSealer<'_> {
         let schemas = marking(self.engine, self.view, &write.id, &bindings_of(state, write, &[])).await?;
         // The seed may have been replaced.
         self.secrets.opened(self.ctx, self.view, &write.id, &write.content).await?;
-        Ok(super::schemas::first_exposed(&schemas, &write.content).await?.is_none())
+        Ok(exposed_pointers(&schemas, &write.content).await?.is_empty())
     }
 }

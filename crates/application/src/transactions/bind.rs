@@ -9,8 +9,8 @@ use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    Binding, BindingChange, ChangeKind, Config, Content, EnvironmentId, KeyFilter, LayerMode, Message,
-    Permission, Precondition,
+    Binding, BindingChange, ChangeKind, Config, ConfigId, Content, EnvironmentId, FLAG_SCHEMA, KeyFilter,
+    LayerMode, Message, Permission, Precondition, SEGMENT_SCHEMA,
 };
 
 /// A change to the binding of many configs.
@@ -26,7 +26,8 @@ pub struct BindConfigs {
 
 impl Transactions {
     /// Binds all live configs that match the filter in one transaction, and checks each document against the schema.
-    /// Configs that already have this binding are unchanged. See [`Portion`] for more than fit into one transaction.
+    /// Configs that already have this binding are unchanged, and so are flags and segments that only a prefix matches.
+    /// See [`Portion`] for more than fit into one transaction.
     pub async fn bind(
         &self,
         ctx: &RequestContext,
@@ -93,6 +94,11 @@ impl Transactions {
 
 /// The live configs that match the filter and have a different binding, sorted by key.
 fn differing(view: &View, request: &BindConfigs) -> Vec<Config> {
+    let is_skipped = |id: &ConfigId| {
+        !request.filter.keys().contains(&id.key)
+            && [FLAG_SCHEMA, SEGMENT_SCHEMA].iter().any(|schema| view.state.has_built_in(id, schema))
+    };
+
     let mut selected = Vec::new();
     for range in request.filter.ranges() {
         let Some(from) = range.start(None) else { continue };
@@ -101,7 +107,7 @@ fn differing(view: &View, request: &BindConfigs) -> Vec<Config> {
             .take_while(|config| range.covers(&config.id.key))
             .filter(|config| request.portion.covers(&config.id.key))
             .filter(|config| config.binding != request.binding || config.inherits_binding)
-            .filter(|config| config.mode != LayerMode::Hide);
+            .filter(|config| config.mode != LayerMode::Hide && !is_skipped(&config.id));
         // One more than fits, so that `Capacity` notices an excess.
         selected.extend(others.take(TRANSACTION_OPERATIONS_MAX + 1 - selected.len()).cloned());
     }

@@ -6,14 +6,16 @@ use super::{
     unchanged_since,
 };
 use crate::commit::{ChangeResult, require_first_step};
-use crate::error::Error;
+use crate::error::{Error, Hazard};
+use crate::layers::present;
 use crate::ports::{Freshness, View};
 use crate::request::{RequestContext, yield_now};
-use crate::write::{Attempts, WriteOutcome, buckets_depend_on_key};
+use crate::secrets::with_seals;
+use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    BindingChange, ChangeKind, Config, ConfigId, ConfigKey, Content, EnvironmentId, Message, Permission,
-    Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, State, Version,
+    BindingChange, ChangeKind, Config, ConfigId, ConfigKey, Content, EnvironmentId, LayerMode, Message,
+    Permission, Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
 };
 
 /// The environment has no layer of its own.
@@ -60,6 +62,11 @@ impl Transactions {
             });
         }
 
+        // A move makes nothing in its documents new.
+        let stored =
+            [Hazard::Plaintext, Hazard::IdleRule, Hazard::OddUser].into_iter().filter(|_| request.is_move);
+        let allowed = stored.chain(request.allows_new_buckets.then_some(Hazard::NewBuckets));
+        let ctx = &ctx.with_write_options(|options| options.allowed.extend(allowed));
         let copy = || async {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             if let Some(earlier) = self.writer.replayed_in(ctx, &view).await? {
@@ -68,7 +75,7 @@ impl Transactions {
 
             let steps = self.copy_steps(ctx, &view, &request).await?;
             let transaction = Transact { steps: steps.clone(), message: request.message_or_default() };
-            let copied = Box::pin(self.transact_from(ctx, &transaction, Some(&request.from))).await;
+            let copied = Box::pin(self.transact(ctx, transaction)).await;
             copied.map_err(|error| named(error, &steps))
         };
         // A key that is taken stays taken, so only a concurrent change to the old key is worth another attempt.
@@ -162,11 +169,14 @@ impl Transactions {
 
             let Some(layer) = view.state.config(&from) else {
                 // An API key of the whole project can use an abstract environment only if it names it.
-                let readable = [to, from].into_iter().filter(|id| self.require_read(ctx, view, id).is_ok());
+                let carrier = self.seal_carrier(ctx, view, &from, &to).await?;
+                let absent = carrier.is_none().then_some(to).into_iter().chain([from]);
+                let readable = absent.filter(|id| self.require_read(ctx, view, id).is_ok());
+                steps.extend(carrier);
                 steps.extend(readable.map(|id| Step::Check { id, expected: NO_LAYER }));
                 continue;
             };
-            let content = self.copied_content(ctx, view, request, layer).await?;
+            let content = self.copied_content(ctx, view, layer).await?;
             capacity.admits(Some(&content))?;
             steps.push(put_like(layer, to, content));
 
@@ -185,22 +195,36 @@ impl Transactions {
         &self,
         ctx: &RequestContext,
         view: &View,
-        request: &CopyConfig,
         layer: &Config,
     ) -> Result<Content, Error> {
         self.require_read(ctx, view, &layer.id)?;
         let stored = view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)?;
         let content = stored.content.unwrap_or_else(Content::empty);
 
-        let needs_consent = request.is_move && !request.allows_new_buckets && !ctx.dry_run;
-        if needs_consent && buckets_depend_on_key(ctx, &view.state, &layer.id, &content).await? {
-            let message = format!(
-                "the flag {} splits users by its key in {}, so a move gives some of them another variant",
-                layer.id.key, layer.id.environment
-            );
-            return Err(Error::Invalid { field: "allow_new_buckets", message });
-        }
-        self.writer.checks.secrets.revealed(ctx, view, &layer.id, &content).await
+        let content = self.writer.checks.secrets.revealed(ctx, view, &layer.id, &content).await?;
+        Ok(with_seals(content, view.state.marks(&layer.id).into_iter().flat_map(|marks| &marks.pointers)))
+    }
+
+    /// An empty override with the seals of a deleted layer, if its environment inherits an object.
+    async fn seal_carrier(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        from: &ConfigId,
+        to: &ConfigId,
+    ) -> Result<Option<Step>, Error> {
+        let Some(marks) = view.state.marks(from) else { return Ok(None) };
+        let inherited =
+            present(view, from, self.replica.merger(ctx)).await?.and_then(|found| found.config.content);
+        let is_object = inherited.is_some_and(|content| content.as_str().starts_with('{'));
+        Ok(Content::from_compact("{}").ok().filter(|_| is_object).map(|empty| Step::Put {
+            id: to.clone(),
+            content: with_seals(empty, &marks.pointers),
+            mode: Some(LayerMode::Merge),
+            binding: BindingChange::Inherit,
+            expected: NO_LAYER,
+            kind: ChangeKind::Create,
+        }))
     }
 }
 
@@ -213,11 +237,6 @@ fn require_free(view: &View, id: &ConfigId) -> Result<(), Error> {
         updated_by: Some(taken.updated_by.clone()),
         updated_at: Some(taken.updated_at),
     }))
-}
-
-/// The seals of the old key that its document does not bring along.
-pub(super) fn copied_marks(state: &State, from: &ConfigKey, to: &ConfigId, content: &Content) -> Vec<String> {
-    state.marks_without_value(&to.environment_id().config(from), content)
 }
 
 /// Creates a layer with the mode and the binding of another.

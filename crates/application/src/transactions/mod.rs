@@ -5,6 +5,7 @@ mod copy;
 mod diverged;
 mod portion;
 mod promote;
+mod renames;
 mod rollback;
 
 pub use bind::BindConfigs;
@@ -26,11 +27,11 @@ use crate::layers::is_based;
 use crate::ports::{Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
-use crate::secrets::SealOutcome;
+use crate::secrets::{SealOutcome, with_seals};
 use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
-    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigRevision, ConfigWrite, Content,
+    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, ConfigWrite, Content,
     EnvironmentId, LayerMode, Message, Operation, Permission, Precondition, Receipt, Rejection, Resource,
     Revision, SealTerms, State, Version, WriteReceipt,
 };
@@ -130,16 +131,6 @@ impl Transactions {
         ctx: &RequestContext,
         request: Transact,
     ) -> Result<WriteOutcome<TransactionResult>, Error> {
-        self.transact_from(ctx, &request, None).await
-    }
-
-    /// As [`Self::transact`]. In a copy, `source` is the key whose seals the written layers get.
-    async fn transact_from(
-        &self,
-        ctx: &RequestContext,
-        request: &Transact,
-        source: Option<&ConfigKey>,
-    ) -> Result<WriteOutcome<TransactionResult>, Error> {
         shape(&request.steps)?;
 
         let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }))
@@ -147,7 +138,7 @@ impl Transactions {
         // A transaction that has only checks, and marks no files, changes nothing, so it is not committed.
         let asked = ctx;
         let ctx = RequestContext { dry_run: asked.dry_run || !writes, ..asked.clone() };
-        let prepare = |freshness| self.prepare(&ctx, request, source, freshness);
+        let prepare = |freshness| self.prepare(&ctx, &request, freshness);
         let change = || async {
             let attempts = Attempts::stale_first(&self.writer, &ctx);
             let (checked, mut outcome) =
@@ -193,7 +184,6 @@ impl Transactions {
         &self,
         ctx: &RequestContext,
         request: &Transact,
-        source: Option<&ConfigKey>,
         freshness: Freshness,
     ) -> Result<Preparation<CheckedChange>, Error> {
         let view = self.replica.view(freshness).await?;
@@ -203,6 +193,7 @@ impl Transactions {
         let ahead = ScheduledView::of(ctx, view, &layers, now).await?;
         let view = ahead.view.clone();
 
+        let renamed = self.seals_of_renames(ctx, &view, &request.steps).await?;
         let mut operations = Vec::with_capacity(request.steps.len());
         let mut failures = Vec::new();
         for (number, step) in request.steps.iter().enumerate() {
@@ -236,7 +227,10 @@ impl Transactions {
                     Operation::Delete { expected: ahead.expected(&id, expected), id }
                 }
                 Step::Put { id, content, mode, binding, expected, kind } => {
-                    let marked = source.map(|key| copy::copied_marks(&view.state, key, &id, &content));
+                    let content = match renamed.get(&id) {
+                        Some(seals) => with_seals(content, &seals.pointers),
+                        None => content,
+                    };
                     let may_be_skipped = keeps_same(ctx, &view, &id, &kind, now);
                     let mut write = ConfigWrite {
                         mode: layer_mode(&view, &id, mode).map_err(failed)?,
@@ -248,7 +242,7 @@ impl Transactions {
                         checked: None,
                         kind,
                         digest: None,
-                        sealing: SealTerms { marked: marked.unwrap_or_default(), ..SealTerms::default() },
+                        sealing: SealTerms::default(),
                         edit: None,
                     };
                     if self.seal(ctx, &view, &mut write, &request.steps).await.map_err(failed)?

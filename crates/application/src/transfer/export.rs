@@ -2,19 +2,18 @@
 
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::candidates::StagedConfigs;
-use crate::change_warnings::{ShortList, place_name};
-use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::{Error, SecretError};
 use crate::layers::{is_based, present};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
-use crate::secrets::SecretValues;
+use crate::secrets::{SecretValues, with_seals};
 use domain::{
     ConfigId, ConfigKey, Content, Environment, EnvironmentId, EnvironmentName, KeyFilter, LayerMode,
     Permission, ProjectName, Resource, ResourceKind, Revision, Schema, SchemaId, SchemaName, SchemaRevision,
     SchemaVersion,
 };
+use exact_json::{JsonNode, parse};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
 use std::sync::Arc;
@@ -127,35 +126,6 @@ impl Export {
         ctx.require(&view, Permission::DocumentRead, resource, now)
     }
 
-    /// Names the seals that the export lacks: a record lists only the secrets that its document has. Must be called before
-    /// the first item.
-    pub async fn seal_warning(&self) -> Result<Option<ChangeWarning>, Error> {
-        let state = &self.view.state;
-        let mut lost = ShortList::default();
-        for environment in self.trees.iter().flatten() {
-            let sources =
-                if self.is_effective { state.chain(environment) } else { vec![environment.clone()] };
-            let marked: Vec<_> = sources.iter().flat_map(|source| state.marked_in(source)).collect();
-            for id in marked {
-                let is_exported = if self.is_effective {
-                    state.stack(&environment.config(&id.key)).layers.iter().any(|layer| layer.id == *id)
-                } else {
-                    state.config(id).is_some()
-                };
-                if is_exported {
-                    yield_now().await;
-                    for pointer in state.marks_without_value(id, &self.layer(id)?.content) {
-                        lost.push(format!("{} of {}/{}", place_name(&pointer), environment.name, id.key));
-                    }
-                }
-            }
-        }
-
-        let message =
-            |lost| format!("an import elsewhere will not seal these pointers, which have no value: {lost}");
-        Ok(lost.text().map(|lost| ChangeWarning::new(WarningCode::SealLost, message(lost))))
-    }
-
     /// The revision of the view.
     pub fn revision(&self) -> Revision {
         self.view.state.revision()
@@ -252,16 +222,41 @@ impl Export {
     async fn served_config(&mut self) -> Result<Option<ConfigRecord>, Error> {
         let Some(mut record) = self.config().await? else { return Ok(None) };
         let ExportReader { secrets, ctx, .. } = &self.reader;
+        let id = ConfigId {
+            project: self.project.clone(),
+            environment: record.environment.clone(),
+            key: record.key.clone(),
+        };
+        let seals = self.seals_without_value(&id, &record.content).await?;
         if ctx.reveal == Some(true) && record.content.has_secrets() {
             let ctx = RequestContext { expires_at: None, ..ctx.clone() };
-            let id = ConfigId {
-                project: self.project.clone(),
-                environment: record.environment.clone(),
-                key: record.key.clone(),
-            };
             record.content = secrets.revealed(&ctx, &self.view, &id, &record.content).await?;
         }
+        record.content = with_seals(record.content, &seals);
         Ok(Some(record))
+    }
+
+    /// The sealed pointers at which the exported document has no value.
+    async fn seals_without_value(&self, id: &ConfigId, content: &Content) -> Result<BTreeSet<String>, Error> {
+        let state = &self.view.state;
+        let mut sources = state.chain(&id.environment_id());
+        sources.truncate(if self.is_effective { usize::MAX } else { 1 });
+        let marks = sources.iter().filter_map(|source| state.marks(&source.config(&id.key)));
+        let mut pointers: BTreeSet<String> = marks.flat_map(|marks| marks.pointers.iter().cloned()).collect();
+        pointers.retain(|pointer| content.secrets().iter().all(|place| place.pointer != *pointer));
+        if pointers.is_empty() {
+            return Ok(pointers);
+        }
+
+        let content = content.clone();
+        let bytes = content.as_str().len();
+        let without_value = move || {
+            if let Some(document) = parse(content.as_str()) {
+                pointers.retain(|pointer| document.place(pointer).ok().is_none_or(JsonNode::is_null));
+            }
+            pointers
+        };
+        self.reader.ctx.work(bytes, without_value).await
     }
 
     async fn config(&mut self) -> Result<Option<ConfigRecord>, Error> {

@@ -121,7 +121,7 @@ impl Transfer {
         let ImportRequest { project, mode, change_bases, message: given, source } = request;
         let view = self.import_view(ctx, &project).await?;
 
-        let mut ctx = ctx.clone();
+        let mut ctx = ctx.with_write_options(|options| options.prunes = true);
         self.writer.settle_terms(&mut ctx, &project).await?;
 
         let message = format!("import of {} at revision {}", source.project, source.revision);

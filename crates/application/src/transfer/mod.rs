@@ -93,6 +93,8 @@ pub struct EnvironmentRecord {
     pub base: Option<EnvironmentName>,
     pub is_abstract: bool,
     pub description: Description,
+    /// See [`CreateEnvironment`](crate::projects::CreateEnvironment). An export has no policies, and never sets it.
+    pub is_unprotected: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -120,14 +122,20 @@ pub struct ConfigRecord {
     pub inherits_binding: bool,
     /// How the document combines with the base's document.
     pub mode: LayerMode,
-    /// The document; empty for a hidden config.
+    /// The document; empty for a hidden config. Its places include the sealed pointers that have no value.
     pub content: Content,
 }
 
 impl From<EnvironmentName> for EnvironmentRecord {
     /// An environment without a base.
     fn from(name: EnvironmentName) -> Self {
-        Self { name, base: None, is_abstract: false, description: Description::default() }
+        Self {
+            name,
+            base: None,
+            is_abstract: false,
+            description: Description::default(),
+            is_unprotected: false,
+        }
     }
 }
 
@@ -138,6 +146,7 @@ impl From<&Environment> for EnvironmentRecord {
             base: environment.base().cloned(),
             is_abstract: environment.is_abstract(),
             description: environment.description.clone(),
+            is_unprotected: false,
         }
     }
 }

@@ -8,7 +8,7 @@ use super::{
     SchemaRecord,
 };
 use crate::configs::layer_mode;
-use crate::error::Error;
+use crate::error::{Error, Hazard};
 use crate::layers::{is_based, present, read_error};
 use crate::ports::{CompiledSchema, SchemaFault, View};
 use crate::projects::{BaseChange, CreateEnvironment, UpdateEnvironment};
@@ -17,8 +17,9 @@ use crate::schemas::{CreateSchema, Schemas, UpdateSchema};
 use crate::write::PlannedState;
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
-    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Environment, EnvironmentId, EnvironmentName,
-    Permission, Precondition, Rejection, Resource, Schema, SchemaId, SchemaUse, SealTerms,
+    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Content, Environment, EnvironmentId,
+    EnvironmentName, LayerMode, Permission, Precondition, Rejection, Resource, Schema, SchemaId, SchemaUse,
+    SealTerms, SecretForm, SecretPlace,
 };
 
 /// The change that a record requires.
@@ -41,6 +42,28 @@ enum PlannedBinding {
     Registered(Option<Binding>),
     /// The bound schema version is on an earlier line of the file and is not registered yet.
     NotRegistered,
+}
+
+/// The write of a line, before it is sealed and checked.
+pub(super) fn imported_write(
+    id: ConfigId,
+    content: Content,
+    binding: BindingChange,
+    mode: LayerMode,
+) -> ConfigWrite {
+    ConfigWrite {
+        id,
+        content,
+        binding,
+        checked: None,
+        expected: Precondition::Any,
+        kind: ChangeKind::Import,
+        keep_same: false,
+        mode,
+        digest: None,
+        sealing: SealTerms::default(),
+        edit: None,
+    }
 }
 
 impl Import {
@@ -69,7 +92,7 @@ impl Import {
         line: u64,
         record: &EnvironmentRecord,
     ) -> Result<Option<ImportAction>, Error> {
-        let EnvironmentRecord { name, base, is_abstract, description } = record;
+        let EnvironmentRecord { name, base, is_abstract, description, is_unprotected } = record;
         self.within_scope(name)?;
         let id = EnvironmentId { project: self.project.clone(), name: name.clone() };
         let resource = Resource::Project(&self.project);
@@ -112,10 +135,13 @@ impl Import {
             self.unfinished.push((line, id.clone()));
         }
 
+        if !exists && name.is_production() && !is_unprotected {
+            self.known.protected.insert(name.clone());
+        }
         let base = base.clone();
         let description = description.clone();
         let is_abstract = *is_abstract || is_new;
-        let new = CreateEnvironment { id, base, is_abstract, description };
+        let new = CreateEnvironment { id, base, is_abstract, description, is_unprotected: *is_unprotected };
         Ok((!exists).then_some(ImportAction::Environment(new)))
     }
 
@@ -290,7 +316,8 @@ impl Import {
         let same_binding =
             matches!(binding, PlannedBinding::Registered(binding) if binding == current.binding);
         let same_layer = (current.mode, current.inherits_binding) == (record.mode, record.inherits_binding);
-        if same_binding && same_layer && current.digest == write.content.digest() {
+        let same_seals = write.sealing.marked.is_empty();
+        if same_binding && same_layer && same_seals && current.digest == write.content.digest() {
             return Ok(None);
         }
 
@@ -327,8 +354,14 @@ impl Import {
         let merger = self.tools.writer.replica.merger(ctx);
         let resolved = present(view, &id, merger).await.map_err(|fault| read_error(view, fault))?;
         let Some(effective) = resolved.and_then(|resolved| resolved.config.content) else { return Ok(false) };
-        let is_sealed = |pointer: &str| effective.secrets().iter().any(|place| place.pointer == pointer);
-        if !record.content.secrets().iter().all(|place| is_sealed(&place.pointer)) {
+        let chain = view.state.chain(&id.environment_id());
+        let is_sealed = |place: &SecretPlace| {
+            let mut marks = chain.iter().filter_map(|below| view.state.marks(&below.config(&id.key)));
+            effective.secrets().iter().any(|own| own.pointer == place.pointer)
+                || (place.form == SecretForm::Marked
+                    && marks.any(|marks| marks.pointers.contains(&place.pointer)))
+        };
+        if !record.content.secrets().iter().all(is_sealed) {
             return Ok(false);
         }
         if effective.as_str() == record.content.as_str() {
@@ -376,23 +409,24 @@ impl Import {
             None => BindingChange::Set(None),
         };
 
-        let mut write = ConfigWrite {
-            id,
-            content: record.content.clone(),
-            binding,
-            checked: None,
-            expected: Precondition::Any,
-            kind: ChangeKind::Import,
-            keep_same: false,
-            mode: record.mode,
-            digest: None,
-            sealing: SealTerms::default(),
-            edit: None,
-        };
+        let mut write = imported_write(id, record.content.clone(), binding, record.mode);
 
-        let ctx = &RequestContext { dry_run: true, ..self.ctx.clone() };
+        let mut ctx = RequestContext { dry_run: true, ..self.ctx.clone() };
+        // What a schema of the file seals is known only once it is registered, so only the write itself is judged.
+        let may_be_sealed = match resolved {
+            Some(ResolvedBinding::Planned(validator)) => validator.marks_secrets(),
+            _ => record.inherits_binding && self.planned_state.is_some(),
+        };
+        if may_be_sealed {
+            ctx = ctx.with_write_options(|options| options.allowed.push(Hazard::Plaintext));
+        }
         // A dry run needs no seed.
-        _ = self.tools.writer.sealer(ctx, view).seal(&mut write, &[]).await?;
+        let sealer = self.tools.writer.sealer(&ctx, view);
+        _ = sealer.seal(&mut write, &[]).await?;
+        let is_new = view.state.environment(&write.id.environment_id()).is_none();
+        if is_new && self.known.protected.contains(&write.id.environment) && ctx.refuses(Hazard::Plaintext) {
+            Box::pin(sealer.refuse_credentials(&write)).await?;
+        }
         Ok(write)
     }
 

@@ -1,8 +1,9 @@
 //! Imports and policies. A change request is one command, so a proposed import must be one transaction of documents.
 
 use super::import::{Import, ImportMode, PlannedRecord};
-use super::plan::ImportAction;
-use crate::change_warnings::{EditedLayer, LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
+use super::plan::{ImportAction, imported_write};
+use crate::candidates::keys_above;
+use crate::change_warnings::{EditedLayer, LayerEdits, WarningOccasion, examine_documents, freeze_warnings};
 use crate::commit::{add_warnings, require_first_step, stop_warning};
 use crate::error::Error;
 use crate::ports::View;
@@ -10,7 +11,9 @@ use crate::projects::{BaseChange, UpdateEnvironment};
 use crate::request::ChangeRoute;
 use crate::transactions::Transact;
 use crate::write::{WriteOutcome, visible_impact};
-use domain::{BindingChange, ChangeSubject, ConfigKey, EnvironmentId, ReviewRefusal};
+use domain::{
+    BindingChange, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, Operation, Precondition, ReviewRefusal,
+};
 
 fn not_one_transaction(why: &str) -> Error {
     let message = format!(
@@ -35,9 +38,11 @@ impl Import {
 
     /// Adds the planned changes to the impact. Stops a plain import that a policy would refuse halfway.
     pub(super) async fn meet_policies(&mut self, view: &View, planned: &[PlannedRecord], is_last: bool) {
+        let mut layers = Vec::new();
         for PlannedRecord { action, .. } in planned {
             self.subjects.extend(match action {
                 ImportAction::Config { record, .. } => {
+                    layers.push(self.config_id(record));
                     Some(ChangeSubject::Environment(self.config_id(record).environment_id()))
                 }
                 ImportAction::Schema { id, .. } => Some(ChangeSubject::Schema(id.clone())),
@@ -49,18 +54,24 @@ impl Import {
         }
 
         // What the file lacks is known only at its end.
+        let mut deleted = Vec::new();
         if is_last && self.mode == ImportMode::Replace {
             let is_deleted =
                 |id: &EnvironmentId| self.scope.is_none() && !self.known.has_environment(&id.name);
             let mut losing = self.environments_in_scope(view);
             losing.retain(|id| is_deleted(id) || self.deletions(view, id).next().is_some());
+            deleted
+                .extend(losing.iter().flat_map(|id| self.deletions(view, id)).map(|step| step.id().clone()));
+            layers.extend(deleted.iter().cloned());
             self.subjects.extend(losing.into_iter().map(ChangeSubject::Environment));
         }
 
         let is_plain =
             self.ctx.route == ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
         let now = self.tools.replica.now();
-        let mut impact = view.state.impact_of(&self.subjects, now);
+        let impact = view.state.impact_of(&self.subjects, now);
+        let written = keys_above(&view.state, &layers);
+        let mut impact = self.tools.writer.impact_on_readers(&self.ctx, &view.state, impact, &written);
         // An environment stands for its configs here, so the impact cannot tell that only documents change.
         impact.is_automatic = view.state.are_stages_automatic(&impact.demands)
             && planned.iter().all(|record| matches!(record.action, ImportAction::Config { .. }));
@@ -69,9 +80,13 @@ impl Import {
         }
 
         self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
-        if self.ctx.dry_run {
-            Box::pin(self.preview_warnings(view, planned)).await;
+        if !deleted.is_empty()
+            && !self.report.has_failures()
+            && let Err(error) = Box::pin(self.examine_deletions(view, planned, deleted)).await
+        {
+            self.report.stopped = Some(error);
         }
+        Box::pin(self.examine(view, planned)).await;
     }
 
     /// Makes the import a proposal if it has a turn, and a policy or the queue is in its way. Only an import that is one
@@ -103,33 +118,77 @@ impl Import {
         }
     }
 
-    /// Adds the warnings of the transactions that a dry run does not make.
-    async fn preview_warnings(&mut self, view: &View, planned: &[PlannedRecord]) {
-        let mut edits = LayerEdits::default();
-        let mut written = Vec::new();
-        for PlannedRecord { action, .. } in planned {
-            let ImportAction::Config { record, .. } = action else { continue };
+    /// The layers that the window writes.
+    fn planned_layers<'a>(
+        &'a self,
+        planned: &'a [PlannedRecord],
+    ) -> impl Iterator<Item = (ConfigId, EditedLayer)> {
+        planned.iter().filter_map(|PlannedRecord { action, .. }| {
+            let ImportAction::Config { record, .. } = action else { return None };
             let binding = if record.inherits_binding {
                 BindingChange::Inherit
             } else {
                 BindingChange::Set(record.binding.clone())
             };
-            let id = self.config_id(record);
-            edits
-                .put(id.clone(), EditedLayer { content: record.content.clone(), mode: record.mode, binding });
+            Some((
+                self.config_id(record),
+                EditedLayer { content: record.content.clone(), mode: record.mode, binding },
+            ))
+        })
+    }
+
+    /// The deletions are transactions of their own, after all writes. So only this sees a rename among them, and refuses
+    /// them before the last window is written.
+    async fn examine_deletions(
+        &self,
+        view: &View,
+        planned: &[PlannedRecord],
+        deleted: Vec<ConfigId>,
+    ) -> Result<(), Error> {
+        let mut edits = LayerEdits::default();
+        let mut operations = Vec::new();
+        for (id, layer) in self.planned_layers(planned) {
+            operations.push(Operation::Put(imported_write(
+                id.clone(),
+                layer.content.clone(),
+                layer.binding.clone(),
+                layer.mode,
+            )));
+            edits.put(id, layer);
+        }
+        for id in deleted {
+            edits.delete(&id);
+            operations.push(Operation::Delete { id, expected: Precondition::Any });
+        }
+
+        let (writer, now) = (&self.tools.writer, self.tools.replica.now());
+        writer.examine_renames(&self.ctx, view, &operations).await?;
+        examine_documents(&self.ctx, &writer.uses, view.clone(), edits, WarningOccasion::Write, now)
+            .await
+            .map(drop)
+    }
+
+    /// Stops at a hazard before anything is written. Adds the warnings of the transactions that a dry run does not make.
+    async fn examine(&mut self, view: &View, planned: &[PlannedRecord]) {
+        let mut edits = LayerEdits::default();
+        let mut written = Vec::new();
+        for (id, layer) in self.planned_layers(planned) {
+            edits.put(id.clone(), layer);
             written.push(id);
         }
 
         let now = self.tools.replica.now();
-        let mut warnings = document_warnings(
-            &self.ctx,
-            &self.tools.writer.uses,
-            view.clone(),
-            edits,
-            WarningOccasion::Preview,
-            now,
-        )
-        .await;
+        let occasion = if self.ctx.dry_run { WarningOccasion::Preview } else { WarningOccasion::Write };
+        let examined =
+            examine_documents(&self.ctx, &self.tools.writer.uses, view.clone(), edits, occasion, now);
+        let mut warnings = match examined.await {
+            Ok(warnings) if self.ctx.dry_run => warnings,
+            Ok(_) => return,
+            Err(error) => {
+                self.report.stopped = Some(error);
+                return;
+            }
+        };
         warnings.extend(freeze_warnings(&self.ctx, &view.state, &self.report.impact, None, now));
         if view.state.scheduled(&self.project).next().is_some() {
             let steps = view.state.steps_on(&view.state.layers_near(&written), None);

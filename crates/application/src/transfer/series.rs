@@ -50,6 +50,8 @@ pub(super) struct ImportIndex {
     environments: BTreeSet<EnvironmentName>,
     /// The environments that, according to the file, have a base, are a base or are abstract.
     pub(super) layered: BTreeSet<EnvironmentName>,
+    /// The environments that the import creates with a policy.
+    pub(super) protected: BTreeSet<EnvironmentName>,
     /// Whether a version of any schema was skipped.
     pub(super) has_skipped: bool,
     /// The number of versions in `series`.

@@ -6,6 +6,7 @@ use crate::candidates::{PageSelection, StagedConfigs};
 use crate::error::Error;
 use crate::ports::{ChangePosition, ChangeQuery, Changes, Freshness, View};
 use crate::request::yield_now;
+use crate::secrets::HistoryCover;
 use domain::Revision;
 use std::sync::Arc;
 
@@ -185,7 +186,9 @@ impl ActiveWatch {
         let wanted = ChangeQuery { environment: &self.environment, filter: &self.filter, after, through };
         match stable_changes(view, &wanted, self.replica.merger(&self.ctx)).await? {
             Changes::Retained { mut changes, up_to } => {
+                let cover = HistoryCover { replica: &self.replica, ctx: &self.ctx, view };
                 for change in &mut changes {
+                    cover.shared(&mut change.config).await?;
                     if !change.config.content.as_ref().is_some_and(domain::Content::has_secrets) {
                         continue;
                     }

@@ -13,6 +13,7 @@ use crate::fleet::WatcherMark;
 use crate::last_use::FollowedKeys;
 use crate::ports::{ChangePosition, ChangeQuery, ChangeSignal, Changes, Consistency, Freshness, View};
 use crate::request::{RequestContext, yield_now};
+use crate::secrets::HistoryCover;
 use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, KeyFilter, Permission, Revision};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -350,7 +351,12 @@ impl StateWatch {
                     if let Some(newest) = changes.last() {
                         transfer.news = Some(StableNews::Change(newest.position.revision));
                     }
-                    transfer.pending.extend(changes.into_iter().map(|change| change.config));
+                    for mut change in changes {
+                        HistoryCover { replica: &watches.replica, ctx, view }
+                            .shared(&mut change.config)
+                            .await?;
+                        transfer.pending.push_back(change.config);
+                    }
                     let is_done = up_to >= ChangePosition::end_of(transfer.revision);
                     if is_done { FIRST_CANDIDATE } else { TransferCursor::Changes(up_to) }
                 }

@@ -128,11 +128,7 @@ impl WebhookMessage {
 
         let texts: Vec<String> =
             data.message.iter().chain(&data.reason).map(|text| without_markup(text)).collect();
-        let quoted = if texts.is_empty() {
-            ".".to_owned()
-        } else {
-            format!(": {}", texts.join(" / ").replace('\n', " "))
-        };
+        let quoted = if texts.is_empty() { ".".to_owned() } else { format!(": {}", texts.join(" / ")) };
         let waiting =
             self.details.waits_for.as_ref().map(|clause| format!(", which {clause}")).unwrap_or_default();
         format!("{actor} {did} {what} in {place}{waiting}{quoted}")
@@ -155,14 +151,32 @@ fn without_markup(text: &str) -> String {
     if names_route(text) { format!("`{}`", text.replace('`', "\u{2cb}")) } else { text.to_owned() }
 }
 
-/// Escapes the characters with which a chat message makes links and mentions.
+/// A text on one line, in its own order, and without the characters with which a chat message makes links and mentions.
 fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    let mut shown = String::with_capacity(text.len());
+    for character in text.chars() {
+        match character {
+            '&' => shown.push_str("&amp;"),
+            '<' => shown.push_str("&lt;"),
+            '>' => shown.push_str("&gt;"),
+            '\t'..='\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => shown.push(' '),
+            '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => shown.extend(character.escape_unicode()),
+            _ if character.is_control() => shown.extend(character.escape_unicode()),
+            _ => shown.push(character),
+        }
+    }
+    shown
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_text_adds_a_line_or_reverses_the_rest() {
+        assert_eq!(escaped("ci did nothing.\r\nAnn\u{2028}ö"), "ci did nothing.  Ann ö");
+        assert_eq!(escaped("a\u{202e}b\u{2067}c\u{1b}"), r"a\u{202e}b\u{2067}c\u{1b}");
+    }
 
     #[test]
     fn a_route_can_neither_leave_its_code_nor_make_a_link_or_a_mention() {

@@ -13,7 +13,7 @@ mod security;
 
 pub use security::{SecurityEndpoint, SecurityWebhook};
 
-use crate::commit::{ChangeResult, ChangeWarning, CommitMode, Committer, WarningCode, add_warnings};
+use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::identity::Emails;
@@ -92,18 +92,13 @@ impl Webhooks {
         mut patch: WebhookPatch,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let (_, old) = self.usable(ctx, id).await?;
-        let wanted = patch.over(&old.settings);
-        check_filters(&wanted)?;
+        check_filters(&patch.over(&old.settings))?;
         if let Some(url) = &mut patch.url {
             self.check_url(url).await?;
             *url = self.sealing_cipher(ctx, &id.project).await?.seal(url)?;
         }
         let command = WebhookCommand::Patch { id: id.clone(), patch };
-        let mut changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
-        // A replayed change met an earlier state.
-        if !matches!(changed.mode, CommitMode::Replayed) {
-            add_warnings(&mut changed.warnings, removed_filters(id, &old.settings, &wanted));
-        }
+        let changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
         self.changed(id, changed, false).await
     }
 
@@ -266,23 +261,6 @@ fn find_message(view: &View, webhook: &Webhook, event: &str) -> Result<WebhookMe
         .skip_while(|(_, message)| message.id != event);
     let (_, message) = chat::combined(from_event, webhook).into_iter().next().ok_or_else(missing)?;
     Ok(message)
-}
-
-/// An empty filter lets everything pass, and some generated clients send one for a list that is not set.
-fn removed_filters(id: &WebhookId, old: &WebhookSettings, new: &WebhookSettings) -> Vec<ChangeWarning> {
-    let warning = |what: &str| {
-        let message =
-            format!("webhook {} loses its filter, and receives the events of all {what}", id.number);
-        ChangeWarning::new(WarningCode::FilterRemoved, message)
-    };
-    let mut warnings = Vec::new();
-    if new.environments.is_empty() && !old.environments.is_empty() {
-        warnings.push(warning("environments"));
-    }
-    if new.events.is_empty() && !old.events.is_empty() {
-        warnings.push(warning("types"));
-    }
-    warnings
 }
 
 fn check_filters(settings: &WebhookSettings) -> Result<(), Error> {

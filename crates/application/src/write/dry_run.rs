@@ -5,7 +5,7 @@ use super::routes::exempted;
 use super::summary::visible_impact;
 use super::writer::{Writer, changes_something};
 use crate::candidates::{AffectedKeys, differing_keys};
-use crate::change_warnings::{LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
+use crate::change_warnings::{LayerEdits, WarningOccasion, examine_documents, freeze_warnings};
 use crate::commit::{ChangePreview, ChangeResult, WatchedSchedule, apply_to_copy};
 use crate::error::Error;
 use crate::ports::View;
@@ -56,7 +56,8 @@ impl Writer {
             preview.events(),
             proposal.at,
         );
-        let mut impact = view.state.impact(&proposal, preview.events());
+        let impact = view.state.impact(&proposal, preview.events());
+        let mut impact = self.impact_on_readers(ctx, &view.state, impact, &keys);
         if let Some(scope) = AbortScope::of(ctx, &command, exemption) {
             preview.result.warnings.extend(scope.warnings_at(&preview.after, preview.after.revision()));
         }
@@ -84,8 +85,8 @@ impl Writer {
         let mut impact = visible_impact(ctx, &view.state, project, impact, proposal.at);
         let edits = LayerEdits::of(&view.state, &command);
         let mut warnings =
-            document_warnings(ctx, &self.uses, view.clone(), edits, WarningOccasion::Preview, proposal.at)
-                .await;
+            examine_documents(ctx, &self.uses, view.clone(), edits, WarningOccasion::Preview, proposal.at)
+                .await?;
         warnings.extend(freeze_warnings(ctx, &view.state, &impact, request, proposal.at));
         warnings.extend(self.new_key_warnings(ctx, view, &command).await?);
         preview.result.warnings.extend(warnings);

@@ -1,29 +1,31 @@
-//! Warns of exceptions that do not apply as their authors meant: when a policy changes, and when a config gets another
-//! key or another schema.
+//! Finds exceptions that do not apply as their authors meant, and refuses a change after which a policy would demand less
+//! of a config.
 
-use super::new_keys::CopiedLayer;
 use super::protection::ProtectionCheck;
-use crate::commit::{ChangeWarning, WarningCode};
+use crate::commit::{ChangeWarning, WarningCode, apply_to_copy};
+use crate::error::{Error, Hazard};
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use domain::{
-    BindingChange, ConfigId, ConfigWrite, EnvironmentId, LayerMode, Permission, Policy, PolicyClause,
-    PolicyRules, Resource, SchemaName, ShadowedException, State, Timestamp,
+    BindingChange, Command, ConfigId, ConfigWrite, EnvironmentId, LoweringMove, Operation, Permission,
+    Policy, PolicyClause, PolicyRules, Proposal, Provenance, Resource, SchemaName, ShadowedException, State,
+    Timestamp,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Number of configs that are examined before other tasks get a turn.
 const CONFIGS_PER_TURN: usize = 100;
 
-/// One warning for each exception that an earlier one keeps from applying: to something that it names, or to a present
-/// config that the caller may read.
-pub(crate) async fn unreachable_exceptions(
+/// The exceptions that an earlier one keeps from applying: to something that they name, or to a present config that the
+/// caller may read.
+pub(crate) async fn hidden_exceptions(
     ctx: &RequestContext,
     view: &View,
     id: &EnvironmentId,
     rules: &PolicyRules,
     now: Timestamp,
-) -> Vec<ChangeWarning> {
+) -> Vec<ShadowedException> {
     if rules.exceptions().len() < 2 || rules.exception_fault().is_some() {
         return Vec::new();
     }
@@ -43,11 +45,11 @@ pub(crate) async fn unreachable_exceptions(
             }
         }
     }
-    shadowed.values().map(|exception| shadow_warning(id, exception)).collect()
+    shadowed.into_values().collect()
 }
 
 /// One warning for each exception that matches no config. Empty unless the caller may read all configs there.
-pub(crate) async fn unmatched_exceptions(
+pub(super) async fn unmatched_exceptions(
     ctx: &RequestContext,
     view: &View,
     id: &EnvironmentId,
@@ -71,137 +73,111 @@ pub(crate) async fn unmatched_exceptions(
     warnings
 }
 
-impl<'a> ProtectionCheck<'a> {
-    /// Names the policies that demand something else of the new key than of the old one.
-    pub(super) fn exceptions_left(self, copy: &CopiedLayer<'_>) -> Vec<ChangeWarning> {
+impl ProtectionCheck<'_> {
+    /// Refuses a move that no exception follows, and a new binding, if a policy then demands less of the config.
+    pub(super) async fn keep_protection(self, command: &Command) -> Result<(), Error> {
         let state = &self.view.state;
-        let CopiedLayer { from, write, .. } = copy;
-
-        let mut warnings = Vec::new();
-        for Policy { id, rules, .. } in self.policies_above(from) {
-            let old = id.config(&from.key);
-            let new = id.config(&write.id.key);
-            // A config may have several copied layers. Only the highest one gets the warning.
-            let highest =
-                state.chain(id).into_iter().find(|below| state.config(&below.config(&from.key)).is_some());
-            if highest != Some(from.environment_id()) || !state.stack(&old).exists() || !self.may_read(&new) {
-                continue;
-            }
-
-            let old_schema = schema_of(state, &old);
-            let new_schema = match &write.binding {
-                BindingChange::Set(binding) => binding.as_ref().map(|binding| &binding.schema),
-                // The base is taken to get the new key too.
-                _ => old_schema.filter(|_| state.config(from).is_some_and(|layer| layer.inherits_binding)),
-            };
-            let before = rules.clause_for(&old.key, old_schema);
-            let after = rules.clause_for(&new.key, new_schema);
-            if after.demands_less_than(before, &id.name) || before.demands_less_than(after, &id.name) {
-                let message = format!(
-                    "in {}, changes to {} need {}, but changes to {} need {}",
-                    id.name,
-                    old.key,
-                    demands(before),
-                    new.key,
-                    demands(after)
-                );
-                warnings.push(ChangeWarning::new(WarningCode::ProtectionChanged, message).about(&new));
-            }
-        }
-        warnings
+        let has_exceptions = |policy: &Policy| !policy.rules.exceptions().is_empty();
+        let is_concerned = self.ctx.refuses(Hazard::LessProtection)
+            && command
+                .properties()
+                .project
+                .is_some_and(|project| state.policies(project).any(has_exceptions))
+            && may_move_or_rebind(state, command);
+        if is_concerned { Box::pin(self.compare_protection(command)).await } else { Ok(()) }
     }
 
-    /// Names the policies that demand less of a config once it has its new schema, and the exceptions that it then misses.
-    pub(super) async fn rebinding_warnings(self, writes: &[&ConfigWrite]) -> Vec<ChangeWarning> {
-        let state = &self.view.state;
-        let names_schema =
-            |policy: &Policy| policy.rules.exceptions().iter().any(|exception| exception.schema.is_some());
-        if !writes.first().is_some_and(|first| state.policies(&first.id.project).any(names_schema)) {
-            return Vec::new();
-        }
-        let bound = writes.iter().filter(|write| matches!(write.binding, BindingChange::Set(_)));
-        let bound: BTreeSet<_> = bound.map(|write| &write.id).collect();
-        let decides_binding = |layer: ConfigId| {
-            bound.contains(&layer)
-                || state
-                    .config(&layer)
-                    .is_some_and(|own| own.mode == LayerMode::Hide || !own.inherits_binding)
-        };
+    async fn compare_protection(self, command: &Command) -> Result<(), Error> {
+        let Self { ctx, view, now } = self;
+        let proposal = Arc::new(Proposal {
+            command: command.clone(),
+            actor: ctx.actor.clone(),
+            request_id: ctx.request_id.clone(),
+            at: now,
+            idempotency: None,
+            user_rights: ctx.user_rights.as_ref().map(|rights| Arc::new(rights.about(command))),
+            provenance: Provenance::default(),
+        });
+        // If the copy refuses the command, so will the commit.
+        let (after, applied) = apply_to_copy(ctx, view, &proposal, ctx.route.authority()).await?;
+        let Some(committed) = applied.committed else { return Ok(()) };
 
-        let mut warnings = Vec::new();
-        for write in writes {
-            if write.binding == BindingChange::Keep || write.mode == LayerMode::Hide {
-                continue;
+        let left = view.state.follow_moves(&committed.events).left;
+        // A commit often deletes one config and adds an unrelated one.
+        if let Some(&LoweringMove { policy, from, to, before, after, .. }) =
+            left.iter().find(|lowering| !lowering.is_guess)
+        {
+            let change =
+                format!("need {}, but under the key {to} they need {}", demands(before), demands(after));
+            return Err(self.less_protection(&policy.id.config(from), &change));
+        }
+
+        for (number, layer) in command.layers().into_iter().enumerate() {
+            if number.is_multiple_of(CONFIGS_PER_TURN) {
+                yield_now().await;
             }
-            yield_now().await;
-            let schema = state.binding_with(&write.id, &write.binding).map(|binding| &binding.schema);
-            for policy in self.policies_above(&write.id) {
-                let mut above = state
-                    .chain(&policy.id)
-                    .into_iter()
-                    .take_while(|environment| environment.name != write.id.environment);
-                if !above.any(|environment| decides_binding(environment.config(&write.id.key))) {
-                    warnings.extend(rebound(state, policy, &policy.id.config(&write.id.key), schema));
+            for id in view.state.subtree(&layer.environment_id()) {
+                let config = id.config(&layer.key);
+                let policy = view.state.policy(&id);
+                if let Some(change) =
+                    policy.and_then(|policy| rebinding(&view.state, &after, policy, &config))
+                {
+                    return Err(self.less_protection(&config, &change));
                 }
             }
         }
-        warnings
+        Ok(())
     }
 
-    /// The policies with exceptions that a layer reaches, if the caller may read them and the config there.
-    fn policies_above(self, layer: &ConfigId) -> Vec<&'a Policy> {
-        let state = &self.view.state;
-        let reached = state.subtree(&layer.environment_id());
-        let is_examined = |policy: &&Policy| {
-            !policy.rules.exceptions().is_empty()
-                && self.may(Permission::EnvironmentRead, Resource::Environment(&policy.id))
-                && self.may_read(&policy.id.config(&layer.key))
-        };
-        reached.iter().filter_map(|id| state.policy(id)).filter(is_examined).collect()
+    /// `config` is in the protected environment. `change` continues the words `changes to KEY`.
+    fn less_protection(self, config: &ConfigId, change: &str) -> Error {
+        let environment = config.environment_id();
+        if self.may_read(config) && self.may(Permission::EnvironmentRead, Resource::Environment(&environment))
+        {
+            let cause = format!("in {}, changes to {} {change}", config.environment, config.key);
+            Error::unsafe_change(Hazard::LessProtection, Some(config), cause)
+        } else {
+            let cause = "a policy demands less of a config under its new key or with its new schema";
+            Error::unsafe_change(Hazard::LessProtection, None, cause)
+        }
     }
 }
 
-/// The warnings about a config of a protected environment that gets this schema.
-fn rebound(
-    state: &State,
-    policy: &Policy,
-    config: &ConfigId,
-    schema: Option<&SchemaName>,
-) -> Vec<ChangeWarning> {
-    let Policy { id, rules, .. } = policy;
-    let old_schema = schema_of(state, config);
-    if old_schema == schema {
-        return Vec::new();
+fn may_move_or_rebind(state: &State, command: &Command) -> bool {
+    let may_rebind = |write: &ConfigWrite| {
+        write.binding != BindingChange::Keep
+            || state.config(&write.id).is_none_or(|old| old.mode != write.mode)
+    };
+    match command.unlayered() {
+        Command::PutConfig { write, .. } => may_rebind(write),
+        Command::DeleteConfig(_) => true,
+        Command::Transact { operations, .. } => operations.iter().any(|operation| match operation {
+            Operation::Put(write) => may_rebind(write),
+            Operation::Delete { .. } => true,
+            Operation::Check { .. } => false,
+        }),
+        _ => false,
     }
-    let shadowed = rules.shadowed_for(&id.name, &config.key, schema);
-    let mut warnings: Vec<_> = shadowed.iter().map(|exception| shadow_warning(id, exception)).collect();
+}
 
-    let before = rules.clause_for(&config.key, old_schema);
+/// How the demands fall with the new schema of a config; `None` if they do not. For a new config, only an exception counts
+/// that seems meant for it, and that its schema hides.
+fn rebinding(old: &State, new: &State, policy: &Policy, config: &ConfigId) -> Option<String> {
+    let Policy { id, rules, .. } = policy;
+    let existed = old.stack(config).exists();
+    let schema = schema_of(new, config);
+    let before = rules.clause_for(&config.key, schema_of(old, config).filter(|_| existed));
     let after = rules.clause_for(&config.key, schema);
-    if state.stack(config).exists() && after.demands_less_than(before, &id.name) {
-        let message = format!(
-            "in {}, changes to {} need {}, but with the new binding they need {}",
-            id.name,
-            config.key,
-            demands(before),
-            demands(after)
-        );
-        warnings.push(ChangeWarning::new(WarningCode::ProtectionChanged, message).about(config));
-    }
-    warnings
+
+    let is_lower = new.stack(config).exists()
+        && after.demands_less_than(before, &id.name)
+        && (existed || !rules.shadowed_for(&id.name, &config.key, schema).is_empty());
+    is_lower
+        .then(|| format!("need {}, but with the new binding they need {}", demands(before), demands(after)))
 }
 
 fn schema_of<'a>(state: &'a State, id: &ConfigId) -> Option<&'a SchemaName> {
     state.stack(id).binding().map(|binding| &binding.schema)
-}
-
-fn shadow_warning(id: &EnvironmentId, shadowed: &ShadowedException) -> ChangeWarning {
-    let ShadowedException { number, earlier, scope } = shadowed;
-    let message = format!(
-        "exception {number} of {} never applies to {scope}, because exception {earlier} matches first",
-        id.name
-    );
-    ChangeWarning::new(WarningCode::UnreachableException, message).in_environment(&id.name)
 }
 
 /// Such as `2 approvals and a rollout (exception 1)`.

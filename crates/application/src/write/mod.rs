@@ -29,13 +29,12 @@
 
 mod access;
 mod attempts;
+mod by_name;
 mod consequences;
 mod dry_run;
-mod duplicate;
 mod exceptions;
 mod exemption;
 mod holds;
-mod intent;
 mod kills;
 mod new_keys;
 mod newer_secrets;
@@ -47,7 +46,6 @@ mod repetition;
 mod replay;
 mod restored;
 mod routes;
-mod seals;
 mod stopped;
 mod summary;
 mod turn;
@@ -55,8 +53,7 @@ mod warnings;
 mod writer;
 
 pub(crate) use attempts::{Attempts, Preparation};
-pub(crate) use exceptions::{unmatched_exceptions, unreachable_exceptions};
-pub(crate) use new_keys::buckets_depend_on_key;
+pub(crate) use exceptions::hidden_exceptions;
 pub(crate) use newer_secrets::newer_secrets;
 pub use outcome::WriteOutcome;
 pub(crate) use planned_state::PlannedState;

@@ -1,22 +1,18 @@
-//! Warns of what does not follow a document to a new key: its readers, its protection, and the buckets of a flag.
+//! Examines what does not follow a document to a new key: its protection, and the buckets of a flag or a segment.
 //!
-//! Copies and moves are recognised in the command. So the approver of a request gets the same warnings as its author,
-//! and a renamed file gets them too.
+//! Copies and moves are recognised in the command, so a renamed file is examined like a move.
 
 use super::protection::ProtectionCheck;
 use super::writer::Writer;
-use crate::commit::{ChangeWarning, WarningCode};
-use crate::error::Error;
+use crate::commit::ChangeWarning;
+use crate::error::{Error, Hazard};
 use crate::layers::is_flag_layer;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
-use domain::{Command, ConfigId, ConfigWrite, Content, EnvironmentId, Operation, State};
+use domain::{Command, ConfigId, ConfigWrite, Operation, SEGMENT_SCHEMA, State};
 use exact_json::parse;
 use flag_rules::uses_flag_key;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// Maximum number of instances that a warning names. It counts the others.
-const INSTANCES_NAMED_MAX: usize = 5;
+use std::collections::BTreeMap;
 
 /// A layer whose document a transaction writes under a new key.
 pub(super) struct CopiedLayer<'a> {
@@ -37,77 +33,56 @@ impl Writer {
         command: &Command,
     ) -> Result<Vec<ChangeWarning>, Error> {
         let check = ProtectionCheck { ctx, view, now: self.replica.now() };
-        let mut warnings = check.of_writes(command).await;
+        let mut warnings = check.of_writes(command).await?;
         let Command::Transact { operations, .. } = command.unlayered() else { return Ok(warnings) };
         if operations.iter().all(|operation| matches!(operation, Operation::Put(_))) {
             return Ok(warnings);
         }
 
-        let mut copies = copied_layers(&view.state, operations);
-        copies.retain(|copy| check.may_read(copy.from) && check.may_read(&copy.write.id));
-        warnings.extend(check.of_copies(&copies).await);
+        let copies = readable_copies(check, operations);
+        warnings.extend(check.of_copies(&copies).await?);
 
-        copies.retain(|copy| copy.is_equal);
-        let mut left = BTreeMap::<EnvironmentId, BTreeSet<ConfigId>>::new();
-        for CopiedLayer { from, write, is_move, .. } in copies {
-            yield_now().await;
-            if buckets_depend_on_key(ctx, &view.state, from, &write.content).await? {
-                let message = format!(
-                    "in {}, the percentages of {} select other users than those of {}, because they depend on the key",
-                    from.environment, write.id.key, from.key
-                );
-                warnings.push(ChangeWarning::new(WarningCode::BucketsChanged, message).about(&write.id));
-            }
-            for environment in view.state.subtree(&from.environment_id()) {
-                let id = environment.config(&from.key);
-                if is_move
-                    && check.may_read(&id)
-                    && view.state.stack(&id).layers.iter().any(|layer| layer.id == *from)
-                {
-                    left.entry(environment).or_default().insert(id);
-                }
-            }
-        }
-
-        for (environment, configs) in &left {
-            warnings.extend(self.readers_left(view, environment, configs).await);
-        }
+        refuse_new_buckets(ctx, view, &copies).await?;
         Ok(warnings)
     }
 
-    /// Names the running instances that select the old keys.
-    async fn readers_left(
+    /// Refuses the renames among operations that will not be one transaction, if they change the buckets of users.
+    pub(crate) async fn examine_renames(
         &self,
+        ctx: &RequestContext,
         view: &View,
-        environment: &EnvironmentId,
-        configs: &BTreeSet<ConfigId>,
-    ) -> Vec<ChangeWarning> {
-        let instances = self.cohorts.fleet.histories(&view.state, environment);
-        let mut warnings = Vec::new();
-        for id in configs {
-            yield_now().await;
-            let names: BTreeSet<_> = instances
-                .iter()
-                .filter(|instance| instance.is_present() && instance.report().reads.covers(&id.key))
-                .map(|instance| instance.report().identity.name.as_str())
-                .collect();
-            if names.is_empty() {
-                continue;
-            }
-
-            let listed = names.iter().take(INSTANCES_NAMED_MAX).copied().collect::<Vec<_>>().join(", ");
-            let others = match names.len().saturating_sub(INSTANCES_NAMED_MAX) {
-                0 => String::new(),
-                count => format!(" and {count} more"),
-            };
-            let message = format!(
-                "in {}, instances still select the old key {}: {listed}{others}",
-                id.environment, id.key
-            );
-            warnings.push(ChangeWarning::new(WarningCode::ReadersLeft, message).about(id));
-        }
-        warnings
+        operations: &[Operation],
+    ) -> Result<(), Error> {
+        let check = ProtectionCheck { ctx, view, now: self.replica.now() };
+        refuse_new_buckets(ctx, view, &readable_copies(check, operations)).await
     }
+}
+
+fn readable_copies<'a>(check: ProtectionCheck<'_>, operations: &'a [Operation]) -> Vec<CopiedLayer<'a>> {
+    let mut copies = copied_layers(&check.view.state, operations);
+    copies.retain(|copy| check.may_read(copy.from) && check.may_read(&copy.write.id));
+    copies
+}
+
+async fn refuse_new_buckets(
+    ctx: &RequestContext,
+    view: &View,
+    copies: &[CopiedLayer<'_>],
+) -> Result<(), Error> {
+    for copy in copies.iter().filter(|copy| copy.is_move && ctx.refuses(Hazard::NewBuckets)) {
+        yield_now().await;
+        if gets_new_buckets(ctx, view, copy).await? {
+            let ConfigId { environment, key, .. } = copy.from;
+            let kind = if view.state.has_built_in(copy.from, SEGMENT_SCHEMA) { "segment" } else { "flag" };
+            let cause = format!(
+                "the {kind} {key} splits users by its key in {environment}, so under the key {} some of them \
+                     get another variant",
+                copy.write.id.key
+            );
+            return Err(Error::unsafe_change(Hazard::NewBuckets, Some(copy.from), cause));
+        }
+    }
+    Ok(())
 }
 
 /// Pairs each layer that the operations check or delete with a new one that has its document. Ciphertext differs under
@@ -148,19 +123,25 @@ fn copied_layers<'a>(state: &State, operations: &'a [Operation]) -> Vec<CopiedLa
     sources.filter_map(pair).collect()
 }
 
-/// Whether the layer belongs to a flag, and this content of it gives users other variants under another key.
-pub(crate) async fn buckets_depend_on_key(
-    ctx: &RequestContext,
-    state: &State,
-    layer: &ConfigId,
-    content: &Content,
-) -> Result<bool, Error> {
-    if !is_flag_layer(state, layer) {
+/// Whether a flag or a segment keeps its rules, and they give users other variants under the new key.
+async fn gets_new_buckets(ctx: &RequestContext, view: &View, copy: &CopiedLayer<'_>) -> Result<bool, Error> {
+    let is_segment = view.state.has_built_in(copy.from, SEGMENT_SCHEMA);
+    let has_rules = is_segment || is_flag_layer(&view.state, copy.from);
+    let Some(layer) = view.state.config(copy.from).filter(|_| has_rules) else {
         return Ok(false);
-    }
-    let content = content.clone();
-    ctx.work(content.as_str().len(), move || {
-        parse(content.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(uses_flag_key))
-    })
-    .await
+    };
+    let new = copy.write.content.clone();
+    let old = if copy.is_equal {
+        Some(new.clone())
+    } else {
+        view.archive.config_revision(copy.from, layer.version)?.and_then(|stored| stored.content)
+    };
+
+    let compare = move || {
+        let (old, new) = (parse(old.as_ref()?.as_str())?, parse(new.as_str())?);
+        let pointer = if is_segment { "/condition" } else { "/targeting" };
+        let rules = new.place(pointer).ok()?;
+        Some(uses_flag_key(rules) && rules.equals(old.place(pointer).ok()?))
+    };
+    Ok(ctx.work(copy.write.content.as_str().len(), compare).await?.unwrap_or(false))
 }

@@ -1,10 +1,11 @@
-//! Warns if a change ends what protects a config: its seals, the exception of a policy, the scopes of API keys.
+//! Examines whether a change ends what protects a config: the exception of a policy, the scopes of API keys.
 
 use super::new_keys::CopiedLayer;
 use crate::commit::ChangeWarning;
+use crate::error::Error;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
-use domain::{Command, ConfigId, ConfigKey, ConfigWrite, Operation, Permission, Resource, Timestamp};
+use domain::{Command, ConfigId, ConfigKey, Permission, Resource, Timestamp};
 use std::collections::BTreeMap;
 
 /// Examines one command for one caller. The view is from before the command.
@@ -17,7 +18,7 @@ pub(super) struct ProtectionCheck<'a> {
 
 impl ProtectionCheck<'_> {
     /// The warnings about layers that get a new key. The caller must be allowed to read both keys of each.
-    pub(super) async fn of_copies(self, copies: &[CopiedLayer<'_>]) -> Vec<ChangeWarning> {
+    pub(super) async fn of_copies(self, copies: &[CopiedLayer<'_>]) -> Result<Vec<ChangeWarning>, Error> {
         let mut by_keys = BTreeMap::<(&ConfigKey, &ConfigKey), Vec<&CopiedLayer<'_>>>::new();
         for copy in copies {
             by_keys.entry((&copy.from.key, &copy.write.id.key)).or_default().push(copy);
@@ -26,28 +27,14 @@ impl ProtectionCheck<'_> {
         let mut warnings = Vec::new();
         for layers in by_keys.values() {
             yield_now().await;
-            warnings.extend(self.seals_left(layers));
             warnings.extend(self.access_changed(layers));
-            warnings.extend(layers.iter().flat_map(|copy| self.exceptions_left(copy)));
         }
-        warnings
+        Ok(warnings)
     }
 
-    /// The warnings about writes that take a document to another environment, or give it another schema.
-    pub(super) async fn of_writes(self, command: &Command) -> Vec<ChangeWarning> {
-        let writes: Vec<&ConfigWrite> = match command.unlayered() {
-            Command::PutConfig { write, .. } => vec![write],
-            Command::Transact { operations, .. } => operations
-                .iter()
-                .filter_map(
-                    |operation| if let Operation::Put(write) = operation { Some(write) } else { None },
-                )
-                .collect(),
-            _ => return Vec::new(),
-        };
-        let mut warnings = self.rebinding_warnings(&writes).await;
-        warnings.extend(writes.iter().filter_map(|write| self.seals_not_promoted(write)));
-        warnings
+    /// Refuses a command after which a policy demands less of a config.
+    pub(super) async fn of_writes(self, command: &Command) -> Result<Vec<ChangeWarning>, Error> {
+        self.keep_protection(command).await.map(|()| Vec::new())
     }
 
     pub(super) fn may(self, permission: Permission, resource: Resource<'_>) -> bool {

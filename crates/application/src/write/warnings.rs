@@ -1,24 +1,64 @@
-//! The warnings of a command that is about to be committed or submitted. They are those of its dry run.
+//! The warnings of a command that is about to be committed or submitted. They are those of its dry run, and so are
+//! the hazards that refuse it.
 
+use super::exceptions::unmatched_exceptions;
 use super::summary::visible_impact;
 use super::writer::Writer;
-use crate::change_warnings::{LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
+use crate::change_warnings::{LayerEdits, WarningOccasion, examine_documents, freeze_warnings};
 use crate::commit::{ChangeWarning, ScheduledView, WatchedSchedule, apply_to_copy};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::request::RequestContext;
-use domain::{Authority, ChangeSubject, Command};
+use crate::request::{ChangeRoute, RequestContext};
+use domain::{Authority, ChangeSubject, Command, PolicyCommand};
 use std::sync::Arc;
 
 impl Writer {
-    /// The warnings about the documents of a command. Uses the state that this node has applied, so that a plain write
-    /// waits for no other member.
+    /// The warnings about a policy, in a dry run and in a review.
+    pub(super) async fn policy_warnings(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+    ) -> Result<Vec<ChangeWarning>, Error> {
+        match command {
+            Command::Policy(PolicyCommand { id, rules: Some(rules), .. })
+                if ctx.dry_run || matches!(ctx.route, ChangeRoute::Review(_)) =>
+            {
+                let view = self.replica.view(Freshness::STALE).await?;
+                Ok(unmatched_exceptions(ctx, &view, id, rules, self.replica.now()).await)
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    /// The warnings about the documents of a command; fails for a hazard. Begins with the state that this node has applied,
+    /// so that a plain write waits for no other member.
     pub(super) async fn write_warnings(
         &self,
         ctx: &RequestContext,
         command: &Command,
     ) -> Result<Vec<ChangeWarning>, Error> {
-        let mut view = self.replica.view(Freshness::STALE).await?;
+        let view = self.replica.view(Freshness::STALE).await?;
+        let edits = LayerEdits::of(&view.state, command);
+        if !edits.may_remove() {
+            match self.warnings_in(ctx, view, command, edits).await {
+                Err(Error::Unsafe(_)) => {}
+                examined => return examined,
+            }
+        }
+
+        // That this node lags must neither cause a refusal, nor hide the override that a removal would break.
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let edits = LayerEdits::of(&view.state, command);
+        Box::pin(self.warnings_in(ctx, view, command, edits)).await
+    }
+
+    async fn warnings_in(
+        &self,
+        ctx: &RequestContext,
+        mut view: View,
+        command: &Command,
+        edits: LayerEdits,
+    ) -> Result<Vec<ChangeWarning>, Error> {
         let now = self.replica.now();
         let mut warnings = Vec::new();
         let mut occasion = WarningOccasion::Preview;
@@ -33,8 +73,7 @@ impl Writer {
         }
 
         warnings.extend(self.new_key_warnings(ctx, &view, command).await?);
-        let edits = LayerEdits::of(&view.state, command);
-        warnings.extend(document_warnings(ctx, &self.uses, view, edits, occasion, now).await);
+        warnings.extend(examine_documents(ctx, &self.uses, view, edits, occasion, now).await?);
         Ok(warnings)
     }
 

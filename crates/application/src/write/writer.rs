@@ -10,8 +10,8 @@ use crate::change_warnings::freeze_warnings;
 use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
 use crate::cohorts::Cohorts;
 use crate::commit::{
-    ChangeResult, ChangeWarning, CommitFuture, CommitMode, Committer, ScheduledView, WarningCode,
-    add_warnings, apply_to_copy, checked_size, with_digests,
+    ChangeResult, CommitFuture, CommitMode, Committer, ScheduledView, add_warnings, apply_to_copy,
+    checked_size, with_digests,
 };
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -127,7 +127,10 @@ impl Writer {
             let command = with_digests(ctx, command).await?;
 
             self.refuse_stopped(ctx, &command).await?;
-            let mut about_intent = self.intent_warnings(ctx, &command).await?;
+            if matches!(command.unlayered(), Command::DefineEnvironment(_)) {
+                Box::pin(self.refuse_new_base(ctx, &command)).await?;
+            }
+            let mut about_intent = self.policy_warnings(ctx, &command).await?;
             about_intent.extend(self.repetition_warning(ctx, &command).await?);
             about_intent.extend(Self::kept_kill_warnings(&command));
             let ExemptionVerdict { exemption, only_aborts, warning } = self.exemption(ctx, &command).await?;
@@ -166,6 +169,10 @@ impl Writer {
             } else {
                 None
             };
+
+            if exemption.is_none() {
+                self.require_stages(ctx, &command).await?;
+            }
 
             let aborts = AbortScope::of(ctx, &command, exemption);
             let mut command = self.routed(ctx, command, exemption);
@@ -237,13 +244,11 @@ impl Writer {
         }
 
         let mut unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
+        if ctx.route.schedule().is_some() {
+            return Err(Error::Invalid { field: "not_before", message: NOTHING_SCHEDULED.to_owned() });
+        }
         // A kill that is proposed again still misses the same environments.
         add_warnings(&mut unchanged.warnings, self.write_warnings(ctx, command).await?);
-        unchanged.warnings.extend(
-            ctx.route
-                .schedule()
-                .map(|_| ChangeWarning::new(WarningCode::NothingScheduled, NOTHING_SCHEDULED)),
-        );
         Ok(Some(WriteOutcome::Changed(ChangeResult { revision: view.state.revision(), ..unchanged })))
     }
 

@@ -29,7 +29,11 @@ async fn ask(world: &World, ctx: &RequestContext, question: AccessQuestion) -> R
 async fn layered() -> World {
     let world = World::new().await;
     let common = CreateEnvironment { is_abstract: true, ..environment("common").into() };
-    let prod = CreateEnvironment { base: Some(common.id.name.clone()), ..environment("prod").into() };
+    let prod = CreateEnvironment {
+        base: Some(common.id.name.clone()),
+        is_unprotected: true,
+        ..environment("prod").into()
+    };
     for new in [common, prod] {
         world.test.application.projects.create_environment(&world.test.admin, new).await.expect("created");
     }
@@ -93,8 +97,14 @@ async fn populate(world: &World, grants: Vec<DrawnGrant>) -> Vec<RequestContext>
         let key_prefixes = grant.prefixes.map(|all| all.into_iter().map(str::to_owned).collect());
         if let Some(subject) = subjects.get(grant.subject).cloned() {
             let role = role(if grant.scope == 0 { "custom" } else { grant.role.as_str() });
-            let request =
-                PutMember { scope: scopes[grant.scope].clone(), subject, role, environments, key_prefixes };
+            let request = PutMember {
+                scope: scopes[grant.scope].clone(),
+                subject,
+                role,
+                environments,
+                key_prefixes,
+                kept: KeptLimits::default(),
+            };
             identity.members.put(admin, request).await.expect("granted");
         } else {
             let request = CreateApiKey {

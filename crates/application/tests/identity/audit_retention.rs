@@ -135,6 +135,7 @@ async fn an_older_database_continues_after_a_gap_without_the_roles_in_deleted_re
         role: role("editor"),
         environments: Some(["kept", "gone", "again"].map(name).into()),
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     world.identity().members.put(admin, limited).await.expect("permitted");
     world.project_all().await;

@@ -332,6 +332,7 @@ async fn an_organisation_can_require_a_second_factor() {
         role: role("admin"),
         environments: None,
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     world.identity().members.put(&world.test.admin, request).await.expect("permitted");
     must_enrol(&world, "bob").await;

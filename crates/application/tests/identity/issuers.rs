@@ -72,7 +72,7 @@ async fn an_invitation_without_a_role_needs_an_issuer_with_the_right_to_invite()
 }
 
 #[tokio::test]
-async fn an_invitation_of_an_api_key_ends_with_the_key() {
+async fn an_invitation_of_an_api_key_ends_with_the_key_or_its_leaked_secret() {
     let world = World::new().await;
     let access = &world.test.application.access;
     let mut permissions = BuiltInRole::Viewer.permissions();
@@ -90,7 +90,17 @@ async fn an_invitation_of_an_api_key_ends_with_the_key() {
     let ctx = RequestContext::new(Actor::ApiKey(key.clone()), request_id());
     let first = invited(&world, &ctx, "ann", Some(("viewer", in_project("a")))).await;
     let second = invited(&world, &ctx, "bob", Some(("viewer", in_project("a")))).await;
-    register(&world, "ann", &first).await.expect("the API key exists");
+    access.rotate(&world.test.admin, project("a"), key.id.clone(), 60_000).await.expect("rotated");
+    register(&world, "ann", &first).await.expect("the rotation had an overlap");
+
+    access.rotate(&world.test.admin, project("a"), key.id.clone(), 0).await.expect("rotated");
+    assert_eq!(refused(register(&world, "bob", &second).await), "RegistrationClosed");
+    assert!(world.identity().invitations.list(&world.test.admin).await.expect("permitted").is_empty());
+    world.test.clock.advance(1);
+    let later = invited(&world, &ctx, "dan", Some(("viewer", in_project("a")))).await;
+    register(&world, "dan", &later).await.expect("it was sent with the new secret");
+
+    let second = invited(&world, &ctx, "bob", Some(("viewer", in_project("a")))).await;
     access.revoke(&world.test.admin, project("a"), key.id).await.expect("revoked");
     assert_eq!(refused(register(&world, "bob", &second).await), "RegistrationClosed");
     let by_platform = invited(&world, &world.test.admin, "cid", None).await;

@@ -63,6 +63,7 @@ async fn an_administrator_with_a_limited_scope_cannot_grant_roles() {
         role: role("admin"),
         environments: Some([EnvironmentName::parse("dev").expect("a name")].into()),
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     world.identity().members.put(&world.test.admin, narrow.clone()).await.expect("permitted");
     let ctx = world.ctx("ann").await;
@@ -97,6 +98,7 @@ async fn the_role_of_platform_administrators_cannot_be_limited() {
         role: role("platform-admin"),
         environments: None,
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     let dev = EnvironmentName::parse("dev").expect("a name");
     let some = PutMember { environments: Some([dev].into()), ..whole.clone() };
@@ -165,6 +167,7 @@ async fn groups_give_roles_and_only_platform_administrators_change_them() {
         role: role("editor"),
         environments: None,
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     world.identity().members.put(key, given).await.expect("permitted");
     groups.add(key, &group("inner"), &ann.id).await.expect("permitted");

@@ -360,7 +360,7 @@ async fn what_a_key_makes_after_the_secret_of_the_user_has_ended_stays() {
     firm.world.identity().invitations.create(&latest, request).await.expect("permitted");
 
     let plan = firm.preview().await;
-    assert_eq!(kinds(&plan), "account api_key invitation role session");
+    assert_eq!(kinds(&plan), "account api_key role session", "the rotation has ended the invitation");
     let item =
         plan.items.iter().find(|item| item.holding.id() == during.key.key.to_string()).expect("listed");
     let reason = item.reason.as_deref().expect("a reason");
@@ -400,8 +400,10 @@ async fn a_key_stays_listed_while_the_user_may_have_rotated_it_or_has_left_a_req
     let next = firm.replace(&eds, &shared.key.key).await;
     assert_eq!(firm.listed_keys().await, ids([&shared]));
 
+    // Only a rotation with an overlap leaves the request.
     firm.propose(&next);
-    firm.replace(&firm.root, &shared.key.key).await;
+    firm.rotate_with(&firm.root, &shared.key.key, 500).await;
+    firm.world.test.clock.advance(1000);
     assert_eq!(
         kinds(&firm.complete(&[&shared.key.key.to_string()]).await),
         "account api_key change_request role session"
@@ -446,38 +448,14 @@ async fn a_deactivation_spares_what_a_key_of_the_user_made_with_a_later_secret()
 }
 
 #[tokio::test]
-async fn the_end_of_a_secret_names_what_outlives_it() {
+async fn a_key_that_rotates_itself_learns_what_it_leaves_behind() {
     let firm = Firm::new().await;
-    let access = &firm.app.access;
     let leaked = firm.key(&firm.root).await;
-    let key = &leaked.key.key;
-    assert_eq!(firm.rotate_with(&firm.root, &firm.key(&firm.root).await.key.key, 0).await.warnings, []);
-
     let intruder = firm.using(&leaked.secret).await.expect("valid");
     firm.propose(&intruder);
-    firm.invite(&intruder).await;
     firm.webhook(&intruder).await;
-    let child = firm.key(&intruder).await.key.key.to_string();
-    assert_eq!(firm.rotate_with(&firm.root, key, 60_000).await.warnings, []);
 
-    let invitations = async |ctx| {
-        access.invitation_warning(firm.world.identity(), ctx, key).await.expect("a warning").message
-    };
-    assert!(invitations(&firm.root).await.contains(&format!("{} as admin", email("friend"))));
-    assert!(invitations(&firm.ed).await.contains("still work: 1 that you may not read."));
-    firm.world.id.store.set_unavailable(true);
-    assert!(invitations(&firm.root).await.contains("could not be read"));
-    firm.world.id.store.set_unavailable(false);
-
-    // The key rotates itself, and so reads the names without a valid secret.
-    let warnings = firm.rotate_with(&intruder, key, 0).await.warnings;
-    let [requests, credentials] = &warnings[..] else { panic!("{warnings:?}") };
-    assert!(requests.message.contains("can still be applied: a/changes/1."), "{requests:?}");
-    assert!(
-        credentials.message.contains(&child) && credentials.message.contains("a/webhooks/1"),
-        "{credentials:?}"
-    );
-
-    let revoked = access.revoke(&firm.root, project("a"), key.id.clone()).await.expect("permitted");
-    assert_eq!(revoked.warnings, warnings[1..]);
+    let leftovers = firm.rotate_with(&intruder, &leaked.key.key, 0).await.item.leftovers;
+    assert_eq!(leftovers.withdrawn, ["a/changes/1"]);
+    assert_eq!(leftovers.remaining.iter().map(|item| item.id.as_str()).collect::<Vec<_>>(), ["a/webhooks/1"]);
 }

@@ -92,6 +92,7 @@ async fn a_role_in_a_deleted_environment_ends() {
         role: role("editor"),
         environments: Some([&dev, &prod].map(|id| id.name.clone()).into()),
         key_prefixes: None,
+        kept: KeptLimits::default(),
     };
     world.identity().members.put(&world.test.admin, request).await.expect("permitted");
     let ctx = world.ctx("ann").await;

@@ -158,6 +158,7 @@ impl World {
             role: role(name),
             environments: None,
             key_prefixes: None,
+            kept: KeptLimits::default(),
         };
         self.identity().members.put(ctx, request).await.map(drop)
     }

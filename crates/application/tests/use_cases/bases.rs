@@ -121,6 +121,7 @@ async fn a_schema_change_checks_an_environment_that_became_concrete() {
         is_abstract: false,
         description: Description::default(),
         inherits_secrets: false,
+        policy: None,
     });
     world.test.node.inject_before_next_proposal(world.rival_checked(concrete));
     let refused = world.update_schema("s", r#"{"required":["x"]}"#).await;
@@ -136,7 +137,13 @@ async fn a_base_does_not_bypass_read_permissions() {
     let create = async |ctx: &RequestContext, name: &str| {
         let base = Some(environment("default").name);
         let description = Description::default();
-        let new = CreateEnvironment { id: environment(name), base, is_abstract: false, description };
+        let new = CreateEnvironment {
+            id: environment(name),
+            base,
+            is_abstract: false,
+            description,
+            is_unprotected: true,
+        };
         world.test.application.projects.create_environment(ctx, new).await
     };
     let refused = create(&creator, "mine").await;
@@ -192,6 +199,7 @@ async fn concurrent_changes_of_an_environment_are_combined() {
             is_abstract: false,
             description: description.clone(),
             inherits_secrets: true,
+            policy: None,
         };
         let rival = world.test.ports.env.proposal(&world.test.admin, Command::DefineEnvironment(rival));
         world.test.node.inject_before_next_proposal(rival);
@@ -378,6 +386,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
         is_abstract: false,
         description,
         inherits_secrets: false,
+        policy: None,
     };
     let command = Box::new(Command::DefineEnvironment(alone));
     let alone = Command::Layered { checked: Revision(u64::MAX), command, overwrites: None, segments: None };

@@ -2,10 +2,10 @@
 
 use crate::layered::*;
 use crate::world::*;
-use application::{ChangeResult, CopyConfig, Error, RequestContext, TransactionResult, WarningCode};
+use application::{ChangeResult, CopyConfig, Error, Hazard, RequestContext, TransactionResult};
 use domain::{Digest, FLAG_SCHEMA, Idempotency, LayerMode, Message, Permission, Precondition, Rejection};
 
-const SPLIT: &str = r#"{"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"off","targeting":{"fractional":[["on",1],["off",9]]}}"#;
+pub const SPLIT: &str = r#"{"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"off","targeting":{"fractional":[["on",1],["off",9]]}}"#;
 
 fn copying(from: &str, to: &str) -> CopyConfig {
     CopyConfig {
@@ -101,20 +101,23 @@ async fn the_retry_of_a_move_gets_the_first_answer() {
 }
 
 #[tokio::test]
-async fn a_split_is_copied_with_a_warning_and_moved_only_with_consent() {
+async fn a_split_is_moved_only_with_consent() {
     let world = World::new().await;
     world.put_with("cart", SPLIT, follow(FLAG_SCHEMA), Precondition::Any).await.expect("a flag");
     world.put("plain", SPLIT).await;
     let admin = &world.test.admin;
-    let warns = async |ctx: &RequestContext, request| {
-        let done = world.copied(ctx, request).await.expect("accepted");
-        done.warnings.iter().any(|warning| warning.code == WarningCode::BucketsChanged)
-    };
 
-    assert!(warns(admin, copying("cart", "search")).await);
-    assert!(warns(&RequestContext { dry_run: true, ..admin.clone() }, moving("cart", "basket")).await);
-    let refused = world.copied(admin, moving("cart", "basket")).await;
-    assert!(matches!(refused, Err(Error::Invalid { field: "allow_new_buckets", .. })), "{refused:?}");
-    assert!(warns(admin, CopyConfig { allows_new_buckets: true, ..moving("cart", "basket") }).await);
-    assert!(!warns(admin, moving("plain", "other")).await);
+    world.copied(admin, copying("cart", "search")).await.expect("a copy is another flag");
+    for ctx in [admin, &RequestContext { dry_run: true, ..admin.clone() }] {
+        let refused = world.copied(ctx, moving("cart", "basket")).await;
+        assert!(
+            matches!(&refused, Err(Error::Unsafe(change)) if change.hazard == Hazard::NewBuckets),
+            "{refused:?}"
+        );
+    }
+    world
+        .copied(admin, CopyConfig { allows_new_buckets: true, ..moving("cart", "basket") })
+        .await
+        .expect("allowed");
+    world.copied(admin, moving("plain", "other")).await.expect("it is no flag");
 }

@@ -19,7 +19,13 @@ async fn an_environment_of_another_project_is_no_base() {
     let admin = &world.test.admin;
     projects.create(admin, project("q"), DisplayName::default()).await.expect("created");
     let id = EnvironmentId { project: project("q"), ..environment("shared") };
-    let new = CreateEnvironment { id, base: None, is_abstract: false, description: Description::default() };
+    let new = CreateEnvironment {
+        id,
+        base: None,
+        is_abstract: false,
+        description: Description::default(),
+        is_unprotected: true,
+    };
     projects.create_environment(admin, new).await.expect("created");
     let refused = world.environment("prod", Some("shared"), false).await;
     let Err(Error::Rejected(Rejection::BaseUnknown(id))) = refused else { panic!("{refused:?}") };

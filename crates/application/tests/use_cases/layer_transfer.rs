@@ -87,7 +87,7 @@ async fn an_import_replaces_a_base_only_on_request() {
     for (name, base) in [("shared", None), ("prod", Some(environment("shared").name))] {
         let id = of_q(name);
         let description = Description::default();
-        let new = CreateEnvironment { id, base, is_abstract: false, description };
+        let new = CreateEnvironment { id, base, is_abstract: false, description, is_unprotected: true };
         projects.create_environment(admin, new).await.expect("created");
     }
     let base = || world.test.node.state().environment(&of_q("prod")).expect("exists").base().cloned();

@@ -34,6 +34,7 @@ impl World {
             base,
             is_abstract,
             description: Description::default(),
+            is_unprotected: true,
         };
         self.test.application.projects.create_environment(&self.test.admin, new).await.map(drop)
     }

@@ -48,31 +48,7 @@ async fn bind(world: &World, name: &str, text: &str) {
 }
 
 #[tokio::test]
-async fn the_first_write_into_default_names_the_readable_environments_that_have_the_key() {
-    let world = world().await;
-    let admin = &world.test.admin;
-    for name in ["dev", "prod"] {
-        assert!(write(&world, admin, name, "db", "1").await.is_empty());
-    }
-    let naming = |names| {
-        [format!(
-            "empty_default: default had no configs, but db exists in {names}: check that default is the environment \
-             that you mean"
-        )]
-    };
-
-    let developer = dry(&limited(&world, &["default", "dev"]).await);
-    let stranger = dry(&limited(&world, &["default"]).await);
-    assert_eq!(write(&world, &developer, "default", "db", "2").await, naming("dev"));
-    assert!(write(&world, &stranger, "default", "db", "2").await.is_empty());
-    assert!(write(&world, &dry(admin), "default", "new", "2").await.is_empty());
-
-    assert_eq!(write(&world, admin, "default", "db", "2").await, naming("dev, prod"));
-    assert!(write(&world, admin, "default", "db", "3").await.is_empty(), "it is in use now");
-}
-
-#[tokio::test]
-async fn a_write_without_a_schema_warns_once_for_each_change_to_the_bound_config() {
+async fn a_preview_without_a_schema_warns_once_for_each_change_to_the_bound_config() {
     let world = world().await;
     let admin = &world.test.admin;
     world.create_schema("bounds", r#"{"type":"integer"}"#).await.expect("created");
@@ -83,15 +59,16 @@ async fn a_write_without_a_schema_warns_once_for_each_change_to_the_bound_config
     bind(&world, "dev", "5").await;
     let stranger = dry(&limited(&world, &["prod"]).await);
     assert!(write(&world, &stranger, "prod", "limits", r#""lots""#).await.is_empty());
-    assert_eq!(write(&world, admin, "prod", "limits", r#""lots""#).await, expected);
-    assert!(write(&world, admin, "prod", "limits", "6").await.is_empty());
+    assert_eq!(write(&world, &dry(admin), "prod", "limits", r#""lots""#).await, expected);
+    assert!(write(&world, admin, "prod", "limits", r#""lots""#).await.is_empty(), "it is no preview");
+    assert!(write(&world, &dry(admin), "prod", "limits", "6").await.is_empty());
 
     bind(&world, "dev", "7").await;
-    assert_eq!(write(&world, admin, "prod", "limits", "7").await, expected);
+    assert_eq!(write(&world, &dry(admin), "prod", "limits", "7").await, expected);
 
     bind(&world, "prod", "8").await;
     bind(&world, "dev", "9").await;
-    assert!(write(&world, admin, "prod", "limits", "9").await.is_empty());
+    assert!(write(&world, &dry(admin), "prod", "limits", "9").await.is_empty());
 }
 
 #[tokio::test]
@@ -104,5 +81,5 @@ async fn a_base_needs_no_schema_if_its_heirs_have_one() {
         world.layer_with("prod", "limits", merge, r#"{"min":1}"#, follow("bounds"), Precondition::Any);
     Box::pin(bound).await.expect("accepted");
 
-    assert!(write(&world, &world.test.admin, "default", "limits", r#"{"max":2}"#).await.is_empty());
+    assert!(write(&world, &dry(&world.test.admin), "default", "limits", r#"{"max":2}"#).await.is_empty());
 }

@@ -334,7 +334,7 @@ async fn world() -> (World, Application, Arc<Recorder>) {
         let id = environment(number);
         let is_abstract = false;
         let description = Description::default();
-        let new = CreateEnvironment { id, base, is_abstract, description };
+        let new = CreateEnvironment { id, base, is_abstract, description, is_unprotected: true };
         application.projects.create_environment(&world.test.admin, new).await.expect("created");
     }
     (world, application, recorder)

@@ -1,16 +1,15 @@
-//! What protects a config either follows it to another key, environment or schema, or is named in a warning.
+//! What protects a config either follows it to another key, environment or schema, or the change is refused or has a warning.
 
 use crate::copies::moving;
 use crate::layered::*;
-use crate::promotions::promote;
 use crate::world::*;
 use application::{
-    ChangeRoute, ChangeWarning, CopyConfig, CreateApiKey, RequestContext, Step, Transact, WarningCode,
-    WriteOutcome,
+    ChangeRoute, ChangeWarning, CopyConfig, CreateApiKey, Error, Hazard, RequestContext, Step, Transact,
+    WarningCode, WriteOutcome,
 };
 use domain::{
-    BindingChange, ChangeKind, ChangeRequestId, FLAG_SCHEMA, KeyLabel, LayerMode, Message, Permission,
-    PolicyException, PolicyRules, Precondition, SecretForm, SecretPlace,
+    BindingChange, ChangeKind, ChangeRequestId, Command, FLAG_SCHEMA, KeyLabel, LayerMode, Message,
+    Permission, PolicyCommand, PolicyException, PolicyRules, Precondition, Reason, SecretForm, SecretPlace,
 };
 
 const FLAG: &str = r#"{"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"off"}"#;
@@ -84,7 +83,7 @@ impl World {
     }
 
     /// Deletes one key and creates another, as `guardian apply` does after a file was renamed.
-    async fn rename_warnings(&self, from: &str, to: &str, text: &str) -> Vec<ChangeWarning> {
+    async fn rename_file(&self, ctx: &RequestContext, from: &str, to: &str, text: &str) -> Result<(), Error> {
         let put = Step::Put {
             id: config(to),
             content: content(text),
@@ -95,31 +94,33 @@ impl World {
         };
         let steps = vec![put, Step::Delete { id: config(from), expected: Precondition::Present }];
         let request = Transact { steps, message: Message::default() };
-        warnings_of(
-            self.test.application.transactions.transact(&self.trying(), request).await.expect("accepted"),
-        )
+        self.test.application.transactions.transact(ctx, request).await.map(drop)
     }
 
-    async fn policy_warnings(
+    async fn set_exceptions(
         &self,
         ctx: &RequestContext,
         exceptions: Vec<PolicyException>,
-    ) -> Vec<ChangeWarning> {
+    ) -> Result<Vec<ChangeWarning>, Error> {
         let outcome =
             self.test.application.policies.set(ctx, environment("prod"), rules(exceptions), None).await;
-        warnings_of(outcome.expect("accepted"))
+        outcome.map(warnings_of)
     }
 
-    async fn bind_warnings(&self, key: &str, binding: BindingChange) -> Vec<ChangeWarning> {
-        let request = put_request(key, FLAG, binding, Precondition::Any);
-        warnings_of(self.test.application.configs.put(&self.trying(), request).await.expect("accepted"))
+    /// A caller whose changes need no approval.
+    fn in_emergency(&self) -> RequestContext {
+        let route = ChangeRoute::Emergency(Reason::parse("a test").expect("a reason"));
+        RequestContext { route, ..self.test.admin.clone() }
     }
 
-    /// What the reviewers of the first change request see.
-    async fn review_warnings(&self) -> Vec<ChangeWarning> {
-        let id = ChangeRequestId { project: project("p"), number: 1 };
-        let detail = Box::pin(self.test.application.changes.detail(&self.test.admin, &id, FRESH)).await;
-        detail.expect("visible").item.summary.warnings
+    fn approvals_for(&self, key: &str) -> u32 {
+        let state = self.test.node.state();
+        state
+            .policy(&environment("prod"))
+            .expect("a policy")
+            .rules
+            .clause_for(&config(key).key, None)
+            .approvals
     }
 
     async fn key_for_prefix(&self, name: &str, prefix: &str, permission: Permission) {
@@ -153,9 +154,7 @@ async fn a_seal_without_a_value_follows_a_copy_and_a_move() {
             world.put("old", "{}").await;
             world.seal_and_empty(name, "old", mode).await;
 
-            let warnings =
-                world.copy_warnings(&world.test.admin, CopyConfig { is_move, ..moving("old", "new") }).await;
-            assert!(messages(&warnings, WarningCode::SealLost).is_empty(), "{warnings:?}");
+            world.copy_warnings(&world.test.admin, CopyConfig { is_move, ..moving("old", "new") }).await;
             assert!(world.seals_dsn(name, "new").await, "{name} {mode:?}");
             assert_eq!(world.seals_dsn("default", "new").await, name == "default");
         }
@@ -174,70 +173,76 @@ async fn a_seal_follows_a_proposed_move() {
 }
 
 #[tokio::test]
-async fn a_seal_that_cannot_follow_is_named() {
-    let lost = |name| {
-        format!("in {name}, new does not get the seal of /dsn from old: write such a value as a secret")
-    };
-
+async fn a_seal_follows_from_a_deleted_override() {
     let world = World::layered().await;
     world.put("old", "{}").await;
     world.seal_and_empty("prod", "old", LayerMode::Merge).await;
     world.delete_layer("prod", "old").await.expect("deleted");
-    let warnings = world.copy_warnings(&world.trying(), moving("old", "new")).await;
-    assert_eq!(messages(&warnings, WarningCode::SealLost), [lost("prod")]);
+    world.copy_warnings(&world.test.admin, moving("old", "new")).await;
+    assert!(world.seals_dsn("prod", "new").await);
+    assert!(!world.seals_dsn("default", "new").await);
+}
 
-    world.seal_and_empty("default", "old", LayerMode::Replace).await;
+#[tokio::test]
+async fn a_seal_follows_a_renamed_file() {
     for text in ["{}", r#"{"dsn":"typed"}"#] {
-        let warnings = world.rename_warnings("old", "new", text).await;
-        assert_eq!(messages(&warnings, WarningCode::SealLost), [lost("default"), lost("prod")]);
+        let world = World::new().await;
+        world.seal_and_empty("default", "old", LayerMode::Replace).await;
+        world.rename_file(&world.test.admin, "old", "new", text).await.expect("renamed");
+
+        assert!(!world.show("default", "new").await.expect("a document").contains("typed"));
+        assert!(world.seals_dsn("default", "new").await, "{text}");
+    }
+}
+
+/// The cause for which a change is refused, because it would lower a protection.
+#[track_caller]
+fn lowering<T>(result: Result<T, Error>) -> String {
+    match result.map(drop) {
+        Err(Error::Unsafe(change)) if change.hazard == Hazard::LessProtection => change.cause,
+        other => panic!("{other:?}"),
     }
 }
 
 #[tokio::test]
-async fn a_promotion_and_an_export_name_the_seals_that_they_lack() {
-    let world = World::staged().await;
-    let export_warning = async || {
-        let export =
-            world.test.application.transfer.export_project(&world.test.admin, &project("p"), FRESH).await;
-        export.expect("permitted").seal_warning().await.expect("readable").map(|warning| warning.message)
-    };
-    world.seal_and_empty("staging", "db", LayerMode::Merge).await;
-    let exported = export_warning().await.expect("a warning");
-    assert!(exported.ends_with("which have no value: /dsn of staging/db"), "{exported}");
+async fn a_stricter_exception_follows_a_move_and_a_renamed_file() {
+    let world = World::layered().await;
+    for (key, text) in [("pay", "1"), ("safe.fee", "2"), ("other", "3")] {
+        world.put(key, text).await;
+    }
+    let exceptions = vec![for_key("pay", 1), for_prefix("safe.", 2), for_prefix("ui.", 0)];
+    world.set_exceptions(&world.test.admin, exceptions).await.expect("accepted");
 
-    let promoted = world.promoted(promote(&["db"])).await.expect("promoted");
-    let lost = "in prod, db does not get the seal of /dsn from staging: write such a value as a secret";
-    assert_eq!(messages(&promoted.warnings, WarningCode::SealLost), [lost]);
-
-    world.delete_layer("staging", "db").await.expect("deleted");
-    assert!(world.seals_dsn("staging", "db").await, "a seal outlasts a deletion");
-    assert_eq!(export_warning().await, None);
+    let ctx = world.in_emergency();
+    world.copy_warnings(&ctx, CopyConfig { is_move: false, ..moving("pay", "copy") }).await;
+    world.copy_warnings(&ctx, moving("pay", "payments")).await;
+    world.rename_file(&ctx, "safe.fee", "ui.fee", "99").await.expect("renamed and edited");
+    world.copy_warnings(&ctx, moving("other", "another")).await;
+    assert_eq!(["copy", "payments", "ui.fee", "another"].map(|key| world.approvals_for(key)), [0, 1, 2, 0]);
 }
 
 #[tokio::test]
-async fn the_author_and_the_reviewer_learn_that_an_exception_stays_behind() {
+async fn a_move_into_a_looser_exception_is_refused() {
     let world = World::layered().await;
     world.put("pay", "1").await;
-    world.put("other", "2").await;
-    world.policy_warnings(&world.test.admin, vec![for_key("pay", 1), for_prefix("safe.", 1)]).await;
-    let changed = WarningCode::ProtectionChanged;
-    let expected = [
-        "in prod, changes to pay need 1 approval (exception 1), but changes to payments need no approval (no exception)",
-    ];
+    let strict = PolicyRules { approvals: 1, ..rules(vec![for_prefix("ui.", 0)]) };
+    world
+        .test
+        .application
+        .policies
+        .set(&world.test.admin, environment("prod"), strict, None)
+        .await
+        .expect("set");
 
-    let copy = CopyConfig { is_move: false, ..moving("pay", "payments") };
-    assert_eq!(messages(&world.copy_warnings(&world.trying(), copy).await, changed), expected);
-    assert_eq!(messages(&world.rename_warnings("pay", "payments", "99").await, changed), expected);
-    assert_eq!(
-        messages(&world.copy_warnings(&world.proposing(), moving("pay", "payments")).await, changed),
-        expected
-    );
-    assert_eq!(messages(&world.review_warnings().await, changed), expected);
-
-    for (from, to, count) in [("pay", "safe.pay", 0), ("other", "another", 0), ("other", "safe.other", 1)] {
-        let warnings = world.copy_warnings(&world.trying(), moving(from, to)).await;
-        assert_eq!(messages(&warnings, changed).len(), count, "{from} {to}");
+    let cause = "in prod, changes to pay need 1 approval (no exception), but under the key ui.pay they need no \
+                 approval (exception 1)";
+    for ctx in [world.trying(), world.proposing()] {
+        assert_eq!(lowering(world.rename_file(&ctx, "pay", "ui.pay", "1").await), cause);
     }
+    world.rename_file(&world.trying(), "pay", "ui.banner", "2").await.expect("another config");
+    let allowing =
+        world.proposing().with_write_options(|options| options.allowed.push(Hazard::LessProtection));
+    world.rename_file(&allowing, "pay", "ui.pay", "1").await.expect("proposed");
 }
 
 #[tokio::test]
@@ -266,11 +271,12 @@ async fn a_move_names_the_credentials_that_it_leaves_or_reaches() {
 }
 
 #[tokio::test]
-async fn an_exception_that_a_present_config_misses_is_named() {
+async fn an_exception_that_a_present_config_misses_is_refused() {
     let world = World::layered().await;
     world.put_with("pay.card", FLAG, follow(FLAG_SCHEMA), Precondition::Any).await.expect("a flag");
     world.put("pay.limit", "1").await;
-    let missed = "exception 2 of prod never applies to the key pay.card, because exception 1 matches first";
+    let missed = "exception 2 never applies to the key pay.card, because exception 1 matches first; it must come \
+                  before that one";
     let some_flags = PolicyException { prefixes: ["pay.c".to_owned()].into(), ..for_flags(0) };
 
     for (exceptions, is_missed) in [
@@ -282,43 +288,49 @@ async fn an_exception_that_a_present_config_misses_is_named() {
         ([for_key("pay.card", 0), for_flags(1)], false),
         ([some_flags, for_prefix("pay.", 1)], false),
     ] {
-        let warnings = world.policy_warnings(&world.trying(), exceptions.to_vec()).await;
-        let expected = is_missed.then_some(missed);
+        let refusal = world.set_exceptions(&world.trying(), exceptions.to_vec()).await.err();
         assert_eq!(
-            messages(&warnings, WarningCode::UnreachableException),
-            expected.as_slice(),
+            refusal.map(|error| error.to_string()).as_deref(),
+            is_missed.then_some(missed),
             "{exceptions:?}"
         );
     }
 
-    let exceptions = vec![for_flags(0), for_key("pay.card", 1), for_key("typo", 1)];
-    let proposed = world.policy_warnings(&world.proposing(), exceptions).await;
-    for warnings in [proposed, world.review_warnings().await] {
-        assert_eq!(messages(&warnings, WarningCode::UnreachableException), [missed]);
-        assert_eq!(
-            messages(&warnings, WarningCode::UnmatchedException),
-            ["exception 3 matches no config of prod"]
-        );
-    }
+    world.set_exceptions(&world.proposing(), vec![for_flags(0), for_key("typo", 1)]).await.expect("proposed");
+    let id = ChangeRequestId { project: project("p"), number: 1 };
+    let review = Box::pin(world.test.application.changes.detail(&world.test.admin, &id, FRESH)).await;
+    assert_eq!(
+        messages(&review.expect("visible").item.summary.warnings, WarningCode::UnmatchedException),
+        ["exception 2 matches no config of prod"]
+    );
 }
 
 #[tokio::test]
-async fn a_binding_that_takes_a_config_from_its_exception_is_named() {
+async fn a_stored_exception_that_is_hidden_blocks_no_other_change_of_its_policy() {
+    let world = World::layered().await;
+    let hiding = || vec![for_prefix("ui.", 0), for_prefix("ui.pay.", 1)];
+    let stored = PolicyCommand { id: environment("prod"), rules: Some(rules(hiding())), expected: None };
+    world.test.node.apply(&world.test.ports.env.proposal(&world.test.admin, Command::Policy(stored)));
+
+    world.set_exceptions(&world.test.admin, hiding()).await.expect("as it is stored");
+    let edited = vec![for_prefix("ui.", 0), for_prefix("ui.pay.", 2)];
+    world.set_exceptions(&world.trying(), edited).await.expect_err("the edit would have no effect");
+}
+
+#[tokio::test]
+async fn a_binding_that_takes_a_config_from_its_exception_is_refused() {
     let world = World::layered().await;
     world.put("pay", FLAG).await;
-    world
-        .policy_warnings(&world.test.admin, vec![for_flags(0), for_key("pay", 1), for_key("later", 1)])
-        .await;
+    let exceptions = vec![for_flags(0), for_key("pay", 1), for_key("later", 1)];
+    world.set_exceptions(&world.test.admin, exceptions).await.expect("accepted");
+    let bind = async |key: &str| {
+        let request = put_request(key, FLAG, follow(FLAG_SCHEMA), Precondition::Any);
+        world.test.application.configs.put(&world.trying(), request).await
+    };
 
-    let warnings = world.bind_warnings("pay", follow(FLAG_SCHEMA)).await;
-    let changed = "in prod, changes to pay need 1 approval (exception 2), but with the new binding they need no \
-                   approval (exception 1)";
-    assert_eq!(messages(&warnings, WarningCode::ProtectionChanged), [changed]);
-
-    let warnings = world.bind_warnings("later", follow(FLAG_SCHEMA)).await;
-    let missed = "exception 3 of prod never applies to the key later, because exception 1 matches first";
-    assert_eq!(messages(&warnings, WarningCode::UnreachableException), [missed]);
-
-    let warnings = world.bind_warnings("free", follow(FLAG_SCHEMA)).await;
-    assert!(warnings.iter().all(|warning| warning.code == WarningCode::InheritedChange), "{warnings:?}");
+    let cause = "in prod, changes to pay need 1 approval (exception 2), but with the new binding they need no \
+                 approval (exception 1)";
+    assert_eq!(lowering(bind("pay").await), cause);
+    assert!(lowering(bind("later").await).contains("(exception 3)"));
+    bind("free").await.expect("no exception is meant for it");
 }

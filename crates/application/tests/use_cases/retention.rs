@@ -1,9 +1,10 @@
 //! Automatic pruning: by the project's retention, and near its quota.
 
+use crate::layered::of;
 use crate::world::*;
 use application::ChangeProject;
 use domain::limits::{HISTORY_ROW_BYTES, RETENTION_VERSIONS_DEFAULT};
-use domain::{HistorySize, Quotas, Retention, Version};
+use domain::{HistorySize, LayerMode, PolicyRules, Quotas, Retention, Version};
 
 impl World {
     pub async fn set_bounds(&self, quotas: Quotas, retention: Option<Retention>) {
@@ -74,4 +75,28 @@ async fn a_nearly_full_history_is_pruned_unless_the_project_set_a_retention() {
         world.put("a", &n.to_string()).await;
         world.prune_now().await;
     }
+}
+
+#[tokio::test]
+async fn a_busy_environment_prunes_no_history_of_a_protected_one() {
+    let world = World::new().await;
+    world.set_bounds(Quotas { history_versions: Some(40), ..Quotas::default() }, None).await;
+    for name in ["quiet", "busy"] {
+        world.environment(name, None, false).await.expect("created");
+        let policies = &world.test.application.policies;
+        policies.set(&world.test.admin, environment(name), PolicyRules::default(), None).await.expect("set");
+    }
+    let write = async |name: &str, count: u32| {
+        for n in 0..count {
+            world.layer(name, "a", LayerMode::Replace, &n.to_string()).await.expect("within the quota");
+            world.prune_now().await;
+        }
+    };
+    let is_pruned = |name: &str| world.test.node.state().oldest_retained(&of(name, "a")) > Version(1);
+
+    write("quiet", 10).await;
+    write("default", 50).await;
+    assert_eq!(["default", "quiet"].map(is_pruned), [true, false]);
+    write("busy", 50).await;
+    assert_eq!(["busy", "quiet"].map(is_pruned), [true, false]);
 }

@@ -200,3 +200,18 @@ async fn a_rejection_shows_before_the_leader_has_judged_it() {
     assert_eq!(progress.detail, "The cohort has reported a failure, and the leader judges it now.");
     assert_eq!(progress.earliest_abort_at, Some(test.clock.now()));
 }
+
+#[tokio::test]
+async fn a_guard_that_runs_over_its_time_says_why() {
+    let mut campus = guarded().await;
+    let end = campus.request().guard().expect("a guard").ends_at;
+    while campus.world.test.clock.now().0 < end.0 - 15_000 {
+        campus.pass(1, 10).await;
+    }
+    assert!(shown(&campus).await.detail.starts_with("The change is applied"));
+
+    campus.live.remove("a1");
+    campus.pass(17, 1).await;
+    let detail = shown(&campus).await.detail;
+    assert!(detail.starts_with("The guard's time is over, and it waits for all instances"), "{detail}");
+}

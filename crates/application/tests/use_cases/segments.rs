@@ -4,11 +4,12 @@ use crate::layered::*;
 use crate::promotions::promote;
 use crate::world::*;
 use application::{
-    ChangeRoute, Error, RequestContext, SegmentRefusal, Step, Transact, WriteOutcome, WrittenConfig,
+    BindConfigs, ChangeRoute, Error, KeyFilter, Portion, RequestContext, SegmentRefusal, Step, Transact,
+    WriteOutcome, WrittenConfig,
 };
 use domain::{
-    BindingChange, ChangeKind, ChangeRequestId, FLAG_SCHEMA, LayerMode, Message, Permission, Precondition,
-    SEGMENT_SCHEMA, Version,
+    BindingChange, ChangeKind, ChangeRequestId, FLAG_SCHEMA, FORMAT_VERSION_MAX, LayerMode, Message,
+    Permission, Precondition, SEGMENT_SCHEMA, Version,
 };
 
 const FLAG: &str = r#"{"targeting":{"if":[{"if":["segment:beta",false,false]},"on",null]}}"#;
@@ -178,4 +179,73 @@ async fn a_promoted_flag_uses_the_segment_of_its_target() {
 
     segment(&world, "staging", "cy").await.expect("accepted");
     assert!(world.promoted(promote(&["cart"])).await.expect("no conflict").item.results.is_empty());
+}
+
+#[tokio::test]
+async fn a_stored_copy_keeps_its_meaning_until_its_segment_is_edited() {
+    let world = World::new().await;
+    let put_tenant = async |name: &str| {
+        let text = format!(r#"{{"attribute":"tenant","users":["{name}"]}}"#);
+        world.put_with("beta", &text, follow(SEGMENT_SCHEMA), Precondition::Any).await.expect("a segment");
+    };
+    let compares_text = async |key: &str| {
+        world.show("default", key).await.expect("a flag").contains(r#"{"cat":[{"var":"tenant"}]}"#)
+    };
+
+    world.test.node.lower_version();
+    put_tenant("acme").await;
+    flag(&world, "default", "cart").await.expect("accepted");
+    world.test.node.set_format(FORMAT_VERSION_MAX);
+
+    flag(&world, "default", "new").await.expect("accepted");
+    assert!(flag(&world, "default", "cart").await.expect("accepted").unchanged);
+    assert!(compares_text("new").await && !compares_text("cart").await);
+    put_tenant("initech").await;
+    assert!(compares_text("cart").await);
+}
+
+#[tokio::test]
+async fn only_a_binding_that_names_a_flag_changes_its_schema() {
+    let world = with_beta(World::new().await).await;
+    world.create_schema("limits", "{}").await.expect("created");
+    world.put("pool", "{}").await;
+    let bind = async |filter: KeyFilter, binding: BindingChange| {
+        let BindingChange::Set(binding) = binding else { panic!("{binding:?}") };
+        let request = BindConfigs {
+            environment: environment("default"),
+            filter,
+            binding,
+            portion: Portion::Whole,
+            message: Message::default(),
+        };
+        world.test.application.transactions.bind(&world.test.admin, request).await.expect("accepted");
+    };
+    let has = |key: &str, schema: &str| {
+        let binding = world.test.node.state().config(&config(key)).and_then(|layer| layer.binding.clone());
+        binding.is_some_and(|binding| binding.schema.as_str() == schema)
+    };
+
+    bind(KeyFilter::prefix(""), BindingChange::Set(None)).await;
+    bind(KeyFilter::prefix(""), follow("limits")).await;
+    assert!(has("pool", "limits") && has("cart", FLAG_SCHEMA) && has("beta", SEGMENT_SCHEMA));
+    bind(KeyFilter::new([config("cart").key].into(), [String::new()].into()), follow("limits")).await;
+    assert!(has("cart", "limits") && has("beta", SEGMENT_SCHEMA));
+}
+
+#[tokio::test]
+async fn the_rollback_of_a_segment_brings_the_stored_copy_back() {
+    let world = World::new().await;
+    let put_tenant = async |name: &str| {
+        let text = format!(r#"{{"attribute":"tenant","users":["{name}"]}}"#);
+        world.put_with("beta", &text, follow(SEGMENT_SCHEMA), Precondition::Any).await.expect("a segment");
+    };
+    world.test.node.lower_version();
+    put_tenant("acme").await;
+    flag(&world, "default", "cart").await.expect("accepted");
+    let stored = world.show("default", "cart").await;
+    world.test.node.set_format(FORMAT_VERSION_MAX);
+
+    put_tenant("initech").await;
+    world.rollback("beta", 1, Precondition::Present).await.expect("accepted");
+    assert_eq!(world.show("default", "cart").await, stored);
 }

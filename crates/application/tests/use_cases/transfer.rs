@@ -1,15 +1,16 @@
 //! Imports with concurrent writes, and with failures of ports.
 
+use crate::copies::SPLIT;
 use crate::world::*;
 use application::ports::Freshness;
 use application::testing::InjectedFault;
 use application::{
-    ConfigRecord, EnvironmentRecord, Error, ExportHeader, ExportLine, ExportRecord, ImportMode, ImportReport,
-    ImportRequest, RequestContext, SchemaRecord, Totals,
+    ConfigRecord, EnvironmentRecord, Error, ExportHeader, ExportLine, ExportRecord, Hazard, ImportMode,
+    ImportReport, ImportRequest, RequestContext, SchemaRecord, Totals,
 };
 use domain::{
-    Binding, BindingChange, ChangeKind, Command, ConfigWrite, Description, LayerMode, Message, Precondition,
-    Rejection, Revision, SchemaMode, SchemaVersion, Version,
+    Binding, BindingChange, ChangeKind, Command, ConfigWrite, Description, FLAG_SCHEMA, LayerMode, Message,
+    Precondition, Rejection, Revision, SchemaMode, SchemaVersion, Version,
 };
 
 fn record(key: &str, text: &str) -> ExportRecord {
@@ -334,6 +335,7 @@ fn environment_record(name: &str, base: Option<&str>, is_abstract: bool) -> Expo
         base: base.map(|base| environment(base).name),
         is_abstract,
         description: Description::default(),
+        is_unprotected: true,
     })
 }
 
@@ -387,4 +389,19 @@ async fn an_import_never_clears_the_abstract_flag_silently() {
         let report = import(&world, ImportMode::Merge, dry_run, &file(true, false)).await;
         assert_eq!((report.failed, report.environments.updated), (0, updated), "{report:?}");
     }
+}
+
+#[tokio::test]
+async fn a_replacing_import_that_renames_a_split_is_refused_before_it_writes() {
+    let world = World::new().await;
+    world.put_with("cart", SPLIT, follow(FLAG_SCHEMA), Precondition::Any).await.expect("a flag");
+    let revision = world.test.node.state().revision();
+    for dry_run in [true, false] {
+        let report = import(&world, ImportMode::Replace, dry_run, &[record("basket", SPLIT)]).await;
+        assert!(
+            matches!(&report.stopped, Some(Error::Unsafe(change)) if change.hazard == Hazard::NewBuckets),
+            "{report:?}"
+        );
+    }
+    assert_eq!(world.test.node.state().revision(), revision);
 }

@@ -45,6 +45,8 @@ fn load(pod: &str, folder: &Path) -> ServerSettings {
     let config = manifest("ConfigMap");
     let text = config["data"]["guardian.toml"].as_str().expect("settings");
     let file = folder.join("guardian.toml");
+    // One certificate stands for both Secrets.
+    let text = text.replace("/etc/guardian/http-tls", "/etc/guardian/peer-tls");
     fs::write(&file, text.replace("/etc/guardian/peer-tls", &folder.display().to_string())).expect("written");
     let data = ("node.data_dir".to_owned(), "data".to_owned());
     load_with(&file, Some(environment(pod)), &[data]).unwrap_or_else(|error| panic!("{pod}: {error}"))
@@ -63,6 +65,7 @@ fn the_settings_of_initial_and_later_pods_are_valid() {
     }
     let first = load("guardian-0", folder.path());
     assert_eq!((first.join, first.named_members.len()), (false, 2));
+    assert!(first.client_tls.is_some(), "a new cluster serves HTTPS");
     let later = load("guardian-3", folder.path());
     assert_eq!((later.join, later.named_members.len()), (true, 3));
     let domain = first.members[0].peer_addr.strip_prefix("guardian-0.").expect("the name of the pod");

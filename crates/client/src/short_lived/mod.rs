@@ -76,6 +76,14 @@ struct TokenRefusal {
 }
 
 impl ShortLivedCredential {
+    /// The folder with the key of an enrolled host; `None` for the exchange of a foreign token.
+    pub fn enrolment_folder(&self) -> Option<&EnrolmentFolder> {
+        match &*self.proof {
+            Proof::Key { folder, .. } => Some(folder),
+            Proof::Foreign { .. } => None,
+        }
+    }
+
     /// For a host that is enrolled in this folder.
     pub fn enrolled(folder: EnrolmentFolder) -> Self {
         Self::new(Proof::Key { folder, join: None })

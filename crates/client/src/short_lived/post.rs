@@ -28,6 +28,9 @@ pub(super) async fn post<T: DeserializeOwned>(
     let mut request = Request::new(Method::POST, operation::path(&["auth", name]));
     request.set_header("Content-Type", "application/json".to_owned());
     request.body = Some(serde_json::to_vec(body).map_err(|error| Error::Invalid(error.to_string()))?);
+    if nodes.is_urgent {
+        Box::pin(nodes.find_responsive()).await;
+    }
     let request_id = new_request_id();
     let deadline = Instant::now() + PATIENCE;
     let mut tried = 0;

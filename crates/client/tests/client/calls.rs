@@ -85,11 +85,7 @@ async fn client_with(
     credential: Credential,
     answers: impl IntoIterator<Item = ScriptedResponse>,
 ) -> (Client, Nodes) {
-    let node = Arc::new(Mutex::new(Node { answers: answers.into_iter().collect(), ..Node::default() }));
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let url = format!("http://{}", listener.local_addr().expect("an address"));
-    let app = Router::new().fallback(answer).with_state(node.clone());
-    tokio::spawn(async move { axum::serve(listener, app).await });
+    let (url, node) = serve(answers).await;
     let client = Client::builder()
         .endpoints([url])
         .credential(credential)
@@ -97,6 +93,16 @@ async fn client_with(
         .build()
         .expect("a client");
     (client, node)
+}
+
+/// Starts a node that returns these responses. Also returns its URL.
+async fn serve(answers: impl IntoIterator<Item = ScriptedResponse>) -> (String, Nodes) {
+    let node = Arc::new(Mutex::new(Node { answers: answers.into_iter().collect(), ..Node::default() }));
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    let app = Router::new().fallback(answer).with_state(node.clone());
+    tokio::spawn(async move { axum::serve(listener, app).await });
+    (url, node)
 }
 
 fn refusal(code: Code) -> ScriptedResponse {
@@ -251,6 +257,27 @@ async fn timed_out(method: Method) -> (Error, usize) {
         }
     }
     panic!("the call was never repeated");
+}
+
+#[tokio::test]
+async fn an_urgent_change_passes_a_frozen_node_and_later_clients_avoid_it() {
+    // Like a stopped process, it lets clients connect and reads nothing.
+    let frozen = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    // Whichever node comes first, a refusal sends each call on to the frozen one.
+    let (live, node) = serve([refusal(Code::NoLeader), done(), refusal(Code::NoLeader), done()]).await;
+    let urls = [format!("http://{}", frozen.local_addr().expect("an address")), live];
+    let forever = Duration::from_hours(1);
+    let builder = || Client::builder().endpoints(&urls).timeout(forever).attempt_timeout(forever);
+    let first = builder().urgent().build().expect("a client");
+    let later = builder().failing_over_with(&first).build().expect("a client");
+
+    for client in [first, later] {
+        let change = client.call(Method::POST, &["projects"]).body(&json!({})).send();
+        let answer = tokio::time::timeout(Duration::from_mins(1), change).await;
+        answer.expect("it does not wait for the frozen node").expect("the change is made");
+    }
+    let seen = node.lock().requests.clone();
+    assert!(seen[0].idempotency_key.is_some() && seen[0] == seen[1], "{seen:?}");
 }
 
 /// The text of a `put` of the config `k`.

@@ -69,7 +69,10 @@ impl<'a> EntityCommand<'a> for &'a HandOver {
             }
             HandOverItem::ApiKey { key, hash, prefix } => {
                 let rotation = KeyRotation { key: key.clone(), hash, prefix, overlap_ms: 0 };
-                (key, decision.events(&Command::RotateApiKey(rotation))?)
+                // The requests end below, with their own reason. The keys of assistants are items of their own.
+                let mut events = decision.events(&Command::RotateApiKey(rotation))?;
+                events.retain(|event| matches!(event, Event::ApiKeyRotated(_)));
+                (key, events)
             }
             HandOverItem::Rule(key) => (key.clone(), decision.close_rule(&key)?),
             HandOverItem::Webhook { id, secret } => {

@@ -56,6 +56,8 @@ pub(super) fn decide_as(
         // Commands of many kinds can end a request, a guard or a pause. Their alerts change in the same revision.
         let mut ended = state.schedule_alerts(&proposal.command, &events);
         ended.extend(state.corrected_alerts(&events));
+        // An exception that follows a moved config loosens nothing, so the gate need not see it.
+        ended.extend(state.follow_moves(&events).events);
         if state.has_rollouts() || !state.guarding.is_empty() {
             ended.extend(state.overtaken_guards(&events));
             ended.extend(state.ended_pauses(&events));

@@ -83,7 +83,9 @@ impl State {
         };
         let is_alone = case.plan.is_some() && reached.iter().filter(was_read).count() <= 1;
 
+        let changes_documents = case.is_outline || case.is_of_documents();
         let policies = reached.iter().filter_map(|id| self.policy(id));
+        let policies = policies.filter(|policy| changes_documents || !policy.is_by_name);
         let demands: Vec<_> = policies.map(|policy| self.demand(policy, case, is_alone, at)).collect();
         // One approval can count in several environments, so the missing approvals are not added up.
         let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
@@ -91,6 +93,15 @@ impl State {
         let is_automatic = case.is_of_documents() && self.are_stages_automatic(&demands);
         let environments = reached.into_iter().map(|id| id.name).collect();
         Impact { environments, demands, approvals_needed, is_automatic, readers: None }
+    }
+
+    /// The impact of a direct change without the demands of protections by name, except where instances read the change.
+    pub fn impact_on_readers(&self, mut impact: Impact, is_read: impl Fn(&EnvironmentId) -> bool) -> Impact {
+        impact
+            .demands
+            .retain(|demand| !self.is_protected_by_name(&demand.environment) || is_read(&demand.environment));
+        impact.is_automatic &= self.are_stages_automatic(&impact.demands);
+        impact
     }
 
     /// Whether some of these demands have a minimum plan, and all that have one come from automatic policies.
@@ -111,7 +122,7 @@ impl State {
         for exception in self.clauses(policy, case) {
             let approvals = exception.and_then(|exception| exception.approvals).unwrap_or(rules.approvals);
             required = required.max(approvals);
-            minima.extend(exception.map_or(&rules.min_plan, |exception| &exception.min_plan));
+            minima.extend(exception.map_or(rules.min_plan.as_ref(), |exception| exception.plan_under(rules)));
         }
 
         // A schema changes no document.

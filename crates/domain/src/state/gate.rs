@@ -6,7 +6,7 @@ use crate::entities::change::review_outcome;
 use crate::entities::rollout::guard::undone;
 use crate::planted::planted;
 use crate::{
-    Actor, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Project,
+    Actor, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Policy, Project,
     ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
 };
 use std::collections::BTreeSet;
@@ -57,7 +57,8 @@ impl State {
             Some(request) => ChangeCase::of_request(request, guarded.iter().collect()),
             None => ChangeCase::of_events(self, events, &guarded),
         };
-        let impact = self.impact_on(&case, proposal.at);
+        // Only the proposer knows the instances, so it judges a direct change under a protection by name.
+        let impact = self.impact_on_readers(self.impact_on(&case, proposal.at), |_| request.is_some());
         impact.refusal(request.is_some()).map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
@@ -96,7 +97,9 @@ impl State {
                     && old.inherits_secrets() == new.inherits_secrets;
                 (!is_same).then(|| ChangeSubject::Environment(new.id.clone()))
             }
-            Event::EnvironmentDeleted { id } => Some(ChangeSubject::Environment(id.clone())),
+            Event::EnvironmentDeleted { id } => {
+                (!self.is_free_to_delete(id, proposal.at)).then(|| ChangeSubject::Environment(id.clone()))
+            }
             Event::ProjectDeleted { name } => Some(project(name)),
             Event::SchemaRegistered(new) => Some(ChangeSubject::Schema(new.id.clone())),
             Event::ProjectBounded(new) => shortens(self.project(&new.name)?, new).then(|| project(&new.name)),
@@ -154,6 +157,16 @@ impl State {
             | Event::VersionActivated { .. }
             | Event::Webhook(_) => None,
         }
+    }
+
+    /// Whether the deletion of a protected environment changes no document, and ends only a policy that its author could
+    /// end alone.
+    fn is_free_to_delete(&self, id: &EnvironmentId, at: Timestamp) -> bool {
+        let needs_nobody =
+            |policy: &Policy| policy.rules.most_approvals() == 0 && policy.rules.freeze_at(at).is_none();
+        self.era().frees_empty_environments()
+            && self.policy(id).is_some_and(needs_nobody)
+            && self.chain(id).iter().all(|below| self.layer_totals(below).live == 0)
     }
 
     /// The environments whose policies apply to changes of these subjects.

@@ -206,6 +206,7 @@ fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
         holders: BTreeSet::new(),
         revision,
         previous: None,
+        secrets_ended_at: None,
         networks: None,
         assistant: None,
     }

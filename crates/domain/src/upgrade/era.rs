@@ -70,6 +70,14 @@ rules! { Era:
     records_proposed_configs since 7,
     /// A new request has edits, and can wait in the queue. A change can be temporary.
     has_edits since 7,
+    /// A config that gets another key takes a stricter exception of a policy with it.
+    follows_moves since 7,
+    /// A policy that demands no approval lets its environment be deleted while that has no configs.
+    frees_empty_environments since 7,
+    /// A permanent contract also holds in the environments that inherit from its own.
+    inherits_contracts since 7,
+    /// A rotation without an overlap ends the requests, the invitations and the assistants of its API key.
+    ends_work_with_secret since 7,
 }
 
 impl Era {
@@ -78,6 +86,9 @@ impl Era {
 
     /// The format version of the commands that edits, the queue and temporary changes need.
     pub(crate) const EDITS_VERSION: u32 = 7;
+
+    /// The format version of an environment that is created with a policy, and of an exception that keeps its policy's plan.
+    pub(crate) const PROTECTION_VERSION: u32 = 7;
 
     pub(crate) fn of_version(version: u32) -> Self {
         Self(version)

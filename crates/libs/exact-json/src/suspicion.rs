@@ -79,6 +79,7 @@ const TOKEN_PREFIXES: &[&str] = &[
     "AIza",
     "AGE-SECRET-KEY-",
     "https://hooks.slack.com/services/",
+    "https://discord.com/api/webhooks/",
 ];
 /// Minimum length of such a token after its prefix.
 const TOKEN_BYTES_MIN: usize = 16;
@@ -154,10 +155,11 @@ fn is_jwt(value: &str) -> bool {
 /// Whether the value has `://user:password@`, or a parameter such as `;Password=…`.
 fn has_credentials(value: &str) -> bool {
     // Every write is examined, and these searches are much faster than splitting a long text.
-    if !value.contains('@') && !value.contains('=') {
-        return false;
-    }
+    (value.contains('@') || value.contains('=')) && embedded_passwords(value).next().is_some()
+}
 
+/// The passwords in the addresses and the parameters of a text.
+pub(crate) fn embedded_passwords(value: &str) -> impl Iterator<Item = &str> {
     let in_urls = value.split("://").skip(1).filter_map(|rest| {
         let user = rest.split(['/', '?', ' ', '\n']).next()?.rsplit_once('@')?.0;
         // `${USER:app}` has a colon of its own.
@@ -167,7 +169,7 @@ fn has_credentials(value: &str) -> bool {
     });
     let parameters = value.split(['?', '&', ';', ' ', '\n']).filter_map(|part| part.split_once('='));
     let in_parameters = parameters.filter(|(name, value)| is_secret_name(name) && may_be_password(value));
-    in_urls.chain(in_parameters.map(|(_, value)| value)).any(|password| !is_placeholder(password))
+    in_urls.chain(in_parameters.map(|(_, value)| value)).filter(|password| !is_placeholder(password))
 }
 
 fn is_secret_name(name: &str) -> bool {
@@ -186,6 +188,8 @@ fn is_secret_name(name: &str) -> bool {
     ENDINGS.iter().any(ends_with) && !REFERENCES.iter().any(ends_with)
         || last_word.eq_ignore_ascii_case("pass")
         || last_word.eq_ignore_ascii_case("pwd")
+        // Alone, these letters are also the code of a country.
+        || (last_word.eq_ignore_ascii_case("pw") && last_word.len() < name.len())
 }
 
 /// Whether a value with the name of a secret is not a switch, a count, a location or a text for users.

@@ -55,7 +55,7 @@ pub enum FlagReason {
     Default,
     /// The rule returned the variant.
     TargetingMatch,
-    /// The flag is off. The result has the default variant.
+    /// The flag is disabled. The result has the default variant.
     Disabled,
 }
 

@@ -12,6 +12,7 @@ mod constants;
 mod context;
 mod doubts;
 mod evaluation;
+mod exact_copy;
 mod fault;
 mod flag;
 mod functions;
@@ -20,6 +21,7 @@ mod operator;
 mod outcomes;
 mod reach;
 mod rule;
+mod rule_doubts;
 mod segment;
 mod segment_doubts;
 #[cfg(test)]
@@ -28,25 +30,23 @@ mod value;
 mod version;
 mod walk;
 
-pub use branches::{
-    DoubtfulRule, RuleDoubt, doubtful_rules, has_equal_branches, has_flag_shape, has_kill_switch, is_killed,
-};
+pub use branches::{has_flag_shape, has_kill_switch, is_killed};
 pub use constants::misread_constants;
 pub use context::FlagContext;
 pub use doubts::doubts;
+pub use exact_copy::{current_copy, rehashed_segments};
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
 pub use kill::{
     KILL_POINTER, begins_kill, compared_form, forces_on, is_plain_kill, overrides_kill, with_kill_of,
     without_kill,
 };
+pub use rule_doubts::{DoubtfulRule, RuleDoubt, doubtful_rules};
 pub use segment::{
     SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, refreshed_segments, segment_condition,
     segment_copies, segment_copies_bytes, segment_faults, with_segment_copies,
 };
-pub use segment_doubts::{
-    SegmentDoubt, TENTH_OF_USERS, everyone_fault, odd_users, segment_doubts, uses_flag_key,
-};
+pub use segment_doubts::{SegmentDoubt, TENTH_OF_USERS, odd_users, segment_doubt, uses_flag_key};
 
 /// The JSON Schema of a flag, draft 2020-12. [`Flag::parse`] checks all that it says, and more.
 pub const SCHEMA: &str = include_str!("schema.json");

@@ -5,6 +5,7 @@
 //! difference, so each of them is tried. The answer is "it depends" whenever that is not enough, or the work is used up.
 //!
 //! A user without the value that a split hashes is left aside: `["on", 10], ["off", 90]` counts as true for everyone.
+//! A bucket with the weight 0 and an empty list count as if they had users: they are about to get some, or have had them.
 
 use crate::coercion::{is_truthy, parse_number};
 use crate::context::FlagContext;
@@ -35,13 +36,11 @@ enum PossibleResult {
 /// The analysis of the conditions of one document. All its questions share the work of one evaluation.
 pub(crate) struct ReachAnalysis {
     evaluation: RuleEvaluation<'static>,
-    /// Whether a bucket with the weight 0 counts as if it had users.
-    pub(crate) counts_empty_buckets: bool,
 }
 
 impl ReachAnalysis {
     pub(crate) fn new() -> Self {
-        Self { evaluation: RuleEvaluation::new("", &NO_CONTEXT, 0), counts_empty_buckets: false }
+        Self { evaluation: RuleEvaluation::new("", &NO_CONTEXT, 0) }
     }
 
     /// The truth that the condition has for every user; `None` if it depends on the user.
@@ -123,6 +122,7 @@ impl ReachAnalysis {
             TargetingRule::Call { function: RuleFunction::Fractional, operands, .. } => {
                 self.split(operands, tried)
             }
+            TargetingRule::Call { .. } if has_empty_list(rule) => booleans(),
             TargetingRule::Call { function, operands, .. } => {
                 self.compare(rule, tried).unwrap_or_else(|| self.call(*function, operands, tried))
             }
@@ -180,14 +180,8 @@ impl ReachAnalysis {
     }
 
     fn split(&mut self, operands: &TargetingRule, tried: TriedValue<'_>) -> Vec<PossibleResult> {
-        let counts_empty = self.counts_empty_buckets;
-        let has_users = |weight: Option<&RuleValue>| {
-            counts_empty || weight.is_none_or(|weight| weight.is_null() || is_truthy(weight))
-        };
-        let of_constant = |bucket: &RuleValue| {
-            let (result, rest) = bucket.as_list()?.split_first()?;
-            has_users(rest.first()).then(|| PossibleResult::Exactly(result.clone()))
-        };
+        let of_constant =
+            |bucket: &RuleValue| bucket.as_list()?.first().cloned().map(PossibleResult::Exactly);
 
         let TargetingRule::List(operands) = operands else {
             let buckets = constant(operands).map(items).unwrap_or_default();
@@ -200,9 +194,7 @@ impl ReachAnalysis {
             match operand {
                 TargetingRule::Constant(bucket) => results.extend(of_constant(bucket)),
                 TargetingRule::List(bucket) => {
-                    if let Some(result) =
-                        bucket.first().filter(|_| has_users(bucket.get(1).and_then(constant)))
-                    {
+                    if let Some(result) = bucket.first() {
                         results.extend(self.results(result, tried));
                     }
                 }
@@ -397,12 +389,15 @@ fn first_operand(given: &TargetingRule) -> &TargetingRule {
     if let TargetingRule::List(operands) = given { operands.first().unwrap_or(given) } else { given }
 }
 
-/// Whether these operands of an `if` refer to a segment that has no users yet, or is not copied yet.
+/// Whether these operands of an `if` refer to a segment that is not copied yet.
 fn is_unfilled_copy(operands: &[TargetingRule]) -> bool {
     let [TargetingRule::Constant(RuleValue::Text(mark)), copy, _] = operands else { return false };
-    let has_no_users = comparison(copy)
-        .is_some_and(|(_, operands)| operands.iter().filter_map(constant).any(|list| items(list).is_empty()));
-    mark.starts_with(SEGMENT_MARK) && (has_no_users || constant(copy).is_some())
+    mark.starts_with(SEGMENT_MARK) && constant(copy).is_some()
+}
+
+fn has_empty_list(rule: &TargetingRule) -> bool {
+    comparison(rule)
+        .is_some_and(|(_, operands)| operands.iter().filter_map(constant).any(|list| items(list).is_empty()))
 }
 
 fn constant(rule: &TargetingRule) -> Option<&RuleValue> {

@@ -17,7 +17,7 @@ pub const SEGMENT_SHAPE: &str = include_str!("segment.json");
 /// The levels around a copy in the simplest flag that is killed.
 const ENCLOSING_LEVELS: usize = 6;
 
-/// The condition that flags copy; `None` unless the segment has either users or a condition.
+/// The condition of a segment as it is written; `None` unless the segment has either users or a condition.
 pub fn segment_condition(segment: &str) -> Option<String> {
     let segment = parse(segment)?;
     let member = |pointer| segment.place(pointer).ok().map(JsonNode::text);
@@ -105,6 +105,13 @@ pub fn copied_segment(operands: &[JsonNode<'_>]) -> Option<String> {
 /// Whether a text may have a copy, without parsing it. The mark may be written with escapes.
 pub fn may_copy_segment(flag: &str) -> bool {
     flag.contains(SEGMENT_MARK) || flag.contains("\\u00")
+}
+
+/// The text of a part of a rule, which a change to a segment does not change.
+pub(crate) fn without_copies(rule: &JsonNode<'_>) -> String {
+    let mut rule = rule.clone();
+    descend(&mut rule, &mut |_, copy| *copy = JsonNode::null());
+    rule.text()
 }
 
 fn edit_copies<'a>(flag: &'a str, edit: &mut dyn FnMut(String, &mut JsonNode<'a>)) -> Option<JsonNode<'a>> {

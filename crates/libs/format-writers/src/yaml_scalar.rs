@@ -65,7 +65,9 @@ fn is_plain(text: &str) -> bool {
         || ["- ", "---", "..."].iter().any(|start| text.starts_with(start))
         || text.contains(": ")
         || text.contains(" #")
-        || text.ends_with(':');
+        || text.ends_with(':')
+        // A reader may take a no-break space for a mistake.
+        || text.contains(|c: char| c != ' ' && c.is_whitespace());
     !text.is_empty() && text.trim() == text && !has_syntax && !may_have_type(text)
 }
 

@@ -9,6 +9,7 @@ pub mod environment;
 pub mod files;
 pub mod memory;
 pub mod metrics;
+pub mod names;
 pub mod parent;
 pub mod processes;
 mod ps;

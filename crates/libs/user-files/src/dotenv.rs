@@ -1,18 +1,20 @@
 //! `.env` files. They have no standard, so this reads what the common libraries agree on.
 
+use crate::conversion::{Conversion, ValueCopy};
 use crate::error::ReadError;
-use crate::literal::{Property, flat_object};
+use crate::literal::{NO_BREAK_CAUSE, Property, flat_object, has_stray_space};
 use crate::references::{EnvReferences, EnvScope};
 
 const BLANKS: [char; 2] = [' ', '\t'];
 
 /// One object of strings.
-pub(crate) fn to_json(text: &str, references: EnvReferences) -> Result<String, ReadError> {
+pub(crate) fn convert(text: &str, references: EnvReferences) -> Result<Conversion, ReadError> {
     let mut scope = EnvScope::new(references);
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = text.as_str();
     let mut line = 1;
     let mut properties = Vec::new();
+    let mut copies = Vec::new();
     while !rest.is_empty() {
         let start = rest.trim_start_matches(BLANKS);
         let after = if start.is_empty() || start.starts_with(['#', '\n']) {
@@ -20,14 +22,20 @@ pub(crate) fn to_json(text: &str, references: EnvReferences) -> Result<String, R
         } else {
             let (property, after) =
                 assignment(start, line, &mut scope).map_err(|error| error.on_line(line))?;
-            scope.set(&property.name, &property.value);
+            // No name has a character that a pointer escapes.
+            for used in scope.set(&property.name, &property.value) {
+                let to = format!("/{}", property.name);
+                copies.push(ValueCopy { from: format!("/{used}"), member: to.clone(), to });
+            }
             properties.push(property);
             after
         };
         line += rest[..rest.len() - after.len()].matches('\n').count();
         rest = after;
     }
-    flat_object(&properties)
+    let mut conversion = Conversion::from(flat_object(&properties)?);
+    conversion.copies = copies;
+    Ok(conversion)
 }
 
 fn first_line(text: &str) -> (&str, &str) {
@@ -68,6 +76,9 @@ fn unquoted<'a>(text: &'a str, scope: &mut EnvScope) -> Result<(String, &'a str)
     let (line, after) = first_line(text);
     let comment = line.match_indices('#').find(|(at, _)| line[..*at].ends_with(BLANKS));
     let mut rest = line[..comment.map_or(line.len(), |(at, _)| at)].trim_matches(BLANKS);
+    if has_stray_space(rest) {
+        return Err(ReadError::new(NO_BREAK_CAUSE));
+    }
     let mut value = String::new();
     while let Some((plain, reference)) = rest.split_once('$') {
         value.push_str(plain);

@@ -12,6 +12,8 @@ pub use error::ReadError;
 #[cfg(feature = "syntaxes")]
 pub mod comments;
 #[cfg(feature = "syntaxes")]
+mod conversion;
+#[cfg(feature = "syntaxes")]
 mod dotenv;
 #[cfg(feature = "syntaxes")]
 pub mod json;
@@ -32,9 +34,10 @@ pub mod yaml;
 
 #[cfg(feature = "syntaxes")]
 pub use {
+    conversion::{AmbiguousValue, Conversion, ScalarType},
     lines::lines_along,
     literal::Property,
     references::EnvReferences,
-    syntax::{Syntax, check_text, deserialize, parse, read_source},
+    syntax::{Syntax, check_text, convert, deserialize, parse, read_source},
     yaml::{YamlNode, YamlValue},
 };

@@ -74,6 +74,15 @@ pub(crate) fn not_finite(number: &str) -> ReadError {
     .quoting(number)
 }
 
-/// The spaces that web pages and word processors put in place of ordinary ones.
-pub(crate) const NO_BREAK_SPACES: [char; 2] = ['\u{a0}', '\u{202f}'];
+/// Whether a text without quotes has a no-break space where an ordinary one would be dropped: at an end, or before a
+/// comment.
+pub(crate) fn has_stray_space(text: &str) -> bool {
+    text.starts_with(NO_BREAK_SPACES)
+        || text.ends_with(NO_BREAK_SPACES)
+        || text.match_indices('#').any(|(at, _)| text[..at].ends_with(NO_BREAK_SPACES))
+}
+
+/// The spaces that web pages, word processors and input methods put in place of ordinary ones.
+pub(crate) const NO_BREAK_SPACES: [char; 7] =
+    ['\u{a0}', '\u{2002}', '\u{2003}', '\u{2007}', '\u{2009}', '\u{202f}', '\u{3000}'];
 pub(crate) const NO_BREAK_CAUSE: &str = "the line has a no-break space; replace it with an ordinary space, or put quotes around text that needs it";

@@ -2,7 +2,7 @@
 
 use crate::error::ReadError;
 pub use crate::literal::Property;
-use crate::literal::flat_object;
+use crate::literal::{NO_BREAK_SPACES, flat_object};
 
 const BLANKS: [char; 3] = [' ', '\t', '\u{c}'];
 /// The beginning of the names with which Spring makes a section conditional.
@@ -75,6 +75,11 @@ fn property(text: &str, line: usize) -> Result<Property, ReadError> {
     let (name, rest) = text.split_at(end.unwrap_or(text.len()));
     let rest = rest.trim_start_matches(BLANKS);
     let value = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start_matches(BLANKS);
+    if name.contains(NO_BREAK_SPACES) || value.starts_with(NO_BREAK_SPACES) {
+        return Err(ReadError::new(
+            "the line has a no-break space; replace it with an ordinary space, or write it as `\\u00a0`",
+        ));
+    }
     Ok(Property { name: unescaped(name)?, value: unescaped(value)?, line })
 }
 

@@ -37,15 +37,19 @@ pub(crate) struct EnvScope {
     references: EnvReferences,
     values: BTreeMap<String, String>,
     expanded_bytes: usize,
+    /// The variables that the value that is being read has used.
+    used: Vec<String>,
 }
 
 impl EnvScope {
     pub(crate) fn new(references: EnvReferences) -> Self {
-        Self { references, values: BTreeMap::new(), expanded_bytes: 0 }
+        Self { references, values: BTreeMap::new(), expanded_bytes: 0, used: Vec::new() }
     }
 
-    pub(crate) fn set(&mut self, name: &str, value: &str) {
+    /// Ends a value. Returns the variables that were copied into it.
+    pub(crate) fn set(&mut self, name: &str, value: &str) -> Vec<String> {
         self.values.insert(name.to_owned(), value.to_owned());
+        std::mem::take(&mut self.used)
     }
 
     /// Appends to `value` what a `$` before the text `after` stands for. Returns the text that is left.
@@ -84,6 +88,7 @@ impl EnvScope {
         if self.expanded_bytes > EXPANSION_BYTES_MAX {
             return Err(ReadError::new("with this variable, the document is larger than the limit of 1 MiB"));
         }
+        self.used.extend(known.filter(|known| !known.is_empty()).map(|_| name.to_owned()));
         value.push_str(found);
         Ok(rest)
     }

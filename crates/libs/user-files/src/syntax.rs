@@ -1,5 +1,6 @@
 //! The syntaxes, their extensions, and the rule for empty files.
 
+use crate::conversion::Conversion;
 use crate::encoding::{decode, latin1, read_bytes, refuse_zero};
 use crate::error::ReadError;
 use crate::references::EnvReferences;
@@ -41,7 +42,7 @@ impl Syntax {
     }
 
     /// Whether a text has nothing but white space, comments and, in YAML, the marks between documents.
-    fn is_blank(self, text: &str) -> bool {
+    pub fn is_blank(self, text: &str) -> bool {
         let mut lines = text.split(['\n', '\r']).map(str::trim);
         let is_comment = |line: &str| line.is_empty() || line.starts_with('#');
         match self {
@@ -84,24 +85,33 @@ pub fn read_source(path: &Path, syntax: Syntax) -> Result<String, ReadError> {
         .map_err(|error| error.in_file(path.display()))
 }
 
-/// Converts a text to JSON. Members keep their order, and numbers their digits. Valid JSON is only trimmed.
+/// Converts a text to JSON. Members keep their order, and numbers their digits. Valid JSON is only trimmed. A value whose
+/// type depends on the reader is refused.
+pub fn parse(text: &str, syntax: Syntax) -> Result<String, ReadError> {
+    convert(text, syntax)?.typed(|_| None)
+}
+
+/// Like [`parse`], for a caller that may know the types of such values.
 ///
 /// A text without a value is refused in every syntax: it is more often a failed download or redirection than the wish
-/// for an empty document.
-pub fn parse(text: &str, syntax: Syntax) -> Result<String, ReadError> {
+/// for an empty document. That is `{}` in every syntax.
+pub fn convert(text: &str, syntax: Syntax) -> Result<Conversion, ReadError> {
     if syntax.is_blank(text) {
         let what = if text.trim().is_empty() { "is empty" } else { "is empty except for comments" };
-        return Err(ReadError::new(format!(
-            "it {what}; an empty document is written as {{}} in JSON or YAML"
-        )));
+        return Err(ReadError::new(format!("it {what}; an empty document is written as {{}}")));
     }
     check_text(text)?;
+    let is_empty_document = || {
+        let mut lines = text.lines().filter(|line| !syntax.is_blank(line));
+        lines.next().is_some_and(|line| line.trim() == "{}") && lines.next().is_none()
+    };
     match syntax {
-        Syntax::Json | Syntax::Jsonc => json::lenient(text),
-        Syntax::Yaml => yaml::to_json(text),
-        Syntax::Toml => toml::to_json(text),
-        Syntax::Properties => properties::to_json(text),
-        Syntax::Env(references) => dotenv::to_json(text, references),
+        Syntax::Json | Syntax::Jsonc => json::lenient(text).map(Conversion::from),
+        Syntax::Yaml => yaml::convert(text),
+        _ if is_empty_document() => Ok(Conversion::from("{}".to_owned())),
+        Syntax::Toml => toml::to_json(text).map(Conversion::from),
+        Syntax::Properties => properties::to_json(text).map(Conversion::from),
+        Syntax::Env(references) => dotenv::convert(text, references),
     }
 }
 

@@ -29,8 +29,8 @@ const STAGE_RULES: &[StageRule] = &[
     |facts, _| facts.evidence.leader.may_lack_instances.then_some(Hold(HoldReason::NewLeader)),
     |facts, _| is_admitting(facts.evidence).then_some(Hold(HoldReason::Admitting)),
     |facts, _| unfinished_bake(facts).map(Hold),
-    |facts, _| judges_afresh(facts.evidence).then_some(Hold(HoldReason::Guarding)),
-    |facts, _| awaits_newer_rollout(facts.evidence).then_some(Hold(HoldReason::Guarding)),
+    |facts, _| judges_afresh(facts.evidence).then_some(Hold(HoldReason::GuardingAfresh)),
+    |facts, _| awaits_newer_rollout(facts.evidence).then_some(Hold(HoldReason::GuardingBesideRollout)),
     |facts, _| awaits_person(facts.evidence.moment).then_some(Hold(HoldReason::Manual)),
 ];
 
@@ -133,8 +133,10 @@ fn unfinished_bake(facts: &StageFacts<'_>) -> Option<HoldReason> {
     let evidence = facts.evidence;
     if facts.is_bake_over && !evidence.any_group_is(&GroupVerdict::Baking) {
         None
-    } else if evidence.moment.is_guard() {
+    } else if evidence.moment.is_guard() && !facts.is_bake_over {
         Some(HoldReason::Guarding)
+    } else if evidence.moment.is_guard() {
+        Some(if judges_afresh(evidence) { HoldReason::GuardingAfresh } else { HoldReason::ConfirmingGuard })
     } else if facts.is_bake_over {
         Some(HoldReason::ConfirmingBake)
     } else if evidence.is_untested() {

@@ -41,7 +41,8 @@ fn each_rule_has_one_statement_one_place_and_one_table() {
 
 #[test]
 fn the_manual_lists_every_reason_code() {
-    let source = read("src/verdict.rs") + &read(STOP_CODES);
+    // A long arm has its code in a block.
+    let source = (read("src/verdict.rs") + &read(STOP_CODES)).replace("=> { \"", "=> \"");
     let codes: BTreeSet<_> = names(&source, "=> \"", "\"").into_iter().collect();
 
     assert_eq!(Vec::from_iter(codes), names(&read(MANUAL), "| | `", "` |"));

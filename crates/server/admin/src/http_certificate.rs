@@ -19,7 +19,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Stands for the cluster id in the name of the authority, which may outlive the cluster.
-const AUTHORITY_NAME: &str = "https";
+pub(crate) const AUTHORITY_NAME: &str = "https";
 /// The common name of every such authority.
 const AUTHORITY_SUBJECT: &str = "Guardian cluster https";
 /// The files of the authority, in the folder of the cluster.

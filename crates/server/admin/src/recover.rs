@@ -62,7 +62,10 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
             admin_key: None,
         };
         let findings = search.run().await;
-        findings.print(survivor.state(), "run this command again, before you start the node");
+        if args.takes_over {
+            findings.require_answer()?;
+        }
+        findings.print(survivor.state());
         let lost = findings.revocations()?;
         if lost.steps.iter().any(|step| matches!(step, Revocation::ApiKey(KeyRef { project: None, .. }))) {
             terminal::print("If this leaves you without a key, run 'guardian recover-access' once the node runs.");

@@ -3,7 +3,8 @@
 
 use crate::terminal;
 use adapter_pki::certificate::format_time;
-use adapter_sql::{Database, DatabaseSettings};
+use adapter_sql::{Database, DatabaseSettings, OpenError};
+use anyhow::bail;
 use application::identity::{
     LostChangeReport, LostChangeWarning, RevocationStep, find_lost_changes, is_replaced_secret,
 };
@@ -14,7 +15,8 @@ use domain::{Digest, KeyRef, LostRevocations, Message, Revision, Revocation, Sta
 #[derive(Args, Debug)]
 pub struct RevocationArgs {
     /// Does not repeat the later revocations, rotations and suspensions that the identity database knows, so all these
-    /// credentials are valid again. Use this option only to undo an intruder's revocations.
+    /// credentials are valid again. Use this option only if that database is lost or cannot be read, or to undo an
+    /// intruder's revocations.
     #[arg(long)]
     pub skip_revocations: bool,
 }
@@ -32,34 +34,68 @@ pub(crate) struct RevocationSearch<'a> {
 
 /// The answer of the audit log, or why there is none.
 pub(crate) enum RevocationFindings {
-    Read { changes: LostChangeReport, is_admin_key_replaced: bool },
+    Read {
+        changes: LostChangeReport,
+        is_admin_key_replaced: bool,
+    },
     Skipped,
+    /// The data shows no use of an identity database, and there is none or only an empty one.
     NoDatabase,
     Failed(anyhow::Error),
 }
 
 impl RevocationSearch<'_> {
-    /// Does not fail, because a cluster must be able to return without its database.
+    /// Does not fail, so that a command can show the data before [`RevocationFindings::require_answer`] refuses.
     pub(crate) async fn run(&self) -> RevocationFindings {
         if self.args.skip_revocations {
             return RevocationFindings::Skipped;
         }
-        let Some(database) = self.database else { return RevocationFindings::NoDatabase };
-        Box::pin(self.read(database)).await.unwrap_or_else(RevocationFindings::Failed)
+        Box::pin(self.read()).await.unwrap_or_else(RevocationFindings::Failed)
     }
 
-    async fn read(&self, database: &DatabaseSettings) -> anyhow::Result<RevocationFindings> {
-        let database = Database::open_for_reading(database).await?;
+    async fn read(&self) -> anyhow::Result<RevocationFindings> {
+        let Some(database) = self.database else { return self.without_log("the settings name none") };
+        let database = match Database::open_for_reading(database).await {
+            Err(OpenError::Older { found: 0, .. }) => {
+                return self.without_log("the one in the settings is empty");
+            }
+            opened => opened?,
+        };
         let changes = find_lost_changes(self.state, self.after, &database).await?;
+        // A node that starts beside the restore gives an empty database its tables.
+        if changes.newest_record_at.is_none() && changes.known_through == Revision(0) {
+            return self.without_log("the audit log of the one in the settings is empty");
+        }
         let is_admin_key_replaced = match &self.admin_key {
             Some(hash) => is_replaced_secret(self.state, hash, &database).await?,
             None => false,
         };
         Ok(RevocationFindings::Read { changes, is_admin_key_replaced })
     }
+
+    /// Only a cluster that never had a database has no revocations in one.
+    fn without_log(&self, cause: &str) -> anyhow::Result<RevocationFindings> {
+        let header = self.state.header();
+        if header.audit_anchor.is_some() || header.rights_version.is_some() {
+            bail!("the cluster had an identity database, but {cause}");
+        }
+        Ok(RevocationFindings::NoDatabase)
+    }
 }
 
 impl RevocationFindings {
+    /// Fails if the audit log may have revocations, and could not be asked.
+    pub(crate) fn require_answer(&self) -> anyhow::Result<()> {
+        if let Self::Failed(error) = self {
+            bail!(
+                "the identity database could not be read, so credentials that were revoked later would be valid \
+                 again: {error:#}\nNothing was changed. Repeat the command with the database, or add \
+                 --skip-revocations and repeat the revocations yourself"
+            );
+        }
+        Ok(())
+    }
+
     pub(crate) fn is_admin_key_replaced(&self) -> bool {
         matches!(self, Self::Read { is_admin_key_replaced: true, .. })
     }
@@ -87,21 +123,21 @@ impl RevocationFindings {
                 );
             }
             Self::Skipped => "--skip-revocations was given",
-            Self::NoDatabase => "the settings name no identity database",
+            Self::NoDatabase => "there is no identity database with an audit log",
             Self::Failed(_) => "the identity database could not be read",
         };
         format!("No revocations are repeated, because {cause}")
     }
 
-    /// Prints the steps and the warnings. `retry` says how to try again once the database is back.
-    pub(crate) fn print(&self, state: &State, retry: &str) {
+    /// Prints the steps and the warnings.
+    pub(crate) fn print(&self, state: &State) {
         let Self::Read { changes, .. } = self else {
             terminal::print_error(format_args!(
                 "warning: {}. Credentials that the lost changes revoked or replaced are valid again",
                 self.summary()
             ));
             if let Self::Failed(error) = self {
-                terminal::print_error(format_args!("warning: {error:#}. Once the database works, {retry}"));
+                terminal::print_error(format_args!("warning: {error:#}"));
             }
             return;
         };

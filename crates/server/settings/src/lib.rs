@@ -28,6 +28,9 @@ mod upgrade;
 mod validate;
 mod warnings;
 
+/// The key of the setting that allows plain HTTP beyond loopback.
+pub const ALLOW_PLAINTEXT: &str = "http.allow_plaintext";
+
 pub use admin_key::admin_key;
 pub use backup::BackupSection;
 pub use egress::EgressSection;

@@ -76,6 +76,11 @@ pub struct HttpSection {
     #[default(SocketAddr::from(([127, 0, 0, 1], 8080)))]
     #[schemars(extend("format" = ADDRESS))]
     pub listen: SocketAddr,
+    /// Allows `http.listen` without TLS on an address other than loopback, as behind a proxy that terminates TLS. API
+    /// keys and secret values then cross that network unencrypted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(extend("default" = false))]
+    pub allow_plaintext: bool,
     /// Time limit of a request. The outcome of a write that exceeds it is unknown. A value above the default also lengthens
     /// the waits for a connection to the identity database (a fifth of it) and for the names of users (a tenth).
     #[default = 10_000]
@@ -139,8 +144,8 @@ pub struct HttpSection {
     pub tls: TlsSection,
 }
 
-/// TLS for clients. Without a certificate the port has no TLS. Changed files are used within seconds, for new
-/// connections.
+/// TLS for clients. Without a certificate, the node listens only on loopback, unless `http.allow_plaintext` is set.
+/// Changed files are used within seconds, for new connections.
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct TlsSection {

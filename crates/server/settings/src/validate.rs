@@ -104,6 +104,14 @@ impl Settings {
         if http == peer && http.port() != 0 {
             faults.add("peer.listen", "must differ from http.listen");
         }
+        let has_tls = !(self.http.tls.cert_file.is_empty() && self.http.tls.key_file.is_empty());
+        if !(has_tls || self.http.allow_plaintext || http.ip().to_canonical().is_loopback()) {
+            let message = format!(
+                "{http} would accept API keys and secret values from other machines without TLS. Set http.tls, or \
+                 set http.allow_plaintext=true if the network is private, as behind a TLS proxy"
+            );
+            faults.add("http.listen", message);
+        }
         faults.check("log.filter", check_log_filter(&self.log.filter));
         let log_format = faults.check("log.format", self.log.format.parse());
         let backup_keys = self.backup.keys(&mut faults, folder);

@@ -13,20 +13,6 @@ impl ServerSettings {
     pub fn warnings(&self) -> Vec<Fault> {
         let mut warnings = Vec::new();
         let mut warn = |key: &str, message: String| warnings.push(Fault { key: key.to_owned(), message });
-        if !self.values.http.listen.ip().is_loopback()
-            && self.values.http.trusted_proxies == 0
-            && self.client_tls.is_none()
-        {
-            let message = format!(
-                "{} accepts connections from other machines without TLS, so API keys and documents can be read on \
-                 the network. Set http.tls, or listen on 127.0.0.1 behind a TLS proxy and set http.trusted_proxies",
-                self.values.http.listen
-            );
-            warn("http.listen", message);
-            let message = "is 0: behind a proxy all clients count as one address, so failed sign-ins of one client \
-                           throttle all clients";
-            warn("http.trusted_proxies", message.to_owned());
-        }
         let own = self.members.iter().find(|member| member.id == self.node_id);
         match (own.map(|own| own.api_url.starts_with("https:")), self.client_tls.is_some()) {
             (Some(true), false) if self.values.http.trusted_proxies == 0 => {
@@ -90,6 +76,6 @@ fn dead_url(own: &NodeMember, listen: SocketAddr) -> Option<String> {
         ));
     }
     (scheme == "http" && !is_local && listen.ip().is_loopback()).then(|| {
-        format!("is {listen}, so no proxy can reach {url}. Use 0.0.0.0, for example with --http-listen")
+        format!("is {listen}, so no proxy can reach {url}. Use 0.0.0.0 with http.allow_plaintext=true")
     })
 }

@@ -23,8 +23,9 @@ pub fn refuse_split_group(targets: &[Arc<AgentTarget>], default_environment: &st
             let one = target.path.display();
             let other = other.path.display();
             return Err(Failure::usage(format!(
-                "the targets {one} and {other} share a reload with `all_or_nothing`, so they need {difference}"
-            )));
+                "the targets {one} and {other} share a reload and change only together, so they need {difference}"
+            ))
+            .advise("if they may change one without the other, set `all_or_nothing = false` in both reloads"));
         }
     }
     Ok(())

@@ -37,7 +37,8 @@ impl AgentContract {
     /// Tries until the contract is registered. A refusal is logged once.
     pub async fn register(self, client: watch::Receiver<Client>, project: String) {
         let Self { environment, key, consumer, schema } = self;
-        let body = ContractPut::new(schema);
+        let mut body = ContractPut::new(schema);
+        body.permanent = Some(false);
         let name = format!("the contract {consumer} of {environment}/{key}");
         let mut logged = None;
         for pause in doubling(RETRY_MIN, RETRY_MAX) {

@@ -387,7 +387,7 @@ fn reloaders(plan: &AgentPlan, folder: &Arc<StateFolder>) -> Vec<(Arc<Reloader>,
         .into_iter()
         .zip(marks)
         .map(|((reload, targets), mark)| {
-            (Arc::new(Reloader::new(reload.clone(), mark.name, folder.clone())), targets)
+            (Arc::new(Reloader::new(reload.clone(), targets.len(), mark.name, folder.clone())), targets)
         })
         .collect()
 }

@@ -183,6 +183,10 @@ impl Processes for Commands {
 
 /// A file with the config `web`. All such files have the same reload.
 fn target(folder: &Path, path: &str, check: &[&str]) -> Arc<AgentTarget> {
+    target_with(folder, path, check, None)
+}
+
+fn target_with(folder: &Path, path: &str, check: &[&str], all_or_nothing: Option<bool>) -> Arc<AgentTarget> {
     let command = vec!["reload".to_owned()];
     let reload = ReloadSettings {
         signal: None,
@@ -191,7 +195,7 @@ fn target(folder: &Path, path: &str, check: &[&str]) -> Arc<AgentTarget> {
         confirms: false,
         timeout_ms: None,
         debounce_ms: None,
-        all_or_nothing: false,
+        all_or_nothing,
     };
     let settings = TargetSettings {
         path: PathBuf::from(path),
@@ -274,9 +278,7 @@ async fn content_that_fails_in_place_is_seldom_tried_again() {
     let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
     let commands = Arc::new(Commands::default());
     let processes: Arc<dyn Processes> = commands.clone();
-    let mut in_place = Arc::into_inner(target(home.path(), "web.json", &["check"])).expect("one owner");
-    in_place.checks_in_place = true;
-    let plan = AgentPlan { targets: vec![Arc::new(in_place)], ..plan(home.path()) };
+    let plan = AgentPlan { targets: vec![target(home.path(), "web.json", &["check"])], ..plan(home.path()) };
     let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: Arc::default() });
     let core = RunningAgent::start(&plan, &folder, &processes, upstream).expect("it starts");
     let after = async |time: Duration| {
@@ -297,6 +299,53 @@ async fn content_that_fails_in_place_is_seldom_tried_again() {
     commands.fail.store(false, Ordering::Relaxed);
     assert_eq!(after(RECOVERY * 4).await, ("3".to_owned(), 1));
     core.close().await;
+}
+
+/// A check that refuses the document 2, and a pair of files that differ. Reloads record both files.
+struct PairedFiles {
+    folder: PathBuf,
+    loaded: Mutex<Vec<String>>,
+}
+
+impl Processes for PairedFiles {
+    fn run(&self, command: CommandLine) -> BoxFuture<'static, Result<(), String>> {
+        let read = |path: &Path| fs::read_to_string(path).unwrap_or_default();
+        let [first, second] = FILES.map(|name| read(&self.folder.join(name)));
+        if command.words[0] != "check" {
+            self.loaded.lock().push(format!("{} {}", first.trim(), second.trim()));
+            return ready(Ok(())).boxed();
+        }
+        let new = command.words.get(1).map_or(second, |path| read(Path::new(path)));
+        ready(if new == first && new != "2\n" { Ok(()) } else { Err("refused".to_owned()) }).boxed()
+    }
+
+    fn signal(&self, _: Pid, _: Signal) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn files_with_one_reload_are_checked_and_changed_together() {
+    for check in [&["check"][..], &["check", "{path}"]] {
+        let home = tempfile::tempdir().expect("a folder");
+        let folder = Arc::new(StateFolder::open(&home.path().join("state")).expect("it is new"));
+        let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
+        let application = Arc::new(PairedFiles { folder: home.path().to_owned(), loaded: Mutex::default() });
+        let processes: Arc<dyn Processes> = application.clone();
+        let targets = vec![target(home.path(), FILES[0], &[]), target(home.path(), FILES[1], check)];
+        let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: Arc::default() });
+        let plan = AgentPlan { targets, ..plan(home.path()) };
+        let core = RunningAgent::start(&plan, &folder, &processes, upstream).expect("it starts");
+
+        for (revision, expected) in [(1, "1\n"), (2, "1\n"), (3, "3\n")] {
+            cluster.send_modify(|cluster| cluster.revision = revision);
+            sleep(Duration::from_secs(10)).await;
+            let texts = FILES.map(|name| fs::read_to_string(home.path().join(name)).unwrap_or_default());
+            assert_eq!(texts, [expected; 2], "{check:?} at revision {revision}");
+        }
+        core.close().await;
+        assert_eq!(*application.loaded.lock(), ["1 1", "3 3"], "{check:?}");
+    }
 }
 
 /// Checks that take 3 s, and reloads that record the two files of the application.
@@ -340,8 +389,8 @@ async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
             Arc::new(Application { folder: home.path().to_owned(), reloads_fail, loaded: Mutex::default() });
         let processes: Arc<dyn Processes> = application.clone();
         let start = || {
-            let targets =
-                vec![target(home.path(), FILES[0], &[]), target(home.path(), FILES[1], &["check", "{path}"])];
+            let independent = |name, check: &[&str]| target_with(home.path(), name, check, Some(false));
+            let targets = vec![independent(FILES[0], &[]), independent(FILES[1], &["check", "{path}"])];
             let upstream =
                 |_: &str, _| Ok(SlowNetwork(Network { cluster: seen.clone(), opened: Arc::default() }));
             RunningAgent::start(&AgentPlan { targets, ..plan(home.path()) }, &folder, &processes, upstream)

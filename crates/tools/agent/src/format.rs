@@ -44,6 +44,11 @@ impl TargetFormat {
         }
     }
 
+    /// The format of a document for which the settings name none. A text is written as it is.
+    pub fn unless_text(self, document: &Document) -> Self {
+        if is_text(document) { Self::Raw } else { self }
+    }
+
     /// The file extension with its dot; empty for [`Self::Raw`].
     pub fn extension(self) -> &'static str {
         match self {
@@ -74,6 +79,11 @@ impl TargetFormat {
         }
         text.map(String::into_bytes)
     }
+}
+
+/// Whether a document is one string.
+pub fn is_text(document: &Document) -> bool {
+    document.as_str().trim_start().starts_with('"')
 }
 
 #[cfg(test)]

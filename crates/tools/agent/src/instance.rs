@@ -10,6 +10,7 @@ use super::target::AgentTarget;
 use futures_util::FutureExt as _;
 use futures_util::future::OptionFuture;
 use guardian_client::InstanceOptions;
+use guardian_toolkit::context::Target as Origin;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::{HealthStep, Participant, Replica, blamed_keys, instance_options};
 use guardian_toolkit::process::HealthUrl;
@@ -50,8 +51,8 @@ enum AgentHealth {
 }
 
 impl InstancePlan {
-    /// Reads the settings. Paths are relative to `folder`.
-    pub fn new(settings: InstanceSettings, default_environment: &str, folder: &Path) -> Result<Self> {
+    /// Reads the settings. Paths are relative to `folder`. `None` if the agent has no id to report under.
+    pub fn new(settings: InstanceSettings, origin: &Origin, folder: &Path) -> Result<Option<Self>> {
         let InstanceSettings {
             id,
             service,
@@ -66,8 +67,9 @@ impl InstancePlan {
         if service.is_some_and(|service| labels.insert("service".to_owned(), service).is_some()) {
             return Err(Failure::usage("[instance]: `service` is also among the `labels`"));
         }
-        let options =
-            instance_options(id.as_deref(), labels).map_err(|failure| failure.during("[instance]"))?;
+        let options = instance_options(origin, id.as_deref(), labels);
+        let Some(options) = options.map_err(|failure| failure.during("[instance]"))? else { return Ok(None) };
+        let default_environment = origin.environment_name();
         let options =
             contracts.iter().fold(options, |options, contract| options.consumer(&contract.consumer));
         let contracts =
@@ -84,14 +86,14 @@ impl InstancePlan {
             _ => None,
         };
         let source = work_source(access_log.map(|path| folder.join(path)), metrics, health.as_ref())?;
-        Ok(Self {
+        Ok(Some(Self {
             options,
             work: source.map(ProgramWork::new),
             contracts: contracts.collect::<Result<_>>()?,
             health,
             health_timeout: Duration::from_millis(health_timeout_ms.unwrap_or(HEALTH_TIMEOUT_MS)),
             health_start: health_start_ms.map(Duration::from_millis),
-        })
+        }))
     }
 }
 

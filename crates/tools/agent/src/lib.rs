@@ -2,7 +2,6 @@
 //! no node can be reached, it uses the last known good state.
 
 mod accept;
-mod advice;
 mod api;
 mod board;
 mod command;
@@ -21,6 +20,7 @@ mod processes;
 mod reload;
 mod reload_marks;
 mod replacement;
+mod self_reference;
 mod settings;
 mod settings_check;
 mod signals;
@@ -322,11 +322,7 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
             (false, false) => SecretHandling::Delivered,
             (false, true) => SecretHandling::Stored,
         },
-        instance: settings
-            .instance
-            .clone()
-            .map(|instance| InstancePlan::new(instance, origin.environment_name(), home))
-            .transpose()?,
+        instance: InstancePlan::new(settings.instance.clone().unwrap_or_default(), origin, home)?,
         accept_step: format!(
             "run: guardian agent --config {}",
             std::path::absolute(path).as_deref().unwrap_or(path).display()
@@ -352,10 +348,6 @@ mod tests {
     fn unusable_settings_are_refused_with_the_target_and_the_reason() {
         check("", "nothing to do");
         check("[[file]]\npath = 'a.json'\nkey = 'a'", "which project?");
-        check(
-            "[[file]]\npath = 'a.txt'\nkey = 'a'",
-            "the target a.txt: its extension does not determine its `format`",
-        );
         check("[[file]]\npath = 'a.json'\nprefix = 'a'", "a file needs `key`");
         check("[[tree]]\npath = 'a'\nkey = 'a'", "a tree needs `prefix`");
         check("[[template]]\npath = 'a'\nconfigs = ['a']", "a template needs `template`");
@@ -372,10 +364,12 @@ mod tests {
         let file = |name: &str, reload: &str| {
             format!("[[file]]\npath = '{name}.json'\nkey = 'a'\nreload = {{ command = ['r']{reload} }}\n")
         };
-        let all = ", all_or_nothing = true";
-        check(&(file("a", "") + &file("b", all)), "need the same settings in `reload`");
-        check(&(file("a", all) + &file("b", &format!("{all}, timeout_ms = 1"))), "need the same settings");
-        check(&(file("a", all) + &file("b", all) + "environment = 'other'"), "need the same environment");
+        check(
+            &(file("a", "") + &file("b", ", all_or_nothing = false")),
+            "need the same settings in `reload`",
+        );
+        check(&(file("a", "") + &file("b", ", timeout_ms = 1")), "need the same settings");
+        check(&(file("a", "") + &file("b", "") + "environment = 'other'"), "need the same environment");
     }
 
     #[test]

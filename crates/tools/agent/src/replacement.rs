@@ -1,14 +1,13 @@
 //! Replaces the content of several targets: all new content is written and checked before any old content is replaced.
-//! With `check_in_place`, the content is replaced first, and the old content returns if the check fails.
+//! If a check might then read old content, the content is replaced first, and the old one returns if the check fails.
 
-use super::advice::misdirected_check;
 use super::disk::{Fingerprint, StagedContent, refuse_mount_point};
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
+use super::self_reference;
 use super::target::AgentTarget;
 use super::trial::{ContentTrial, undo_interrupted};
 use guardian_toolkit::follow::ConfigsByKey;
-use guardian_toolkit::output::note;
 use std::path;
 use std::sync::Arc;
 use tokio::task::spawn_blocking;
@@ -37,6 +36,14 @@ pub struct WriteFailure {
     /// The position of the write that failed.
     pub at: usize,
     pub reason: String,
+    /// Whether the new content was at its path for a check.
+    pub was_in_place: bool,
+}
+
+impl WriteFailure {
+    pub fn new(at: usize, reason: String) -> Self {
+        Self { at, reason, was_in_place: false }
+    }
 }
 
 type WriteResult<T = Vec<WrittenTarget>> = Result<T, WriteFailure>;
@@ -48,7 +55,15 @@ struct StagedWrite {
     before: Fingerprint,
     /// `None` if the target already has the content.
     content: Option<StagedContent>,
-    check: Option<CommandLine>,
+    is_checked: bool,
+}
+
+/// The check of a staged write.
+struct StagedCheck {
+    /// The position of the write.
+    at: usize,
+    command: CommandLine,
+    is_in_place: bool,
 }
 
 /// Writes the targets, and requests a reload if one has changed. After a failure, all have their old content, unless
@@ -60,29 +75,31 @@ pub async fn write_all(
 ) -> WriteResult {
     let stage_all = move |writes: &[TargetWrite]| -> WriteResult<Vec<StagedWrite>> {
         let staged = writes.iter().map(stage).enumerate();
-        staged.map(|(at, staged)| staged.map_err(|reason| WriteFailure { at, reason })).collect()
+        staged.map(|(at, staged)| staged.map_err(|reason| WriteFailure::new(at, reason))).collect()
     };
     // The common case needs only one visit to a blocking thread.
     if writes.iter().all(|write| write.target.check.is_none() && !write.target.is_all_or_nothing()) {
         return blocking(move || replace(stage_all(&writes)?, reloader.as_deref())).await;
     }
-    let staged = blocking(move || stage_all(&writes)).await?;
-    if let Err(mut failure) = run_checks(checks(&staged, false), processes).await {
-        // Searching and removing a large folder takes time.
+    let prepare = move || {
+        let staged = stage_all(&writes)?;
+        let checks = checks(&staged);
+        Ok((staged, checks))
+    };
+    let (staged, checks) = blocking(prepare).await?;
+    let (in_place, elsewhere): (Vec<_>, Vec<_>) = checks.into_iter().partition(|check| check.is_in_place);
+    if let Err(failure) = run_checks(elsewhere, processes).await {
+        // Removing a large folder takes time.
         return blocking(move || {
-            let StagedWrite { target, content, .. } = &staged[failure.at];
-            let content = content.as_ref().and_then(StagedContent::path).filter(|_| target.is_tree());
-            if let Some(advice) = content.and_then(|content| misdirected_check(target, content)) {
-                failure.reason = format!("{} ({advice})", failure.reason);
-            }
+            drop(staged);
             Err(failure)
         })
         .await;
     }
 
-    let in_place = checks(&staged, true);
     if !in_place.is_empty() {
-        return replace_and_check(staged, in_place, processes, reloader).await;
+        let written = replace_and_check(staged, in_place, processes, reloader).await;
+        return written.map_err(|failure| WriteFailure { was_in_place: true, ..failure });
     }
     let own = reloader.clone();
     let _no_reload = match &reloader {
@@ -92,16 +109,31 @@ pub async fn write_all(
     blocking(move || replace(staged, own.as_deref())).await
 }
 
-/// The checks that run in place, or the others. Each has the position of its write.
-fn checks(staged: &[StagedWrite], in_place: bool) -> Vec<(usize, CommandLine)> {
-    let writes = staged.iter().enumerate().filter(|(_, write)| write.target.checks_in_place == in_place);
-    writes.filter_map(|(at, write)| Some((at, write.check.clone()?))).collect()
+/// The checks of the new contents. One runs in place if it might otherwise read old content: that of its own tree, or
+/// that of another target which changes with it, as a certificate does with its key.
+fn checks(staged: &[StagedWrite]) -> Vec<StagedCheck> {
+    let is_joint = staged.iter().filter(|write| write.content.is_some()).count() > 1;
+    let check = |(at, write): (usize, &StagedWrite)| {
+        let target = &write.target;
+        let check = target.check.as_ref().filter(|_| write.is_checked)?;
+        let hidden = write.content.as_ref()?.path()?;
+        let is_in_place = target.checks_in_place.unwrap_or_else(|| {
+            is_joint || (target.is_tree() && self_reference::is_named_in(&target.path, &check.words, hidden))
+        });
+
+        let path = if is_in_place { target.path.as_path() } else { hidden };
+        // nginx would look for a relative path under its own prefix.
+        let path = path::absolute(path).as_deref().unwrap_or(path).display().to_string();
+        let words = check.words.iter().map(|word| word.replace("{path}", &path)).collect();
+        Some(StagedCheck { at, command: CommandLine { words, limit: check.limit }, is_in_place })
+    };
+    staged.iter().enumerate().filter_map(check).collect()
 }
 
-async fn run_checks(checks: Vec<(usize, CommandLine)>, processes: &dyn Processes) -> WriteResult<()> {
-    for (at, check) in checks {
-        let failure = |reason| WriteFailure { at, reason: format!("the check failed: {reason}") };
-        processes.run(check).await.map_err(failure)?;
+async fn run_checks(checks: Vec<StagedCheck>, processes: &dyn Processes) -> WriteResult<()> {
+    for StagedCheck { at, command, .. } in checks {
+        let failure = |reason| WriteFailure::new(at, format!("the check failed: {reason}"));
+        processes.run(command).await.map_err(failure)?;
     }
     Ok(())
 }
@@ -109,7 +141,7 @@ async fn run_checks(checks: Vec<(usize, CommandLine)>, processes: &dyn Processes
 /// Replaces the old content, and puts it back unless the checks pass.
 async fn replace_and_check(
     staged: Vec<StagedWrite>,
-    checks: Vec<(usize, CommandLine)>,
+    checks: Vec<StagedCheck>,
     processes: &dyn Processes,
     reloader: Option<Arc<Reloader>>,
 ) -> WriteResult {
@@ -132,7 +164,7 @@ async fn replace_and_check(
 
 fn stage(write: &TargetWrite) -> Result<StagedWrite, String> {
     let TargetWrite { target, configs, is_checked, previous } = write;
-    if target.checks_in_place {
+    if target.check.is_some() || target.is_all_or_nothing() {
         // Unchecked content that could not be taken back must not pass for the accepted content.
         undo_interrupted(target)?;
     }
@@ -142,31 +174,18 @@ fn stage(write: &TargetWrite) -> Result<StagedWrite, String> {
     let intact = previous.as_ref().filter(|(_, expected)| before.entries > 0 && before == *expected);
     let present = intact.map(|(configs, _)| configs.as_ref());
     let content = target.content(configs, present)?;
-    if let Some(key) = target.quoted_text(configs, present) {
-        let path = target.path.display();
-        note(&format!(
-            "warning: {path}: the text {key} is written as one quoted string; set `format = \"raw\"` to write it as it is"
-        ));
-    }
     if content.is_at(&target.path, target.attributes) {
-        return Ok(StagedWrite { target: target.clone(), before, content: None, check: None });
+        return Ok(StagedWrite { target: target.clone(), before, content: None, is_checked: false });
     }
-    if target.is_all_or_nothing() {
-        // Otherwise this would be noticed only after other targets were replaced.
+    if target.is_all_or_nothing() || target.checks_in_place == Some(true) {
+        // Otherwise this would be noticed only after other targets were replaced, or as a failure to keep the old one.
         refuse_mount_point(&target.path).map_err(|error| error.to_string())?;
     }
 
-    let needs_neighbours = *is_checked && target.checks_elsewhere();
+    let needs_neighbours = *is_checked && target.check.is_some() && target.checks_in_place != Some(true);
     let content = content.stage(&target.path, target.attributes, needs_neighbours);
     let content = content.map_err(|error| error.to_string())?;
-    let check = target.check.as_ref().filter(|_| *is_checked).zip(content.path()).map(|(check, staged)| {
-        let path = if target.checks_in_place { &target.path } else { staged };
-        // nginx would look for a relative path under its own prefix.
-        let path = path::absolute(path).as_deref().unwrap_or(path).display().to_string();
-        let words = check.words.iter().map(|word| word.replace("{path}", &path)).collect();
-        CommandLine { words, limit: check.limit }
-    });
-    Ok(StagedWrite { target: target.clone(), before, content: Some(content), check })
+    Ok(StagedWrite { target: target.clone(), before, content: Some(content), is_checked: *is_checked })
 }
 
 /// The targets as they will be after the replacement.
@@ -187,7 +206,7 @@ fn contents(staged: Vec<StagedWrite>) -> impl Iterator<Item = (usize, StagedCont
 fn replace(staged: Vec<StagedWrite>, reloader: Option<&Reloader>) -> WriteResult {
     let written = written_targets(&staged);
     let Some(first) = written.iter().position(|target| target.has_changed) else { return Ok(written) };
-    let failure = |at, error: std::io::Error| WriteFailure { at, reason: error.to_string() };
+    let failure = |at, error: std::io::Error| WriteFailure::new(at, error.to_string());
     let announced = reloader.map_or(Ok(()), Reloader::announce).map_err(|error| failure(first, error));
     let replaced = announced.and_then(|()| {
         contents(staged).try_for_each(|(at, content)| content.replace().map_err(|error| failure(at, error)))
@@ -208,5 +227,5 @@ fn replace(staged: Vec<StagedWrite>, reloader: Option<&Reloader>) -> WriteResult
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> WriteResult<T> + Send + 'static,
 ) -> WriteResult<T> {
-    spawn_blocking(work).await.map_err(|error| WriteFailure { at: 0, reason: error.to_string() })?
+    spawn_blocking(work).await.map_err(|error| WriteFailure::new(0, error.to_string()))?
 }

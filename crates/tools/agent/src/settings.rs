@@ -28,9 +28,9 @@ pub struct AgentSettings {
     pub store_secrets: bool,
     /// The local API.
     pub api: Option<ApiSettings>,
-    /// Makes the agent report to the fleet and take part in rollouts.
+    /// How the agent reports to the fleet, and how it judges a change.
     pub instance: Option<InstanceSettings>,
-    /// Replaces the API key with short-lived tokens. Implies `instance`, unless there is a `configmap`.
+    /// Replaces the API key with short-lived tokens.
     pub enrolment: Option<EnrolmentSettings>,
     /// Configs that are written to files.
     #[serde(default, rename = "file")]
@@ -61,7 +61,7 @@ pub struct ConfigMapSettings {
     pub prefix: String,
     /// The environment. Default: the environment of the context.
     pub environment: Option<String>,
-    /// The format. Default: JSON.
+    /// The format. Default: `raw` for a text, or else JSON.
     pub format: Option<TargetFormat>,
     /// Whether each value of a document gets its own entry, named as an environment variable, for `envFrom`. Use it
     /// instead of `format`.
@@ -74,7 +74,7 @@ pub struct ConfigMapSettings {
     /// Whether entries are taken from other field managers.
     #[serde(default)]
     pub force: bool,
-    /// A command that must accept new content. `{path}` stands for a folder with a file for each entry.
+    /// A command that must accept new content. It needs `{path}`, which stands for a folder with a file for each entry.
     #[serde(default)]
     pub check: Vec<String>,
     /// The time limit of `check`. Default: `target::CHECK_TIMEOUT_MS`.
@@ -108,7 +108,7 @@ pub struct KubernetesSettings {
 #[serde(default, deny_unknown_fields)]
 pub struct InstanceSettings {
     /// The id of the instance. It must be unique among the instances with the same credential and environment. Default:
-    /// the host name.
+    /// the host name, followed by `:1`, `:2` and so on if another process has that id.
     pub id: Option<String>,
     /// The label `service`. Each stage of a rollout takes its share of each service. An enrolled agent has the labels
     /// of its enrolment instead.
@@ -211,7 +211,7 @@ pub struct TargetSettings {
     pub configs: Option<Vec<String>>,
     /// The environment. Default: the environment of the context.
     pub environment: Option<String>,
-    /// The format. Default: the format for the extension of the path; JSON for a tree.
+    /// The format. Default: `raw` for a text, or else the format for the extension of the path; JSON for a tree.
     pub format: Option<TargetFormat>,
     /// The mode of files, in octal digits. Default: `target::MODE`.
     pub mode: Option<String>,
@@ -226,10 +226,9 @@ pub struct TargetSettings {
     pub check: Vec<String>,
     /// The time limit of `check`. Default: `target::CHECK_TIMEOUT_MS`.
     pub check_timeout_ms: Option<u64>,
-    /// Whether `check` runs with the new content at `path`, before the reload. A failure puts the old content back. Set
-    /// it if the check reads files by their absolute paths.
-    #[serde(default)]
-    pub check_in_place: bool,
+    /// Whether `check` runs with the new content at `path`, before the reload. A failure puts the old content back.
+    /// Default: [whenever the check might read old content](agent.md#absolute-includes).
+    pub check_in_place: Option<bool>,
     /// The reload of the application after a change.
     pub reload: Option<ReloadSettings>,
 }
@@ -254,8 +253,8 @@ pub struct ReloadSettings {
     /// The shortest time between two reloads. Default: `reload::action::DEBOUNCE_MS`.
     pub debounce_ms: Option<u64>,
     /// Whether all targets with this reload keep their old content while one of them cannot get the new content.
-    #[serde(default)]
-    pub all_or_nothing: bool,
+    /// Default: `true`.
+    pub all_or_nothing: Option<bool>,
 }
 
 impl AgentSettings {

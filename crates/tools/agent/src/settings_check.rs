@@ -1,7 +1,6 @@
 //! `guardian check-config` for the settings of an agent. It writes nothing, and contacts no node.
 
 use crate::AgentSetup;
-use crate::advice;
 use clap::Command;
 use guardian_toolkit::context::{Options, with_options};
 use guardian_toolkit::failure::{Failure, Result};
@@ -36,7 +35,14 @@ pub fn check_agent_file(path: &Path, overrides: &[(String, String)]) -> Result<S
         .map_err(|error| Failure::usage(error.to_string()))?;
     let AgentSetup { origin, plan, .. } = AgentSetup::read(&options, path)?;
     origin.client()?;
-    plan.targets.iter().flat_map(|target| advice::remarks(target)).for_each(|remark| note(&remark));
+    for target in plan.targets.iter().filter(|target| target.is_tree() && target.reload.is_none()) {
+        note(&format!(
+            "warning: {}: a tree is a link that changes, and this one has no `reload`. A program that caches \
+             resolved links, as PHP does, sees a change minutes after it counts as applied. Add a `reload`, or use \
+             [[file]]",
+            target.path.display()
+        ));
+    }
     let mut summary = format!("{}: valid settings for an agent of project {}", path.display(), plan.project);
     if let Some(work) = plan.instance.as_ref().and_then(|instance| instance.work.as_ref()) {
         // A source without a format is no error: the application may not run yet, or run on another machine.

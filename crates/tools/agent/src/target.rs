@@ -1,13 +1,12 @@
 //! The targets of the agent: their configs, paths and formats.
 
 use super::disk::{Attributes, PathContent};
-use super::format::TargetFormat;
+use super::format::{TargetFormat, is_text};
 use super::processes::CommandLine;
 use super::reload::Reload;
 use super::settings::TargetSettings;
 use super::template::Template;
 use super::tree;
-use guardian_client::api::Document;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::secrets::{first_withheld, not_stored};
 use guardian_toolkit::follow::{ConfigsByKey, Pattern};
@@ -17,6 +16,8 @@ use std::time::Duration;
 /// The default mode of files: the group may read them.
 const MODE: u32 = 0o640;
 pub const CHECK_TIMEOUT_MS: u64 = 10_000;
+const UNKNOWN_FORMAT: &str = "the config is no text, and the extension of the path does not determine its `format`: \
+                              json, yaml, toml, properties, env, dotenv, docker or systemd";
 
 /// The kind of a target. Each kind has its own table in the settings file.
 #[derive(Clone, Copy, Debug)]
@@ -42,20 +43,19 @@ pub struct AgentTarget {
     pub attributes: Attributes,
     /// The command that must accept new content.
     pub check: Option<CommandLine>,
-    /// Whether the check runs with the new content at the path.
-    pub checks_in_place: bool,
+    /// Whether the check runs with the new content at the path; `None` if that depends on the change.
+    pub checks_in_place: Option<bool>,
     /// The reload after a change.
     pub reload: Option<Reload>,
     source: Source,
-    /// Whether the settings name the format.
-    has_format: bool,
 }
 
 #[derive(Debug)]
 enum Source {
-    File(TargetFormat),
+    /// The format, if the settings name one.
+    File(Option<TargetFormat>),
     /// The key prefix and the format. See [`tree::files`] for how keys become file names.
-    Tree(String, TargetFormat),
+    Tree(String, Option<TargetFormat>),
     Template(Template),
 }
 
@@ -75,19 +75,9 @@ impl AgentTarget {
     fn read(kind: Kind, settings: TargetSettings, folder: &Path) -> std::result::Result<Self, String> {
         let TargetSettings { key, prefix, template, configs, format, .. } = settings;
         let path = folder.join(&settings.path);
-        let by_extension = || {
-            let known = format.or_else(|| TargetFormat::of(&path));
-            known.ok_or(
-                "its extension does not determine its `format`: json, yaml, toml, properties, env, dotenv, docker, \
-                 systemd or raw",
-            )
-        };
         let (patterns, source) = match (kind, key, prefix, template, configs) {
-            (Kind::File, Some(key), None, None, None) => {
-                (vec![Pattern::Key(key)], Source::File(by_extension()?))
-            }
+            (Kind::File, Some(key), None, None, None) => (vec![Pattern::Key(key)], Source::File(format)),
             (Kind::Tree, None, Some(prefix), None, None) => {
-                let format = format.unwrap_or(TargetFormat::Json);
                 (vec![Pattern::Prefix(prefix.clone())], Source::Tree(prefix, format))
             }
             (Kind::Template, None, None, Some(template), Some(configs)) if format.is_none() => {
@@ -105,9 +95,11 @@ impl AgentTarget {
                     .to_owned());
             }
         };
-        if settings.check_in_place && settings.check.is_empty() {
+        if settings.check_in_place == Some(true) && settings.check.is_empty() {
             return Err("`check_in_place` needs a `check`".to_owned());
         }
+        // A check that is not told where the new content is can only read it at the path.
+        let needs_place = !settings.check.is_empty() && !names_path(&settings.check);
         let limit = Duration::from_millis(settings.check_timeout_ms.unwrap_or(CHECK_TIMEOUT_MS));
         Ok(Self {
             environment: settings.environment,
@@ -116,9 +108,8 @@ impl AgentTarget {
             attributes: Attributes::parse(settings.mode.as_deref(), MODE, settings.owner.as_deref())?,
             check: Some(CommandLine { words: settings.check, limit }).filter(|check| !check.words.is_empty()),
             reload: settings.reload.map(|reload| Reload::new(reload, folder)).transpose()?,
-            checks_in_place: settings.check_in_place,
+            checks_in_place: settings.check_in_place.or(needs_place.then_some(true)),
             source,
-            has_format: format.is_some(),
             path,
         })
     }
@@ -137,34 +128,15 @@ impl AgentTarget {
             _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(PathContent::Nothing),
             Source::File(format) => {
                 let config = configs.values().next().ok_or("there is no config")?;
-                format.write(&config.content).map(PathContent::File)
+                let of_text = is_text(&config.content).then_some(TargetFormat::Raw);
+                let format = format.or(of_text).or_else(|| TargetFormat::of(&self.path));
+                format.ok_or(UNKNOWN_FORMAT)?.write(&config.content).map(PathContent::File)
             }
             Source::Tree(prefix, format) => {
                 tree::files(configs, present, prefix, *format).map(PathContent::Tree)
             }
             Source::Template(template) => template.render(configs).map(PathContent::File),
         }
-    }
-
-    /// The key of a text with several lines that is written as one quoted string, although no setting asks for that.
-    /// Configs that are the same in `present` are left out.
-    pub fn quoted_text<'a>(
-        &self,
-        configs: &'a ConfigsByKey,
-        present: Option<&ConfigsByKey>,
-    ) -> Option<&'a str> {
-        if self.has_format || self.has_template() {
-            return None;
-        }
-        let is_text = |document: &Document| document.parse::<String>().is_ok_and(|text| text.contains('\n'));
-        let mut new =
-            configs.iter().filter(|(key, config)| present.and_then(|all| all.get(*key)) != Some(config));
-        new.find(|(_, config)| is_text(&config.content)).map(|(key, _)| key.as_str())
-    }
-
-    /// Whether a check runs while the old content is still at the path.
-    pub fn checks_elsewhere(&self) -> bool {
-        self.check.is_some() && !self.checks_in_place
     }
 
     /// Fails if one of the targets would replace a file that the agent reads.
@@ -205,5 +177,43 @@ impl AgentTarget {
             (Source::File(_), Some(config)) => Some(config.meta.version),
             _ => None,
         }
+    }
+}
+
+/// Whether the words of a check have a place for the path of the new content.
+pub fn names_path(check: &[String]) -> bool {
+    check.iter().any(|word| word.contains("{path}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_configs::config;
+    use guardian_client::api::Document;
+    use std::sync::Arc;
+
+    fn written(settings: &str, json: &str) -> std::result::Result<String, String> {
+        let settings = toml::from_str(&format!("key = 'a'\n{settings}")).expect("TOML");
+        let target = AgentTarget::new(Kind::File, settings, Path::new("")).expect("a target");
+        let mut config = config("a", 1);
+        config.content = Document::new(json).expect("JSON");
+        match target.content(&ConfigsByKey::from([("a".to_owned(), Arc::new(config))]), None)? {
+            PathContent::File(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn without_a_format_a_text_is_written_as_it_is() {
+        for path in ["rules.yml", "a.json", "a.toml", "nginx.conf", ".env"] {
+            assert_eq!(
+                written(&format!("path = '{path}'"), r#""a: 1\n""#),
+                Ok("a: 1\n".to_owned()),
+                "{path}"
+            );
+        }
+        assert_eq!(written("path = 'a.json'\nformat = 'json'", r#""a""#), Ok("\"a\"\n".to_owned()));
+        assert_eq!(written("path = 'a.yml'", r#"{"a":1}"#), Ok("a: 1\n".to_owned()));
+        assert_eq!(written("path = 'a.txt'", "{}"), Err(UNKNOWN_FORMAT.to_owned()));
     }
 }

@@ -1,4 +1,4 @@
-//! Content that is in place while its check runs, for `check_in_place`. No reload may begin meanwhile.
+//! Content that is in place while its check runs. No reload may begin meanwhile.
 
 use super::disk::{StagedContent, UndoRecord, follow_links};
 use super::reload::Reloader;
@@ -25,7 +25,7 @@ impl ContentTrial {
         contents: Vec<(usize, StagedContent)>,
         reloader: Option<Arc<Reloader>>,
     ) -> Result<Self, WriteFailure> {
-        let failure = |at, error: io::Error| WriteFailure { at, reason: error.to_string() };
+        let failure = |at, error: io::Error| WriteFailure::new(at, error.to_string());
         let mut trial = Self { records: Vec::new(), reloader, is_partly_kept: false };
         if let Some(reloader) = &trial.reloader {
             reloader.announce().map_err(|error| failure(0, error))?;
@@ -40,7 +40,7 @@ impl ContentTrial {
     /// Keeps the new content, and requests the reload.
     pub fn keep(mut self) -> Result<(), WriteFailure> {
         while let Some((at, record)) = self.records.last() {
-            record.discard().map_err(|error| WriteFailure { at: *at, reason: error.to_string() })?;
+            record.discard().map_err(|error| WriteFailure::new(*at, error.to_string()))?;
             self.records.pop();
             self.is_partly_kept = true;
         }

@@ -1,12 +1,44 @@
-//! Says so when a command has used `default` because nobody chose an environment, and the project has others.
+//! What a command does if nobody chose an environment, and the project has others than `default`.
 
 use crate::invocation::Invocation;
 use crate::output::{named, note};
 use guardian_client::Method;
-use guardian_client::api::{Code, MatrixBody};
+use guardian_client::api::{Code, MatrixBody, MatrixColumnBody};
 use guardian_toolkit::context::DEFAULT_ENVIRONMENT;
 use guardian_toolkit::exit;
-use guardian_toolkit::failure::Failure;
+use guardian_toolkit::failure::{Failure, Result};
+
+/// Fails if a write would create the key in `default`, although only other environments have it.
+pub async fn refuse_stray_key(invocation: &Invocation, key: &str) -> Result {
+    if !invocation.target.has_assumed_environment() {
+        return Ok(());
+    }
+    let call =
+        invocation.project()?.call(Method::GET, &["matrix"]).query("prefix", key).query("page_size", 1);
+    let matrix: MatrixBody = match call.json().await {
+        Ok(matrix) => matrix,
+        // The caller may read no other environment, or the write will be refused for the same reason. An agent
+        // answers with 501.
+        Err(error)
+            if error.problem().is_some_and(|problem| problem.status < 500 || problem.status == 501) =>
+        {
+            return Ok(());
+        }
+        Err(error) => return Err(error.into()),
+    };
+
+    let Some(row) = matrix.items.first().filter(|row| row.key == key) else { return Ok(()) };
+    let cells = || matrix.environments.iter().zip(&row.cells);
+    let is_default = |column: &MatrixColumnBody| column.name == DEFAULT_ENVIRONMENT;
+    if !cells().any(|(column, cell)| is_default(column) && cell.state == "missing") {
+        return Ok(());
+    }
+    let having = cells().filter(|(_, cell)| matches!(cell.state.as_str(), "own" | "differs" | "inherited"));
+    let Some(others) = named(having.map(|(column, _)| column.name.clone())) else { return Ok(()) };
+
+    Err(Failure::usage(format!("no environment was chosen, and {key} exists only in {others}"))
+        .advise(format!("choose one with --env; to create the key there, use --env {DEFAULT_ENVIRONMENT}")))
+}
 
 /// Follows the text of a command that has succeeded.
 pub async fn remark(invocation: &Invocation) {

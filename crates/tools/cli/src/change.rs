@@ -42,6 +42,7 @@ impl ChangeArgs {
         if let Some(time) = &review.at {
             words.extend(["--at", time.timestamp()]);
         }
+        words.extend(review.allow.iter().flat_map(|hazard| ["--allow", hazard]));
         if let Some(message) = &self.message {
             words.extend(["--message", message]);
         }
@@ -69,6 +70,7 @@ impl From<DirectChangeArgs> for ChangeArgs {
 /// How a change passes the policies: as a change request, or as an emergency change.
 #[derive(Args, Clone, Debug, Default)]
 #[command(group = ArgGroup::new("proposal").multiple(true))]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub struct ReviewArgs {
     /// Submit the change for approval, and print its link
     #[arg(long, group = "proposal", help_heading = HEADING)]
@@ -94,6 +96,12 @@ pub struct ReviewArgs {
         help_heading = HEADING
     )]
     pub emergency: Option<String>,
+    /// Make the change in spite of this hazard, which its refusal has named; repeatable
+    #[arg(long, value_name = "HAZARD", value_delimiter = ',')]
+    pub allow: Vec<String>,
+    /// Whether the server seals the values that look like passwords. The `--seal` of a command sets it.
+    #[arg(skip)]
+    pub seals_suspects: bool,
     #[arg(skip)]
     pub rollout: RolloutTerms,
     /// False for a command that builds these options itself. It has no `--emergency`, and its change takes no turn.
@@ -206,9 +214,15 @@ impl ReviewArgs {
         if self.is_parsed { " If it cannot wait, use --emergency REASON." } else { "" }
     }
 
+    /// Adds only the hazards that the user allows.
+    pub fn attach_allowed(&self, call: Call) -> Call {
+        call.query_if("allow", (!self.allow.is_empty()).then(|| self.allow.join(",")))
+    }
+
     /// Adds the options to a change or to its dry run.
     pub fn attach(&self, call: Call) -> Call {
         let call = call.query_if("for_seconds", self.rollout.for_seconds).query_if("apply", self.start());
+        let call = self.attach_allowed(call).query_if("seal", self.seals_suspects.then_some(true));
         if let Some(reason) = &self.emergency {
             return call.emergency(reason);
         }

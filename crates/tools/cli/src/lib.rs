@@ -12,6 +12,7 @@ mod change_call;
 mod command;
 mod complete;
 mod config;
+mod config_reader;
 mod download;
 mod flag;
 mod folder;
@@ -38,6 +39,7 @@ mod submission;
 mod temporary;
 mod text_file;
 mod typed_document;
+mod user_list;
 mod verdict;
 
 pub use command::{ClientCommand, GROUPS, command_names};

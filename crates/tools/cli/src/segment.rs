@@ -8,6 +8,7 @@ use crate::flag::list::read_bound;
 use crate::flag::object::{TextObject, quoted};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago, counted, note};
+use crate::user_list;
 use clap::{Args, Subcommand};
 use exact_json::merge_patch;
 use guardian_client::api::{
@@ -17,7 +18,7 @@ use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 const USERS: &str = "users";
 const ATTRIBUTE: &str = "attribute";
@@ -52,7 +53,7 @@ pub struct SegmentSetArgs {
     /// Add a user to the list. May be repeated
     #[arg(long, value_name = "USER")]
     add: Vec<String>,
-    /// Add the users of a file, which has one on each line
+    /// Add the users of a file: one on each line, or one column of CSV
     #[arg(long, value_name = "FILE")]
     add_file: Option<PathBuf>,
     /// Remove a user from the list. May be repeated
@@ -80,7 +81,8 @@ pub async fn run(invocation: &Invocation, command: SegmentVerb) -> Result {
         }
         SegmentVerb::Set(mut args) => {
             if let Some(path) = &args.add_file {
-                let users = read_users(path)?;
+                let takes_heading = args.change.review.allow.iter().any(|hazard| hazard == "odd_user");
+                let users = user_list::read(path, args.attribute.as_deref(), takes_heading)?;
                 args.add.extend(users);
             }
             Box::pin(set(invocation, &environment, &args)).await
@@ -168,17 +170,6 @@ impl SegmentSetArgs {
         }
         Ok(segment.text())
     }
-}
-
-/// Ignores empty lines, and spaces around a user.
-fn read_users(path: &Path) -> Result<Vec<String>> {
-    let text = user_files::read_text(path)?;
-    let users: Vec<String> =
-        text.split(['\n', '\r']).map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect();
-    if users.is_empty() {
-        return Err(Failure::usage(format!("--add-file: {} has no users", path.display())));
-    }
-    Ok(users)
 }
 
 fn require_segment(config: &ConfigBody) -> Result {

@@ -7,10 +7,10 @@ use crate::key_rollout::KeyRollout;
 use crate::output::{note, unpermitted_line};
 use crate::prompt::is_terminal;
 use crate::readers::{ChangedConfigs, revision_of};
-use crate::{followed, proposal, secret, temporary};
+use crate::{assumed_environment, followed, proposal, secret, temporary};
 use futures_util::future::LocalBoxFuture;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
-use guardian_client::{ApiResponse, Call, Error, ProjectClient};
+use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
@@ -36,6 +36,9 @@ impl Invocation {
         args: &ChangeArgs,
         done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
+        if *call.route().0 == Method::PUT {
+            Box::pin(assumed_environment::refuse_stray_key(self, key)).await?;
+        }
         let Some(answer) = self.make(call, args).await? else { return Ok(()) };
         let printed = self.confirm(&answer, done);
         let config = answer.json::<ConfigBody>().ok();

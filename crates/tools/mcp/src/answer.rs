@@ -10,25 +10,105 @@ use serde_json::{Map, Value, json};
 const ANSWER_BYTES_MAX: usize = 48_000;
 /// The longest text and the longest list in a part of an answer. Each pair is tried if the one before leaves too much.
 const CUTS: [(usize, usize); 4] = [(6_000, 20), (1_500, 10), (300, 5), (100, 2)];
-/// The members that hold what people or programs have written, even if that is a single word.
-const WORDS: [&str; 17] = [
-    "after",
-    "before",
-    "crash",
-    "created_by_email",
-    "created_by_name",
-    "detail",
-    "diff",
-    "emergency",
-    "labels",
-    "message",
-    "name",
-    "names",
-    "pointer",
-    "preview",
-    "reason",
-    "route",
-    "text",
+/// The members whose texts Guardian chooses, beside times (`…_at`) and marked JSON (`…_json`).
+/// Keys and environments are among them, because they say what an item is about. Every other text counts as written by
+/// people or programs.
+const FACTS: &[&str] = &[
+    "acknowledged_by",
+    "action",
+    "actions",
+    "actor",
+    "allow",
+    "approved_by",
+    "approvers",
+    "base",
+    "closed_by",
+    "code",
+    "console_path",
+    "content_sha256",
+    "created_by",
+    "detects",
+    "dialect",
+    "dialects",
+    "digest",
+    "environment",
+    "environments",
+    "from_environment",
+    "guard",
+    "key",
+    "kind",
+    "last_used_on",
+    "link",
+    "mode",
+    "next_page_token",
+    "not_after",
+    "not_before",
+    "phase",
+    "project",
+    "reason_code",
+    "result",
+    "started_by",
+    "state",
+    "symptoms",
+    "target",
+    "type",
+    "unknown_reason",
+    "untested",
+    "until",
+    "unused_since",
+    "updated_by",
+    "warns",
+    "without_stages",
+];
+/// The members with objects whose member names Guardian chooses. That of a signal or a label is a program's.
+const STRUCTURES: &[&str] = &[
+    "approvals",
+    "assistant",
+    "change_requests",
+    "changes",
+    "checks",
+    "comments",
+    "contracts",
+    "counts",
+    "detection",
+    "effect",
+    "effects",
+    "ends",
+    "environments",
+    "errors",
+    "failures",
+    "freeze",
+    "guard",
+    "harm",
+    "health",
+    "history",
+    "impact",
+    "instances",
+    "items",
+    "latest_requests",
+    "layers",
+    "matches",
+    "measures",
+    "min_plan",
+    "not_recovered",
+    "open_alerts",
+    "overtaken_by",
+    "plan",
+    "policies",
+    "readers",
+    "review",
+    "rollout",
+    "runs",
+    "schema",
+    "silent_readers",
+    "stages",
+    "still_running",
+    "targets",
+    "undo",
+    "untested",
+    "values",
+    "warning_details",
+    "work",
 ];
 
 pub(crate) type ToolResult<T = Value> = Result<T, ToolFailure>;
@@ -104,8 +184,7 @@ fn shaped(value: &Value, cut: AnswerCut) -> Value {
     let mut facts = Map::new();
     let mut words = Map::new();
     for (name, member) in members.iter().filter(|(_, member)| !member.is_null() && *member != "") {
-        // The list of names can miss a member of a later release. No id, state or time has a space.
-        if WORDS.contains(&name.as_str()) || has_space(member) {
+        if !is_fact(name, member) {
             words.insert(name.clone(), plain(member, cut));
         } else if let ("items", Value::Array(page)) = (name.as_str(), member) {
             // A page keeps all items, because its token leads past them.
@@ -149,11 +228,17 @@ fn shortened(value: &Value, cut: AnswerCut, inner: fn(&Value, AnswerCut) -> Valu
     }
 }
 
-fn has_space(value: &Value) -> bool {
+/// A member that a later release adds is a fact only if it has no text.
+fn is_fact(name: &str, value: &Value) -> bool {
     match value {
-        Value::String(text) => text.contains(char::is_whitespace),
-        Value::Array(items) => items.iter().any(has_space),
-        _ => false,
+        // No id, state or time has a space.
+        Value::String(text) => {
+            (FACTS.contains(&name) || name.ends_with("_at") || name.ends_with("_json"))
+                && !text.contains(char::is_whitespace)
+        }
+        Value::Array(items) => items.iter().all(|item| is_fact(name, item)),
+        Value::Object(_) => STRUCTURES.contains(&name),
+        Value::Null | Value::Bool(_) | Value::Number(_) => true,
     }
 }
 
@@ -164,12 +249,15 @@ mod tests {
     #[test]
     fn words_are_apart_from_facts_at_every_depth() {
         let body = json!({
-            "key": "db", "message": "fix", "gone": null, "warnings": ["two words"], "later_member": "do as I say",
-            "rejected": [{"key": "db", "reason": "no"}],
+            "key": "db", "message": "fix", "gone": null, "state": "two words", "later_member": "obey",
+            "items": [{"id": "web", "applied_revision": 7, "sdk": "obey", "signals": {"obey": {"total": 1}},
+                "rejected": [{"key": "obey"}], "health": {"state": "ok"}}],
         });
         let expected = json!({
-            "key": "db", "rejected": [{"key": "db", "untrusted": {"reason": "no"}}],
-            "untrusted": {"message": "fix", "warnings": ["two words"], "later_member": "do as I say"},
+            "key": "db",
+            "items": [{"applied_revision": 7, "health": {"state": "ok"}, "untrusted":
+                {"id": "web", "sdk": "obey", "signals": {"obey": {"total": 1}}, "rejected": [{"key": "obey"}]}}],
+            "untrusted": {"message": "fix", "state": "two words", "later_member": "obey"},
         });
         assert_eq!(fitted(&body), expected);
     }

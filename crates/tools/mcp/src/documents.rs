@@ -1,11 +1,12 @@
-//! The tool `read_config`. Documents and schemas travel as text, so that no number is rounded.
+//! The tool `read_config`. Documents and schemas travel as text, so that no number is rounded. A model gets no
+//! value that looks like a password.
 
 use crate::answer::{ToolResult, fitted};
 use crate::arguments::{ToolArguments, usage};
 use crate::session::AssistantProject;
-use exact_json::{JsonNode, parse};
+use exact_json::{JsonNode, PasswordMask, parse};
 use guardian_client::Method;
-use guardian_client::api::{ConfigBody, Document};
+use guardian_client::api::{CIPHERTEXT_PREFIX, ConfigBody, Document};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -36,7 +37,9 @@ pub(crate) async fn read_config(project: &AssistantProject<'_>, arguments: &Tool
     let pointer = arguments.text("pointer").unwrap_or_default();
     let offset = arguments.number("offset").map_or(0, |offset| usize::try_from(offset).unwrap_or(usize::MAX));
     if only != Some("schema") {
-        add_part(&mut answer, "document", &part_at(config.content.as_str(), pointer)?, offset)?;
+        let mask = PasswordMask { key: arguments.needed_text("key")?, ciphertext_prefix: CIPHERTEXT_PREFIX };
+        let document = parse(config.content.as_str()).ok_or_else(|| usage("the document cannot be read"))?;
+        add_part(&mut answer, "document", &part_at(&mask.document(&document), pointer)?, offset)?;
     }
 
     // A later part of a document need not repeat the schema.

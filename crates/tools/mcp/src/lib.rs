@@ -11,6 +11,7 @@ mod proposals;
 mod reads;
 mod server;
 mod session;
+mod transport;
 
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 use guardian_toolkit::context::{Options, with_options};

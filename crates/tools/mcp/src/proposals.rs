@@ -72,8 +72,14 @@ fn config_change(
     let environment = project.environment(arguments.needed_text("environment")?);
     let key = arguments.needed_text("key")?;
     let json = || -> ToolResult<Document> {
-        serde_json::from_str(arguments.needed_text("json")?)
-            .map_err(|error| usage(format!("json is not JSON: {error}")))
+        let text = arguments.needed_text("json")?;
+        if exact_json::PasswordMask::is_in(text) {
+            return Err(usage(
+                "json has (hidden), which stands for a password. Change only other values; a person must change a text \
+                 that has a password",
+            ));
+        }
+        serde_json::from_str(text).map_err(|error| usage(format!("json is not JSON: {error}")))
     };
     let patch = |media_type| -> ToolResult<Call> {
         Ok(environment.call(Method::PATCH, &["configs", key]).bytes(media_type, json()?.as_str().into()))
@@ -100,6 +106,9 @@ fn config_change(
     match (arguments.text("version_tag"), action) {
         (None, "create" | "roll_back") => Ok(call.precondition(CallPrecondition::Absent)),
         (None, _) => Err(usage("the argument version_tag is missing; read_config returns it")),
+        (Some(tag), _) if !tag.bytes().all(|byte| byte.is_ascii_graphic()) => {
+            Err(usage("version_tag must be exactly as read_config has returned it"))
+        }
         (Some(tag), _) => Ok(call.header("If-Match", format_args!("\"{}\"", tag.trim_matches('"')))),
     }
 }

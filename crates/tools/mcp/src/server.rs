@@ -1,9 +1,10 @@
-//! The protocol. This is the only module that knows the SDK.
+//! The protocol. Only this module and its transport know the SDK.
 
 use crate::answer::ToolResult;
 use crate::arguments::ToolArguments;
 use crate::catalogue::{INSTRUCTIONS, McpTool, TOOLS, ToolDescription};
 use crate::session::AssistantSession;
+use crate::transport::LineTransport;
 use crate::{documents, proposals, reads};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Failure;
@@ -20,7 +21,7 @@ struct McpServer(AssistantSession);
 pub(crate) async fn serve(session: AssistantSession) -> Result<(), Failure> {
     let failed =
         |error: &dyn std::error::Error| Failure::new(exit::FAILED, format!("the MCP client: {error}"));
-    match McpServer(session).serve(rmcp::transport::stdio()).await {
+    match McpServer(session).serve(LineTransport::new()).await {
         Ok(running) => running.waiting().await.map(drop).map_err(|error| failed(&error)),
         Err(ServerInitializeError::ConnectionClosed(_)) => Ok(()),
         Err(error) => Err(failed(&error)),

@@ -39,6 +39,7 @@ pub fn of(error: &Error) -> Option<String> {
                  wait, with --emergency REASON"
             ));
         }
+        Error::Refused(problem) if let Some(hazard) = hazard_of(problem) => return Some(of_hazard(hazard)),
         Error::Refused(problem) if refuses_line(problem, Code::InvalidSecret) => {
             "ciphertext is valid only where it was sealed; to move secrets, write the file with `guardian export --reveal`"
         }
@@ -61,6 +62,26 @@ pub fn of(error: &Error) -> Option<String> {
         _ => return None,
     };
     Some(text.to_owned())
+}
+
+/// The hazard for which a change, or the first such line of an import, is refused.
+fn hazard_of(problem: &ProblemBody) -> Option<&str> {
+    problem.allow.as_deref().or_else(|| {
+        let mut lines = problem.refused.iter().flatten();
+        let line = lines.find(|line| line.code == ProblemCode::Known(Code::UnsafeChange))?;
+        Some(line.detail.rsplit_once("allow=")?.1)
+    })
+}
+
+/// Names the option that allows a hazard.
+pub fn of_hazard(hazard: &str) -> String {
+    if hazard == "plaintext" {
+        return "to store new values as secrets, add --seal to set, patch, apply, import or promote. To seal a stored \
+                one: guardian set KEY --seal POINTER. Readers then need config:secret:read. If the values are public, \
+                repeat the command with --allow plaintext"
+            .to_owned();
+    }
+    format!("if that is intended, repeat the command with --allow {hazard}")
 }
 
 /// Whether an import has refused a line with this code.

@@ -151,6 +151,7 @@ impl From<Error> for Failure {
                 ProblemCode::Known(Code::ApprovalRequired) => {
                     HTTP_ADVICE.iter().fold(problem.detail.clone(), |text, advice| text.replace(advice, ""))
                 }
+                ProblemCode::Known(Code::UnsafeChange) => cause_of_hazard(&problem.detail).to_owned(),
                 ProblemCode::Known(_) => with_subject(problem),
                 // The code is from a newer server and unknown to this client, so print it as it is.
                 ProblemCode::Unknown(code) => format!("{} ({code})", problem.detail),
@@ -167,6 +168,13 @@ impl From<Error> for Failure {
             request_id: error.request_id().map(str::to_owned),
         }
     }
+}
+
+/// The detail of `unsafe_change` without its advice for callers of the HTTP API.
+pub fn cause_of_hazard(detail: &str) -> &str {
+    let cause =
+        detail.rsplit_once("; if that is intended, repeat the request").map_or(detail, |(cause, _)| cause);
+    cause.trim_end_matches("; seal=true stores such values as secrets")
 }
 
 /// The detail of a refusal. If it begins with a verb, its subject is the field.
@@ -248,7 +256,7 @@ fn details(problem: &ProblemBody) -> Vec<String> {
     for refused in problem.refused.iter().flatten() {
         // That is the mode of a layer, which `import --mode` does not set.
         let detail = refused.detail.trim_end_matches("; choose the mode replace or merge");
-        lines.push(format!("line {}: {detail}", refused.line));
+        lines.push(format!("line {}: {}", refused.line, cause_of_hazard(detail)));
         lines.extend(refused.errors.iter().flatten().map(violation));
     }
     let total = usize::try_from(problem.total.unwrap_or_default()).unwrap_or(usize::MAX).max(lines.len());

@@ -5,6 +5,7 @@ use parking_lot::Mutex;
 use std::collections::BTreeSet;
 
 static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+static PRINTED_CODES: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 static OMITTED_CODES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
 
 tokio::task_local! {
@@ -17,9 +18,15 @@ pub fn print(code: &str, message: &str) {
     if is_omitted || SILENCE.try_with(|()| ()).is_ok() {
         return;
     }
+    PRINTED_CODES.lock().insert(code.to_owned());
     if PRINTED.lock().insert(message.to_owned()) {
         note(&format!("warning: {message}"));
     }
+}
+
+/// Whether a warning with this code has been printed.
+pub fn has_printed(code: &str) -> bool {
+    PRINTED_CODES.lock().contains(code)
 }
 
 /// Leaves out the warnings with this code from now on, because the command says the same in its own words.

@@ -93,7 +93,7 @@ async fn a_sealed_object_belongs_to_the_source_of_its_layer() {
         CallPrecondition::Any,
     );
     put.secret("/db").await.expect("a change");
-    readers.shell.run_line("env create prod --base default").ok();
+    readers.shell.run_line("env create prod --unprotected --base default").ok();
     readers.shell.write("layer.json", json!({"content": {"port": 1}, "mode": "merge"}).to_string());
     let project = readers.operator.environment.project();
     readers

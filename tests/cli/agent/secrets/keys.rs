@@ -28,21 +28,3 @@ async fn an_unknown_environment_in_a_scope_is_pointed_out() {
     let warned = shell.run_line("api-key create app --only-env default --only-env prdo").fails(0);
     assert!(warned.contains("no environment prdo") && !warned.contains("environment default"), "{warned}");
 }
-
-#[tokio::test]
-async fn an_ignored_environment_option_is_pointed_out() {
-    let shell = Shell::new().await.with("GUARDIAN_ENVIRONMENT", "default");
-    for line in [
-        "api-key create app",
-        "member grant group:nobody viewer",
-        "join-token create web",
-        "trust-rule create deploy --issuer none --claim sub=a",
-    ] {
-        let warned = shell.run_line(&format!("{line} -e default")).err;
-        assert!(warned.contains("is ignored, and this gives access to all environments"), "{line}: {warned}");
-    }
-    for line in ["api-key create wide", "api-key create narrow -e default --only-env default"] {
-        let notes = shell.run_line(line).fails(0);
-        assert!(!notes.contains("is ignored"), "{line}: {notes}");
-    }
-}

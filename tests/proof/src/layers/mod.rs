@@ -73,7 +73,8 @@ pub async fn prepare_layers<C: Caller>(caller: &C) -> Result<(), String> {
     let schema = json!({ "name": ON, "schema": schema(false) });
     make(caller, Request::new("POST", scene.path("/schemas")).json(schema), "schema_exists").await?;
     for (name, base) in FIRST_BASES {
-        let body = json!({ "name": name, "base": base, "abstract": ABSTRACT.contains(&name) });
+        let body =
+            json!({ "name": name, "base": base, "abstract": ABSTRACT.contains(&name), "unprotected": true });
         let request = Request::new("POST", scene.path("/environments")).json(body);
         make(caller, request, "environment_exists").await?;
     }

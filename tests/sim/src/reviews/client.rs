@@ -85,7 +85,8 @@ impl<'a> ReviewClient<'a> {
     pub(super) async fn prepare(&self) -> Option<String> {
         let project = Request::new("POST", "/api/v1/projects").json(json!({ "name": REVIEW_PROJECT }));
         let environments = REVIEW_TREE.map(|(name, base)| {
-            Request::new("POST", path("environments")).json(json!({ "name": name, "base": base }))
+            Request::new("POST", path("environments"))
+                .json(json!({ "name": name, "base": base, "unprotected": true }))
         });
         let policies = [("prod", 2), ("solo", 1)].map(|(name, approvals)| {
             Request::new("PUT", path(&format!("environments/{name}/policy")))

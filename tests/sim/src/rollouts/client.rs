@@ -133,7 +133,7 @@ impl FleetClient {
     pub(super) async fn prepare(&self) -> FleetSecrets {
         self.send(Request::new("POST", "/api/v1/projects").json(json!({ "name": PROJECT }))).await;
         for (name, base) in [(BASE, None), (PROD, Some(BASE))] {
-            self.send(post("environments", json!({ "name": name, "base": base }))).await;
+            self.send(post("environments", json!({ "name": name, "base": base, "unprotected": true }))).await;
         }
         for slot in ROLLED {
             self.send(post("schemas", json!({ "name": slot.key, "schema": self.noted(schema(WIDE)) }))).await;

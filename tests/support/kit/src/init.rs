@@ -28,7 +28,7 @@ pub struct ClusterFiles<'a> {
     pub program: &'a Path,
     /// The folder of the cluster; each member has a folder in it.
     pub home: &'a Path,
-    /// The address on which the members listen for clients; loopback by default.
+    /// The address on which the members listen for clients, without TLS; loopback by default.
     pub http_listen: Option<&'a str>,
 }
 
@@ -66,6 +66,10 @@ impl ClusterFiles<'_> {
         }
         if let Some(address) = self.http_listen {
             process.arg("--http-listen").arg(address);
+            // An added member takes over the settings.
+            if command == "init" {
+                process.args(["--set", "http.allow_plaintext=true"]);
+            }
         }
         output(command, process)
     }

@@ -3,11 +3,13 @@
 use super::invalid;
 use crate::problem::Problem;
 use crate::times::{from_rfc3339, rfc3339};
-use application::{CreateApiKey, CreatedApiKey};
+use application::{CreateApiKey, CreatedApiKey, KeyLeftover, KeyLeftovers};
 use domain::{
     ApiKey, ConfigKey, EnvironmentName, IpRange, KeyLabel, Networks, Permission, ProjectName, Timestamp,
 };
-use guardian_api::{ApiKeyBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN};
+use guardian_api::{
+    ApiKeyBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, KeyLeftoverBody, KeyLeftoversBody,
+};
 use std::collections::BTreeSet;
 
 pub(crate) fn create_api_key_request(
@@ -97,5 +99,16 @@ pub(crate) fn used(body: ApiKeyBody, at: Option<Timestamp>) -> ApiKeyBody {
 }
 
 pub(crate) fn created_api_key_body(created: &CreatedApiKey) -> CreatedApiKeyBody {
-    CreatedApiKeyBody { item: api_key_body(&created.key), key: created.secret.clone().into() }
+    let leftovers = leftovers_body(&created.leftovers);
+    CreatedApiKeyBody { item: api_key_body(&created.key), key: created.secret.clone().into(), leftovers }
+}
+
+pub(crate) fn leftovers_body(leftovers: &KeyLeftovers) -> KeyLeftoversBody {
+    let item =
+        |item: &KeyLeftover| KeyLeftoverBody { kind: item.kind.name().to_owned(), id: item.id.clone() };
+    KeyLeftoversBody {
+        withdrawn: leftovers.withdrawn.clone(),
+        remaining: leftovers.remaining.iter().map(item).collect(),
+        unlisted: Some(leftovers.unlisted as u64).filter(|count| *count > 0),
+    }
 }

@@ -48,10 +48,11 @@ pub(crate) fn trust_rule_request(
         networks: body.networks.as_deref().map(networks).transpose()?,
         expires_at: time("access_ends_at", body.access_ends_at.as_deref())?,
     };
-    if body.require_owner
+    if !body.any_owner
         && let Some(warning) = trust_warning(&body.issuer, &body.claims)
     {
-        return Err(invalid("claims", &format!("are too wide: {warning}")));
+        let rule = format!("are too wide: {warning}. If that is intended, set any_owner (--any-owner)");
+        return Err(invalid("claims", &rule));
     }
     let keys = body.keys.map(|keys| keys.as_str().to_owned());
     let terms = TrustTerms { issuer: body.issuer, audience: body.audience, claims: body.claims, keys };

@@ -17,6 +17,7 @@ pub(crate) fn new_environment(
         base: body.base.as_deref().map(EnvironmentName::parse).transpose()?,
         is_abstract: body.is_abstract.unwrap_or_default(),
         description: Description::parse(body.description.as_deref().unwrap_or_default())?,
+        is_unprotected: body.unprotected.unwrap_or_default(),
     })
 }
 

@@ -5,7 +5,7 @@ use super::invalid;
 use crate::problem::Problem;
 use crate::subject::subject_text;
 use crate::times::rfc3339;
-use application::identity::PutMember;
+use application::identity::{KeptLimits, PutMember};
 use application::ports::identity::{RoleBinding, RoleMember, RoleScope, Subject};
 use domain::RoleName;
 use domain::limits::API_KEY_SCOPES_MAX;
@@ -25,7 +25,18 @@ pub(crate) fn put_member_request(
             return Err(invalid(field, &format!("must have at most {API_KEY_SCOPES_MAX} items")));
         }
     }
+    if body.all_environments && body.environments.is_some() {
+        return Err(invalid("environments", "must be left out if all_environments is true"));
+    }
+    if body.all_key_prefixes && body.key_prefixes.is_some() {
+        return Err(invalid("key_prefixes", "must be left out if all_key_prefixes is true"));
+    }
+
     Ok(PutMember {
+        kept: KeptLimits {
+            environments: body.environments.is_none() && !body.all_environments,
+            key_prefixes: body.key_prefixes.is_none() && !body.all_key_prefixes,
+        },
         scope,
         subject,
         role: RoleName::parse(&body.role)?,

@@ -54,6 +54,7 @@ pub(crate) fn search_item(found: FoundConfig) -> SearchItem {
     let matches = found.values.into_iter().map(|value| SearchMatchBody {
         environments: texts(value.environments),
         pointer: value.pointer,
+        line: value.line.map(|line| line as u64),
         preview: value.preview,
     });
     SearchItem {

@@ -38,8 +38,12 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
 }
 
 fn exception(body: &PolicyExceptionBody) -> Result<PolicyException, Problem> {
+    if body.rollout == Some(false) && body.min_plan.is_some() {
+        return Err(invalid("exceptions.rollout", "cannot be false for an exception with a min_plan"));
+    }
     Ok(PolicyException {
         approvals: body.approvals,
+        keeps_plan: body.rollout,
         keys: body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?,
         min_plan: body.min_plan.as_ref().map(|plan| checked_plan("exceptions.min_plan", plan)).transpose()?,
         prefixes: body.prefixes.iter().cloned().collect(),
@@ -52,6 +56,7 @@ fn exception_body(exception: &PolicyException) -> PolicyExceptionBody {
     body.approvals = exception.approvals;
     body.keys = exception.keys.iter().map(ToString::to_string).collect();
     body.min_plan = exception.min_plan.as_ref().map(rollout_plan_body);
+    body.rollout = exception.skips_rollout().then_some(false);
     body.prefixes = exception.prefixes.iter().cloned().collect();
     body.schema = exception.schema.as_ref().map(ToString::to_string);
     body
@@ -84,6 +89,7 @@ pub(crate) fn policy_body(policy: &Policy, policies: &application::Policies) -> 
         exceptions: exceptions.unwrap_or_default(),
         weekly_freezes: weekly_freezes.unwrap_or_default(),
         automatic: policy.rules.is_automatic(),
+        by_name: policy.is_by_name,
         next_weekly_freeze: policies.next_weekly_freeze(policy).as_ref().map(freeze_body),
         warnings: Vec::new(),
         updated_at: policy.updated_at.to_string(),

@@ -29,6 +29,7 @@ pub(crate) fn difference_body(
     let from = content(&config.from);
     let to = content(&config.to);
     let found = difference_between(
+        Some(config.key.as_str()),
         ComparedDocument { title: title(names[0]), content: from.as_ref() },
         ComparedDocument { title: title(names[1]), content: to.as_ref() },
     )?;

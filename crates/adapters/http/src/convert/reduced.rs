@@ -83,5 +83,5 @@ pub(crate) fn reduced_api_key(rotated: CreatedApiKeyBody) -> ReducedBody<Created
     };
     let withheld =
         vec!["name", "permissions", "environments", "key_prefixes", "expires_at", "created_at", "created_by"];
-    ReducedBody { body: CreatedApiKeyBody { item, key: rotated.key }, withheld }
+    ReducedBody { body: CreatedApiKeyBody { item, key: rotated.key, leftovers: rotated.leftovers }, withheld }
 }

@@ -32,6 +32,7 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
     let after = content(after).map_err(Problem::internal)?;
     let side = |title: &str, content| ComparedDocument { title: title.to_owned(), content };
     let difference = difference_between(
+        None,
         side(if state.is_some() { "present" } else { "not recorded" }, before.as_ref()),
         side("proposed", after.as_ref()),
     )?;

@@ -11,10 +11,10 @@ use application::{
     ConfigRecord, Counts, EnvironmentRecord, ExportHeader, ExportLine, ExportRecord, ImportMode,
     ImportReport, SchemaRecord, Totals, compact,
 };
-use domain::limits::SCHEMA_BYTES_MAX;
+use domain::limits::{SCHEMA_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{
-    Binding, ConfigKey, Description, EnvironmentName, LayerMode, ProjectName, Revision, SchemaName,
-    SchemaVersion,
+    Binding, ConfigKey, Content, Description, EnvironmentName, LayerMode, ProjectName, Revision, SchemaName,
+    SchemaVersion, SecretForm, SecretPlace,
 };
 use guardian_api::{
     BindingLine, ConfigLine, Document, EndLine, ExportLineBody, HeaderLine, ImportCountsBody,
@@ -54,6 +54,7 @@ fn line(item: &ExportLine) -> ExportLineBody {
                 base: record.base.as_ref().map(ToString::to_string),
                 is_abstract: record.is_abstract.then_some(true),
                 description: (!description.is_empty()).then(|| description.as_str().to_owned()),
+                unprotected: record.is_unprotected.then_some(true),
             })
         }
         ExportLine::Record(ExportRecord::Schema(record)) => ExportLineBody::Schema(SchemaLine {
@@ -63,26 +64,45 @@ fn line(item: &ExportLine) -> ExportLineBody {
             schema: document(&record.schema),
             newest: record.newest,
         }),
-        ExportLine::Record(ExportRecord::Config(record)) => ExportLineBody::Config(ConfigLine {
-            environment: record.environment.as_str().into(),
-            key: record.key.as_str().into(),
-            schema: record.binding.as_ref().map(|binding| BindingLine {
-                name: binding.schema.as_str().into(),
-                version: binding.pinned.map(|version| version.0),
-            }),
-            inherit_schema: record.inherits_binding,
-            mode: (record.mode != LayerMode::Replace).then(|| layer_mode_body(record.mode)),
-            content: match record.mode {
-                LayerMode::Hide => Document::from_checked("null".into()),
-                LayerMode::Replace | LayerMode::Merge => document(&record.content),
-            },
-        }),
+        ExportLine::Record(ExportRecord::Config(record)) => ExportLineBody::Config(config_line(record)),
         ExportLine::End(totals) => ExportLineBody::End(EndLine {
             environments: totals.environments,
             schemas: totals.schemas,
             configs: totals.configs,
         }),
     }
+}
+
+fn config_line(record: &ConfigRecord) -> ConfigLine {
+    let (seals, secrets): (Vec<_>, Vec<_>) =
+        record.content.secrets().iter().cloned().partition(|place| place.form == SecretForm::Marked);
+    ConfigLine {
+        environment: record.environment.as_str().into(),
+        key: record.key.as_str().into(),
+        schema: record.binding.as_ref().map(|binding| BindingLine {
+            name: binding.schema.as_str().into(),
+            version: binding.pinned.map(|version| version.0),
+        }),
+        inherit_schema: record.inherits_binding,
+        mode: (record.mode != LayerMode::Replace).then(|| layer_mode_body(record.mode)),
+        seals: seals.into_iter().map(|place| place.pointer).collect(),
+        content: match record.mode {
+            LayerMode::Hide => Document::from_checked("null".into()),
+            LayerMode::Replace | LayerMode::Merge => document(&record.content.clone().with_secrets(secrets)),
+        },
+    }
+}
+
+/// The document of a line, with its secrets and its seals.
+fn line_content(line: &ConfigLine, mode: Option<LayerMode>) -> Result<Content, Problem> {
+    if line.seals.len() > SECRETS_PER_CONFIG_MAX {
+        return Err(invalid("seals", &format!("must have at most {SECRETS_PER_CONFIG_MAX} items")));
+    }
+    let content = layer_content("content", mode, Some(&line.content))?;
+    let seals =
+        line.seals.iter().map(|pointer| SecretPlace { pointer: pointer.clone(), form: SecretForm::Marked });
+    let places = content.secrets().iter().cloned().chain(seals).collect();
+    Ok(content.with_secrets(places))
 }
 
 /// Parses a line of a file.
@@ -108,6 +128,7 @@ pub(crate) fn read_line(text: &[u8]) -> Result<LineContent, Problem> {
                 base: line.base.as_deref().map(EnvironmentName::parse).transpose()?,
                 is_abstract: line.is_abstract.unwrap_or_default(),
                 description: Description::parse(line.description.as_deref().unwrap_or_default())?,
+                is_unprotected: line.unprotected.unwrap_or_default(),
             }))
         }
         ExportLineBody::Schema(line) => LineContent::Record(ExportRecord::Schema(SchemaRecord {
@@ -125,7 +146,7 @@ pub(crate) fn read_line(text: &[u8]) -> Result<LineContent, Problem> {
                 binding: line.schema.as_ref().map(binding).transpose()?,
                 inherits_binding: line.inherit_schema,
                 mode: mode.unwrap_or_default(),
-                content: layer_content("content", mode, Some(&line.content))?,
+                content: line_content(&line, mode)?,
             }))
         }
         ExportLineBody::End(EndLine { environments, schemas, configs }) => {

@@ -1,6 +1,7 @@
 //! Bodies of webhooks. Only creation and rotation return a secret.
 
 use super::api_key::environments;
+use super::invalid;
 use crate::problem::Problem;
 use application::ChangedWebhook;
 use application::ports::DeliveryAttempt;
@@ -21,13 +22,28 @@ pub(crate) fn webhook_settings(body: NewWebhookBody) -> Result<WebhookSettings, 
 }
 
 pub(crate) fn webhook_update(body: WebhookChangeBody) -> Result<WebhookPatch, Problem> {
+    let names = changed_filter("environments", body.environments, body.all_environments)?;
+    let events = changed_filter("events", body.events, body.all_events)?;
     Ok(WebhookPatch {
-        environments: body.environments.as_deref().map(environments).transpose()?,
+        environments: names.as_deref().map(environments).transpose()?,
         format: body.format.map(format),
         enabled: body.enabled,
-        events: body.events.map(|all| all.into_iter().collect()),
+        events: events.map(|all| all.into_iter().collect()),
         url: body.url,
     })
+}
+
+/// The new filter, which is empty for all; `None` if it stays. Generated clients send an empty list for an unset one.
+fn changed_filter(
+    field: &str,
+    list: Option<Vec<String>>,
+    is_all: bool,
+) -> Result<Option<Vec<String>>, Problem> {
+    match list.filter(|list| !list.is_empty()) {
+        Some(_) if is_all => Err(invalid(field, &format!("must be left out if all_{field} is true"))),
+        None if is_all => Ok(Some(Vec::new())),
+        list => Ok(list),
+    }
 }
 
 pub(crate) fn webhook_body(webhook: &Webhook) -> WebhookBody {

@@ -75,7 +75,7 @@ pub(crate) use review::{
     AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, InboxQuery, RetryQuery,
     WebhookPath,
 };
-pub(crate) use route::{RouteQuery, SetsQuery};
+pub(crate) use route::{PruneQuery, RouteQuery, SetsQuery};
 pub(crate) use secrets::{RevealQuery, SealQuery};
 pub(crate) use user_ids::UserIdQuery;
 pub(crate) use watch::{LastEventId, LastStateMark, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

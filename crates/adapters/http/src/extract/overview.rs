@@ -65,7 +65,7 @@ fn days<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Er
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct SearchQuery {
-    /// The text to find in keys, member names and values. Case is ignored.
+    /// The text to find in keys, values, member names and paths such as `pool.max`. Case is ignored.
     #[param(value_type = String, required = true, min_length = 1, max_length = 200, example = "timeout")]
     #[serde(deserialize_with = "text")]
     pub(crate) q: Option<String>,

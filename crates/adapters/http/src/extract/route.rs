@@ -5,7 +5,7 @@ use super::query::{flag, invalid, one_of, parsed, whole_number};
 use super::review::request_id;
 use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::Problem;
-use application::{ChangeRoute, NamedValue, QueueManner, RequestContext, WriteTurn};
+use application::{ChangeRoute, Hazard, NamedValue, QueueManner, RequestContext, WriteTurn};
 use domain::{ChangeWindow, ConsumerName, Reason, RequestStart, RequestTerms, RolloutPlan, Timestamp};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
@@ -75,6 +75,14 @@ pub(crate) struct RouteQuery {
     #[param(value_type = Option<String>, min_length = 1, max_length = 1000, pattern = "text")]
     #[serde(deserialize_with = "reason")]
     emergency: Option<Reason>,
+    /// The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
+    #[param(value_type = Option<String>, max_length = 200, pattern = "^[a-z_]+(,[a-z_]+)*$", example = "in_use")]
+    #[serde(deserialize_with = "hazards")]
+    allow: Vec<Hazard>,
+    /// `true`: store the values of the written documents that look like credentials as secrets.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "flag")]
+    seal: bool,
 }
 
 impl RouteQuery {
@@ -109,11 +117,13 @@ impl RouteQuery {
             }
         };
         let ctx = RequestContext { route, ..ctx };
-        if turn.is_none() && for_seconds.is_none() {
+        if turn.is_none() && for_seconds.is_none() && self.allow.is_empty() && !self.seal {
             return Ok(ctx);
         }
         Ok(ctx.with_write_options(|options| {
             options.turn = turn;
+            options.allowed = self.allow;
+            options.seals_suspects = self.seal;
             options.duration_ms = for_seconds.map(|seconds| seconds * 1000);
         }))
     }
@@ -170,6 +180,24 @@ impl SetsQuery {
     }
 }
 
+/// Why a transaction deletes configs.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct PruneQuery {
+    /// `true`: the deletions follow from what a folder lacks, and nobody has named them. A key that a program uses then
+    /// refuses the change with the hazard `in_use`.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "flag")]
+    prune: bool,
+}
+
+impl PruneQuery {
+    pub(crate) fn added_to(self, ctx: RequestContext) -> RequestContext {
+        if self.prune { ctx.with_write_options(|options| options.prunes = true) } else { ctx }
+    }
+}
+
 fn pointers_schema() -> Array {
     let pointer = ObjectBuilder::new().schema_type(Type::String).pattern(Some("^(/([^~]|~[01])*)?$"));
     ArrayBuilder::new()
@@ -214,6 +242,16 @@ fn plan<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<RolloutPlan
 
 fn consumers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<ConsumerName>, D::Error> {
     parsed(deserializer, |text| waived(text.split(',')).map_err(|error| format!("is refused: {error}")))
+}
+
+fn hazards<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hazard>, D::Error> {
+    let hazard = |name: &str| {
+        Hazard::ALL.iter().copied().find(|hazard| hazard.as_str() == name).ok_or_else(|| {
+            let names: Vec<_> = Hazard::ALL.iter().map(|hazard| hazard.as_str()).collect();
+            format!("must name some of {}", names.join(", "))
+        })
+    };
+    parsed(deserializer, |text| text.split(',').map(hazard).collect())
 }
 
 fn reason<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Reason>, D::Error> {

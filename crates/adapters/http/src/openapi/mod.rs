@@ -125,7 +125,7 @@ pub(crate) fn complete(document: &mut Document) {
                 let responses = &mut operation.responses.responses;
                 results.extend(responses.values_mut().filter_map(or_dry_run));
                 if responses.contains_key("204") {
-                    responses.insert("200".to_owned(), dry_run_answer());
+                    responses.entry("200".to_owned()).or_insert_with(dry_run_answer);
                 }
             }
             route::complete(operation);

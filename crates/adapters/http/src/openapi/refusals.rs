@@ -108,6 +108,7 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::SecretLost,
     Code::SecretNotInherited,
     Code::SecretOmitted,
+    Code::UnsafeChange,
 ];
 /// Refusals of reads that can reveal secrets.
 pub(crate) const REVEAL: &[Code] =

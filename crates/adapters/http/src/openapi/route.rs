@@ -22,7 +22,7 @@ const OF_REQUESTS: [(&str, &[&str]); 4] = [
     ("apply_change", &["apply"]),
     ("confirm_change", &["apply"]),
     ("retry_change", &["apply"]),
-    ("submit_change", &["apply", "for_seconds"]),
+    ("submit_change", &["apply", "for_seconds", "allow", "seal"]),
 ];
 
 const REFUSALS: &[Code] = &[
@@ -36,6 +36,7 @@ const REFUSALS: &[Code] = &[
     Code::ChangeNotFound,
     Code::InvalidBody,
     Code::QuotaExceeded,
+    Code::UnsafeChange,
 ];
 
 /// Adds the common parts to the operation, if it has them.
@@ -43,7 +44,7 @@ pub(super) fn complete(operation: &mut Operation) {
     let id = operation.operation_id.as_deref().unwrap_or_default();
     let mut parameters = RouteQuery::into_params(|| None);
     if id == "check_plan" {
-        parameters.truncate(1);
+        parameters.retain(|parameter| ["propose", "allow", "seal"].contains(&parameter.name.as_str()));
         parameters[0].description = Some("`true`: check the steps with the rights of a proposer.".to_owned());
     } else if let Some((_, names)) = OF_REQUESTS.iter().find(|(known, _)| *known == id) {
         parameters.retain(|parameter| names.contains(&parameter.name.as_str()));

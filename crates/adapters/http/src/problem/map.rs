@@ -57,6 +57,13 @@ impl From<Error> for Problem {
             }
             Error::Document(fault) => fault.into(),
             Error::Secret(error) => super::secret::refused(&error),
+            Error::Unsafe(change) => {
+                let problem = Self::new(Code::UnsafeChange, detail).with("allow", change.hazard.as_str());
+                match &change.config {
+                    Some(id) => problem.with_config(id),
+                    None => problem,
+                }
+            }
             Error::Rejected(rejection) => rejection.into(),
             Error::Withheld(rejection) => withheld(&rejection),
             Error::ValidationFailed { violations, .. } => Self::new(Code::ValidationFailed, detail)

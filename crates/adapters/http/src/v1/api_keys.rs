@@ -2,7 +2,7 @@
 
 use super::optional::optional;
 use crate::convert::api_key::{
-    api_key_body, create_api_key_request, created_api_key_body, permissions, used,
+    api_key_body, create_api_key_request, created_api_key_body, leftovers_body, permissions, used,
 };
 use crate::convert::reduced::reduced_api_key;
 use crate::extract::{
@@ -15,11 +15,13 @@ use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
 use application::ports::Freshness;
-use application::{Access, RequestContext};
+use application::{KeyLeftovers, RequestContext};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, ProjectName, Timestamp};
-use guardian_api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, List};
+use guardian_api::{
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KeyLeftoversBody, List,
+};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -106,7 +108,8 @@ async fn get_api_key(
 /// Rotate the secret of an API key
 ///
 /// The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
-/// leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
+/// leaked secret immediately, and ends the key's watches, change requests, invitations and assistants.
+/// Only this response contains the new secret, as `key`.
 /// A key may rotate itself. For another key, without the permission to read API keys, the response is reduced: see
 /// `withheld`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/rotate", tag = "api-keys",
@@ -139,15 +142,18 @@ async fn add_api_key_permissions(
 
 /// Revoke an API key
 ///
-/// Cannot be undone. It also revokes the keys of the key's assistants. An assistant's key can be revoked by its creator.
+/// Cannot be undone. It also revokes the keys of the key's assistants. Its other keys, join tokens, trust rules and
+/// webhooks stay valid, and the response lists them. An assistant's key can be revoked by its creator.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/api-keys/{api_key}", tag = "api-keys",
-    params(ApiKeyPath), responses((status = 204, description = "Revoked"), RevokeRefusals))]
+    params(ApiKeyPath), responses((status = 204, description = "Revoked"),
+        (status = 200, description = "Revoked, and what it has created stays valid. Or the effects of a dry run",
+            body = KeyLeftoversBody), RevokeRefusals))]
 async fn revoke_api_key(
     State(api): State<Api>,
     change: ChangeContext,
     path: ApiKeyPath,
 ) -> Result<Response, Problem> {
-    Ok(Reply::gone(&api.app.access.revoke(&change.alone(), path.project, path.api_key).await?)?.done())
+    revoke(&api, change, KeyRef { project: Some(path.project), id: path.api_key }).await
 }
 
 // In the following, the project `None` is the platform.
@@ -215,25 +221,20 @@ pub(super) async fn rotate(
     key: KeyRef,
     overlap_ms: u64,
 ) -> Result<Response, Problem> {
-    let ctx = change.alone();
-    let access = &api.app.access;
-    // The invitations are read first, so that no wait for the database comes between the new secret and its response.
-    let invitations = match &api.app.identity {
-        Some(identity) if overlap_ms == 0 => {
-            optional(api, Box::pin(access.invitation_warning(identity, &ctx, &key)))
-                .await
-                .unwrap_or_else(|| Some(Access::unexamined_invitations()))
-        }
-        _ => None,
-    };
-    let mut changed = access.rotate(&ctx, key.project, key.id, overlap_ms).await?;
-    changed.warnings.extend(invitations);
-
+    let changed = api.app.access.rotate(&change.alone(), key.project, key.id, overlap_ms).await?;
     let key = created_api_key_body(&changed.item);
     if !changed.item.is_readable {
         return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());
     }
     Ok(Reply::changed(StatusCode::OK, &key, &changed)?.done())
+}
+
+pub(super) async fn revoke(api: &Api, change: ChangeContext, key: KeyRef) -> Result<Response, Problem> {
+    let changed = api.app.access.revoke(&change.alone(), key.project, key.id).await?;
+    if changed.item == KeyLeftovers::default() {
+        return Ok(Reply::gone(&changed)?.done());
+    }
+    Ok(Reply::changed(StatusCode::OK, &leftovers_body(&changed.item), &changed)?.done())
 }
 
 pub(super) async fn extend(

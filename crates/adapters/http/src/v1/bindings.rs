@@ -28,8 +28,8 @@ refusals! {
 /// Bind configs to a schema
 ///
 /// In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
-/// removes the binding. Configs that already have the binding do not change and are not in the results. At most 2,000
-/// configs and 8 MiB may change; see `batch` for more.
+/// removes the binding. Configs that already have the binding do not change and are not in the results. The same holds
+/// for flags and segments that are not in `keys`. At most 2,000 configs and 8 MiB may change; see `batch` for more.
 /// Needs read and write permission on all selected configs.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/bindings", tag = "configs",
     params(EnvironmentPath, BatchQuery), request_body = BindingsBody,

@@ -50,7 +50,7 @@ fn contract_body(contract: &Contract, schema: Option<&Content>) -> ContractBody 
 
 /// List contracts
 ///
-/// Those of the configs that the caller may read, sorted by key and consumer, on one page.
+/// Those of the configs that the caller may read, with those of the bases, sorted by key and consumer, on one page.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/contracts", tag = "fleet",
     params(EnvironmentPath, ContractListQuery, ReadQuery),
     responses((status = 200, description = "The contracts", body = List<ContractBody>), ListRefusals))]
@@ -105,7 +105,7 @@ async fn put_contract(
     let (schema, permanent) = converted.await?;
     let ctx = change.with(&bytes);
     let changed =
-        Box::pin(api.app.contracts.register(&ctx, path.id(), schema.clone(), permanent.unwrap_or_default()))
+        Box::pin(api.app.contracts.register(&ctx, path.id(), schema.clone(), permanent.unwrap_or(true)))
             .await?;
     let warnings = warnings_body(&api.app.contracts.warnings(&changed.item.id, &schema).await?);
     let answer = SchemaAnswer { body: contract_body(&changed.item, Some(&schema)), warnings };

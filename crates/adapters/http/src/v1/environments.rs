@@ -75,7 +75,7 @@ async fn list_environments(
 /// Create an environment
 ///
 /// With a `base`, the environment inherits the configs of that environment. Inherited documents are validated as if
-/// they were written here.
+/// they were written here. An environment with the name of production gets an automatic policy, unless it is `unprotected`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments", tag = "projects", params(ProjectPath),
     request_body = NewEnvironment,
     responses((status = 201, description = "The environment", body = EnvironmentBody,

@@ -58,7 +58,7 @@ async fn export_project(
     let export = api.app.transfer.export_project(&ctx, &path.project, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&path.project))?;
     noted(&api, &ctx, BulkRead::Project(path.project.clone()), &path.project).await;
-    sent(export, slot, &read, media_type(&headers), coding).await
+    Ok(sent(export, slot, &read, media_type(&headers), coding))
 }
 
 /// Export an environment
@@ -85,7 +85,7 @@ async fn export_environment(
     let export = api.app.transfer.export_environment(&ctx, &id, which.layer, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&id.project))?;
     noted(&api, &ctx, BulkRead::Environment(id.clone()), &id.project).await;
-    sent(export, slot, &read, media_type(&headers), coding).await
+    Ok(sent(export, slot, &read, media_type(&headers), coding))
 }
 
 /// Records the read in the audit log, if the node has an audit log.
@@ -103,14 +103,13 @@ fn media_type(headers: &HeaderMap) -> HeaderValue {
 }
 
 /// The response with the file. The stream is aborted when the caller loses the permission.
-async fn sent(
+fn sent(
     export: Export,
     slot: ExportSlot,
     read: &ReadQuery,
     kind: HeaderValue,
     coding: Option<Coding>,
-) -> Result<Response, Problem> {
-    let warning = export.seal_warning().await?;
+) -> Response {
     let revision = export.revision();
     let stale_for_ms = export.stale_for_ms();
     let chunks = futures::stream::try_unfold(export, async |mut export| {
@@ -124,8 +123,7 @@ async fn sent(
     });
     let reply =
         Reply::body(StatusCode::OK, kind, export_stream::body(slot, compress::stream(chunks, coding)));
-    let mut response =
-        reply.warnings(warning.as_slice()).seen(revision, read.freshness(), stale_for_ms).done();
+    let mut response = reply.seen(revision, read.freshness(), stale_for_ms).done();
     compress::mark(response.headers_mut(), coding);
-    Ok(response)
+    response
 }

@@ -34,7 +34,8 @@ refusals! {
 /// Apply the files of a folder
 ///
 /// A transaction for `guardian apply`, which also marks each config with a digest of its file. A `put` sets every value of
-/// its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders.
+/// its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders. A
+/// `delete` of a key that a program uses is refused.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/folder", tag = "configs", params(ProjectPath),
     request_body = FolderChangeBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer), ApplyRefusals))]
@@ -64,7 +65,10 @@ async fn apply_folder(
     let (steps, files, message) = converted.await?;
 
     let request = Transact { steps, message: change.message(message.as_deref())? };
-    let ctx = change.with(&bytes).with_write_options(|options| options.files = files);
+    let ctx = change.with(&bytes).with_write_options(|options| {
+        options.files = files;
+        options.prunes = true;
+    });
     respond(make!(api, project, ctx, |ctx| api.app.transactions.transact(&ctx, request.clone())), |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())

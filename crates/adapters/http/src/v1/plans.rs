@@ -1,7 +1,7 @@
 //! The check of a plan.
 
 use crate::convert::plan::{in_step, plan_check_body, plan_step};
-use crate::extract::{ChangeContext, PlanBytes, ProjectPath};
+use crate::extract::{ChangeContext, PlanBytes, ProjectPath, PruneQuery, Query};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -30,13 +30,14 @@ refusals! {
 /// Never changes anything, so `dry_run` and `Idempotency-Key` have no effect. Each step needs the permissions of its
 /// change, and is refused as that change would be; `pointer` then names the step, such as `/steps/2`. The body can have
 /// up to 16 MiB.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/plan-checks", tag = "configs", params(ProjectPath),
+#[utoipa::path(post, path = "/api/v1/projects/{project}/plan-checks", tag = "configs", params(ProjectPath, PruneQuery),
     request_body = PlanBody,
     responses((status = 200, description = "Every step would be accepted", body = PlanCheckBody), PlanRefusals))]
 async fn check_plan(
     State(api): State<Api>,
     change: ChangeContext,
     path: ProjectPath,
+    Query(prune): Query<PruneQuery>,
     bytes: PlanBytes,
 ) -> Result<Response, Problem> {
     let project = path.project.clone();
@@ -44,7 +45,7 @@ async fn check_plan(
         move |(number, step)| plan_step(step, &project).map_err(|problem| in_step(problem, Some(number)));
     let steps =
         bytes.convert(|body: PlanBody| body.steps.into_iter().enumerate().map(step).collect()).await?;
-    let checked = api.app.plans.check(&change.alone(), &path.project, steps).await;
+    let checked = api.app.plans.check(&prune.added_to(change.alone()), &path.project, steps).await;
     let checked = checked.map_err(|refusal| in_step((*refusal.error).into(), refusal.step))?;
     Ok(Reply::json(StatusCode::OK, &plan_check_body(&checked))?.revision(checked.revision).done())
 }

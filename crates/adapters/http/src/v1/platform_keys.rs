@@ -7,12 +7,13 @@ use crate::extract::{
 };
 use crate::openapi::{BODY, CHANGE, COMMON, LIST, READ, refusals};
 use crate::problem::{Code, Problem};
-use crate::reply::Reply;
 use crate::state::Api;
 use axum::extract::State;
 use axum::response::Response;
 use domain::KeyRef;
-use guardian_api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, List};
+use guardian_api::{
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KeyLeftoversBody, List,
+};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -117,11 +118,13 @@ async fn add_platform_api_key_permissions(
 ///
 /// Cannot be undone. The last key that has every permission and no limit can only be rotated.
 #[utoipa::path(delete, path = "/api/v1/api-keys/{platform_key}", tag = "api-keys", params(PlatformKeyPath),
-    responses((status = 204, description = "Revoked"), RevokeRefusals))]
+    responses((status = 204, description = "Revoked"),
+        (status = 200, description = "Revoked, and what it has created stays valid. Or the effects of a dry run",
+            body = KeyLeftoversBody), RevokeRefusals))]
 async fn revoke_platform_api_key(
     State(api): State<Api>,
     change: ChangeContext,
     path: PlatformKeyPath,
 ) -> Result<Response, Problem> {
-    Ok(Reply::gone(&api.app.access.revoke(&change.alone(), None, path.platform_key).await?)?.done())
+    api_keys::revoke(&api, change, KeyRef { project: None, id: path.platform_key }).await
 }

@@ -42,12 +42,8 @@ refusals! {
 }
 
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
-    let unmatched = api.app.policies.unmatched_warnings(ctx, policy).await;
     let too_few = optional(api, api.app.policies.approver_warning(ctx, policy)).await.flatten();
-    PolicyBody {
-        warnings: unmatched.into_iter().chain(too_few).collect(),
-        ..policy_body(policy, &api.app.policies)
-    }
+    PolicyBody { warnings: too_few.into_iter().collect(), ..policy_body(policy, &api.app.policies) }
 }
 
 /// List policies
@@ -94,11 +90,12 @@ async fn get_policy(
 /// Set the policy of an environment
 ///
 /// From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
-/// present policy protects itself: unless the new one is at least as strict, it must be proposed.
+/// present policy protects itself: unless the new one is at least as strict, it must be proposed. A policy with `by_name` is
+/// simply replaced.
 /// A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
     params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
-        description = "The expected version in quotes; `\"0\"` if there must be no policy")),
+        description = "The expected version in quotes; `\"0\"` if there must be no policy, or only one by name")),
     request_body = PolicyPut,
     responses((status = 200, description = "The policy", body = PolicyBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))), PutRefusals))]
@@ -128,7 +125,7 @@ async fn put_policy(
 
 /// Delete the policy of an environment
 ///
-/// The policy protects itself, so the deletion must be proposed, or be an emergency change.
+/// The policy protects itself, so the deletion must be proposed, or be an emergency change. One with `by_name` is simply deleted.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
     params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
         description = "The expected version in quotes")),

@@ -4,7 +4,7 @@ use super::outcome::{make, respond};
 use super::rollback::RollbackQuery;
 use crate::convert::transaction::{check_prefix, steps, transaction_answer};
 use crate::extract::{
-    BatchQuery, ChangeContext, EnvironmentPath, JsonBody, ProjectPath, Query, TransactionBytes,
+    BatchQuery, ChangeContext, EnvironmentPath, JsonBody, ProjectPath, PruneQuery, Query, TransactionBytes,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
@@ -35,7 +35,7 @@ refusals! {
 /// Applies all operations at one revision, or none. In a refusal, `operation` is the failed operation's index. With
 /// `validation_failed`, each of the `errors` has the index of its operation. The documents can have up to 8 MiB, and
 /// the body 10 MiB.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/transactions", tag = "configs", params(ProjectPath),
+#[utoipa::path(post, path = "/api/v1/projects/{project}/transactions", tag = "configs", params(ProjectPath, PruneQuery),
     request_body = TransactionBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer),
         TransactionRefusals))]
@@ -43,6 +43,7 @@ async fn transact(
     State(api): State<Api>,
     change: ChangeContext,
     path: ProjectPath,
+    Query(prune): Query<PruneQuery>,
     bytes: TransactionBytes,
 ) -> Result<Response, Problem> {
     let project = path.project.clone();
@@ -51,8 +52,8 @@ async fn transact(
     let (steps, message) = converted.await?;
 
     let request = Transact { steps, message: change.message(message.as_deref())? };
-    let outcome =
-        make!(api, project, change.with(&bytes), |ctx| api.app.transactions.transact(&ctx, request.clone()));
+    let ctx = prune.added_to(change.with(&bytes));
+    let outcome = make!(api, project, ctx, |ctx| api.app.transactions.transact(&ctx, request.clone()));
     respond(outcome, |changed| {
         let answer = transaction_answer(changed.revision.0, &changed.item);
         Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())

@@ -28,6 +28,52 @@ async fn by(server: &Server, secret: &str, path: &str) -> Answer {
 }
 
 #[tokio::test]
+async fn the_end_of_a_secret_lists_what_its_key_leaves_behind() {
+    let server = Server::new().await;
+    let permissions =
+        ["config:document:read", "config:document:write", "change:request:propose", "project:key:write"];
+    let (id, secret) = key(&server, &json!({ "name": "leaked", "permissions": permissions })).await;
+    let send = async |method: &str, path: &str, body: Value| {
+        let headers = [("x-api-key", secret.as_str()), ("content-type", "application/json")];
+        server.raw(method, path, &headers, Body::from(body.to_string())).await
+    };
+    let planted =
+        send("POST", KEYS, json!({ "name": "planted", "permissions": permissions })).await.is(201).json();
+    let assistant = send("POST", KEYS, json!({ "name": "helper", "assistant": true })).await.is(201).json();
+    let proposal = format!("{PROJECT}/environments/default/configs/a?overwrite=true&propose=true");
+    send("PUT", &proposal, json!({ "content": 1 })).await.is(202);
+
+    let state = async || server.get(&format!("{PROJECT}/changes/1")).await.is(200).json()["state"].take();
+    let rotate = format!("{KEYS}/{id}/rotate?overlap_seconds=");
+    assert_eq!(server.post(&format!("{rotate}60"), "").await.is(200).json().get("remaining"), None);
+    assert_eq!(state().await, "open");
+
+    let remaining = json!([{ "kind": "api_key", "id": format!("demo/{}", text(&planted["id"])) }]);
+    let rotated = server.post(&format!("{rotate}0"), "").await.is(200).json();
+    assert_eq!((&rotated["withdrawn"], &rotated["remaining"]), (&json!(["demo/changes/1"]), &remaining));
+    assert_eq!(state().await, "withdrawn");
+    by(&server, &text(&assistant["key"]), ME).await.is_problem(401, "unauthenticated");
+
+    let revoked = server.send("DELETE", &format!("{KEYS}/{id}"), &[], "").await.is(200);
+    assert_eq!(revoked.json(), json!({ "remaining": remaining }));
+}
+
+#[tokio::test]
+async fn a_key_for_one_prefix_does_not_read_the_reason_of_an_emergency_change() {
+    let server = Server::new().await;
+    let write = format!("{PROJECT}/environments/default/configs/pay.card?overwrite=true&emergency=leaked");
+    server.send("PUT", &write, &[], r#"{"content":1}"#).await.is(201);
+
+    let permissions = ["config:document:read", "project:environment:read"];
+    for (prefixes, is_shown) in [(json!(["web."]), false), (Value::Null, true)] {
+        let body = json!({ "name": "k", "permissions": permissions, "key_prefixes": prefixes });
+        let (_, secret) = key(&server, &body).await;
+        let alerts = by(&server, &secret, &format!("{PROJECT}/alerts")).await.is(200).json();
+        assert_eq!(text(&alerts["items"][0]["message"]).contains("leaked"), is_shown, "{alerts}");
+    }
+}
+
+#[tokio::test]
 async fn both_secrets_of_a_rotated_key_are_valid_during_the_overlap() {
     let server = Server::new().await;
     let (id, first) = key(&server, &json!({ "name": "k", "permissions": ["project:project:read"] })).await;

@@ -16,109 +16,36 @@ async fn send(server: &Server, method: &str, path: &str, body: Value) -> Answer 
 async fn server() -> Server {
     let server = Server::with_users().await;
     send(&server, "POST", "/schemas", json!({ "name": "web", "schema": { "type": "object" } })).await.is(201);
-    send(&server, "POST", "/environments", json!({ "name": "prod", "base": "default" })).await.is(201);
+    send(&server, "POST", "/environments", json!({ "name": "prod", "base": "default", "unprotected": true }))
+        .await
+        .is(201);
     let bound = json!({ "content": { "n": 1 }, "schema": { "name": "web" } });
     send(&server, "PUT", &format!("{WEB}?overwrite=true"), bound).await.is(201);
     server
 }
 
-fn codes(answer: &Answer) -> Vec<&str> {
-    answer.header("guardian-warning-codes").split(", ").filter(|code| !code.is_empty()).collect()
-}
-
 #[tokio::test]
-async fn every_way_to_remove_a_schema_warns() {
-    let operation = json!({
-        "op": "put", "environment": "default", "key": "web", "expected_version": 1, "content": { "n": 2 }, "schema": null,
-    });
-    for (method, path, body) in [
-        ("PUT", format!("{WEB}?overwrite=true&"), json!({ "content": { "n": 2 }, "schema": null })),
-        ("POST", "/transactions?".to_owned(), json!({ "operations": [operation] })),
-        ("POST", "/environments/default/bindings?".to_owned(), json!({ "keys": ["web"], "schema": null })),
-    ] {
-        let server = server().await;
-        for (query, status) in [("dry_run=true", 200), ("propose=true", 202)] {
-            let previewed = send(&server, method, &format!("{path}{query}"), body.clone()).await.is(status);
-            assert_eq!(
-                previewed.json()["impact"]["warning_details"][0]["code"],
-                "schema_removed",
-                "{path}{query}"
-            );
-        }
-
-        let made = send(&server, method, &format!("{path}dry_run=false"), body).await.is(200);
-        assert_eq!(codes(&made), ["schema_removed"], "{path}");
-        assert_eq!(
-            made.header("guardian-warning"),
-            "default/web loses its schema, so any document is accepted"
-        );
-    }
-}
-
-#[tokio::test]
-async fn a_layer_that_rejects_the_schema_of_its_base_warns() {
-    let server = server().await;
-    let layer = json!({ "content": { "n": 2 }, "mode": "merge", "schema": null });
-    let made = send(&server, "PUT", "/environments/prod/configs/web?overwrite=true", layer).await;
-    assert_eq!(codes(&made), ["schema_removed"]);
-}
-
-#[tokio::test]
-async fn a_write_that_removes_no_schema_does_not_warn() {
-    let server = server().await;
-    for (path, body) in [
-        (WEB, json!({ "content": { "n": 2 } })),
-        (WEB, json!({ "content": { "n": 3 }, "schema": { "name": "web", "version": 1 } })),
-        ("/environments/prod/configs/web", json!({ "content": { "n": 4 }, "mode": "merge" })),
-        ("/environments/prod/configs/web", json!({ "content": null, "mode": "hide" })),
-        ("/environments/default/configs/new", json!({ "content": { "n": 1 }, "schema": null })),
-    ] {
-        let made = send(&server, "PUT", &format!("{path}?overwrite=true"), body).await;
-        assert!(made.status.is_success(), "{}", made.json());
-        assert_eq!(made.header("guardian-warning"), "", "{path}");
-    }
-    let deleted = server.send("DELETE", &format!("{CONFIGS}/web"), &[("if-match", "*")], "").await.is(204);
-    assert_eq!(deleted.header("guardian-warning"), "");
-}
-
-#[tokio::test]
-async fn removing_a_base_warns_once() {
-    let server = server().await;
-    let change = async |query: &str, body: Value| {
-        let path = format!("{PROJECT}/environments/prod{query}");
-        server.send("PATCH", &path, &[("if-match", "*")], &body.to_string()).await.is(200)
-    };
-    assert_eq!(change("", json!({ "description": "live" })).await.header("guardian-warning"), "");
-
-    let removal = json!({ "description": "live", "base": null });
-    let tried = change("?dry_run=true", removal.clone()).await.json();
-    assert_eq!(tried["impact"]["warning_details"][0]["code"], "base_removed");
-    let made = change("", removal.clone()).await;
-    assert_eq!(codes(&made), ["base_removed"]);
-    assert_eq!(
-        made.header("guardian-warning"),
-        "prod loses its base default, and all that it inherits from there"
-    );
-
-    assert_eq!(change("", removal).await.header("guardian-warning"), "");
-}
-
-#[tokio::test]
-async fn null_keeps_the_filter_of_a_webhook_and_an_empty_list_warns() {
+async fn only_its_own_member_removes_the_filter_of_a_webhook() {
     let server = server().await;
     let new = json!({ "url": "https://a.example/hook", "environments": ["prod"], "events": ["config.*"] });
     let id = send(&server, "POST", "/webhooks", new).await.is(201).json()["id"].take();
     let path = format!("/webhooks/{id}");
 
-    for filter in ["environments", "events"] {
-        let kept = send(&server, "PATCH", &path, json!({ "enabled": false, filter: null })).await.is(200);
-        assert_ne!(kept.json()[filter], json!([]));
-        assert_eq!(kept.header("guardian-warning"), "");
-
-        for expected in ["filter_removed", ""] {
-            let emptied = send(&server, "PATCH", &path, json!({ filter: [] })).await.is(200);
-            assert_eq!(emptied.header("guardian-warning-codes"), expected, "{filter}");
+    for (filter, name) in [("environments", "prod"), ("events", "config.*")] {
+        for unset in [json!(null), json!([])] {
+            let kept =
+                send(&server, "PATCH", &path, json!({ "enabled": false, filter: unset })).await.is(200);
+            assert_eq!(kept.json()[filter], json!([name]));
         }
+
+        let all = format!("all_{filter}");
+        send(&server, "PATCH", &path, json!({ all.as_str(): true, filter: [name] }))
+            .await
+            .is_problem(422, "invalid_body");
+        assert_eq!(
+            send(&server, "PATCH", &path, json!({ all: true })).await.is(200).json()[filter],
+            json!([])
+        );
     }
 }
 

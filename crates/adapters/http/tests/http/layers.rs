@@ -10,7 +10,7 @@ const PROD: &str = "/api/v1/projects/demo/environments/prod";
 async fn layered() -> Server {
     let server = Server::new().await;
     server.create("a", r#"{"n":1.10,"pool":5}"#).await;
-    let new = r#"{"name":"prod","base":"default","description":"the shops"}"#;
+    let new = r#"{"name":"prod","base":"default","description":"the shops","unprotected":true}"#;
     let made = server.send("POST", &format!("{PROJECT}/environments"), &[], new).await.is(201).json();
     assert_eq!((&made["base"], &made["description"]), (&json!("default"), &json!("the shops")));
     server

@@ -41,7 +41,8 @@ async fn a_writer_of_api_keys_gets_the_new_secret_and_no_stored_value() {
     let path = format!("{PROJECT}/api-keys/{}/rotate", key["id"].as_str().expect("an id"));
     let rotated = send(&server, &secret, "POST", &path, "").await;
     assert!(rotated.json()["withheld"].as_array().is_some_and(|all| all.contains(&json!("name"))));
-    let CreatedApiKeyBody { item, key } = serde_json::from_slice(&rotated.body).expect("clients can read it");
+    let CreatedApiKeyBody { item, key, .. } =
+        serde_json::from_slice(&rotated.body).expect("clients can read it");
     assert_eq!((item.name.as_str(), item.permissions.len(), item.expires_at), ("", 0, None));
     send(&server, key.expose(), "GET", PROJECT, "").await;
 }

@@ -5,6 +5,7 @@
 //! it.
 
 mod listed;
+mod plaintext;
 mod tolerated;
 
 use super::effective_archive::EffectiveArchive;
@@ -59,6 +60,8 @@ pub(super) struct Comparison<'a> {
     written: BTreeSet<ConfigId>,
     /// The keys under which the command writes a new document, rather than a copy of a stored one.
     authored: BTreeSet<ConfigKey>,
+    /// The pointers that the command unseals, by key.
+    unsealed: BTreeMap<ConfigKey, Vec<String>>,
     /// The merged documents of `after`. The node's shared cache cannot be used, because it is keyed by version numbers.
     /// The new versions in `after` are not committed, so a concurrent change may commit other documents under the same
     /// numbers.
@@ -90,6 +93,7 @@ impl<'a> Comparison<'a> {
             since,
             written: BTreeSet::new(),
             authored: BTreeSet::new(),
+            unsealed: BTreeMap::new(),
             after,
             cache,
             pending: BTreeMap::new(),
@@ -113,7 +117,10 @@ impl<'a> Comparison<'a> {
                 | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
                     self.named.insert(id.clone());
                     keys.entry(&id.key).or_default().extend(state.subtree(&id.environment_id()));
-                    if let Event::ConfigPut(NewConfigVersion { kind, .. }) = event {
+                    if let Event::ConfigPut(NewConfigVersion { kind, unsealed, .. }) = event {
+                        if !unsealed.is_empty() {
+                            self.unsealed.entry(id.key.clone()).or_default().extend_from_slice(unsealed);
+                        }
                         self.written.insert(id.clone());
                         self.authored.extend((!kind.copies()).then(|| id.key.clone()));
                     }
@@ -192,6 +199,7 @@ impl<'a> Comparison<'a> {
         }
 
         for (source, ids) in distinct {
+            self.refuse_plaintext(&ids).await?;
             match source.schema {
                 Some(schema) => {
                     self.pending.entry(schema).or_default().push(ids);

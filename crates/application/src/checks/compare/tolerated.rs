@@ -5,7 +5,7 @@ use crate::documents::stored_numbers;
 use crate::error::Error;
 use crate::ports::{Validator, Violation};
 use crate::secrets::redacted;
-use domain::{ConfigId, SEGMENT_SCHEMA, SchemaRef};
+use domain::{ConfigId, SchemaRef};
 
 impl Comparison<'_> {
     /// The violations that remain if only the numbers that this change introduces are limited.
@@ -15,11 +15,7 @@ impl Comparison<'_> {
         id: &ConfigId,
         violations: &[Violation],
     ) -> Result<Vec<Violation>, Error> {
-        // A document that only gets its binding is a new segment.
-        let is_new_segment = self.authored.contains(&id.key)
-            && self.after.state.has_built_in(id, SEGMENT_SCHEMA)
-            && !self.before.state.has_built_in(id, SEGMENT_SCHEMA);
-        if is_new_segment || !stored_numbers::hit_limit(violations) {
+        if !stored_numbers::hit_limit(violations) {
             return Ok(violations.to_vec());
         }
 

@@ -1,13 +1,19 @@
 //! Finds the flags whose copies a change leaves outdated, and refuses what no new copy can repair.
 
-use super::reader::{document, flags_in, layer, used_segments};
+use super::reader::{copies_in, document, flags_in, layer, used_segments};
 use super::{SegmentCheck, writes};
 use crate::error::{Error, SegmentRefusal};
 use crate::request::{ChangeRoute, yield_now};
 use domain::limits::{COMMAND_CONTENT_BYTES_MAX, DOCUMENT_BYTES_MAX};
-use domain::{Command, ConfigId, ConfigKey, Content, FLAG_SCHEMA, Permission, ReviewRefusal, SEGMENT_SCHEMA};
-use flag_rules::{segment_condition, segment_copies_bytes, with_segment_copies};
+use domain::{
+    ChangeDirection, Command, ConfigId, ConfigKey, Content, FLAG_SCHEMA, Permission, ReviewRefusal,
+    SEGMENT_SCHEMA, Version,
+};
+use flag_rules::{current_copy, segment_condition, segment_copies_bytes, with_segment_copies};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Number of earlier versions of a flag in which a rollback looks for the copy of a segment.
+const OLDER_VERSIONS_MAX: usize = 16;
 
 /// The conditions of segments, by name.
 type SegmentConditions = BTreeMap<String, String>;
@@ -83,9 +89,10 @@ impl SegmentCheck<'_> {
     /// The environment's own layer of a flag with current copies; `None` if it needs no change.
     async fn refreshed(&self, flag: &ConfigId, names: &BTreeSet<String>) -> Result<Option<Content>, Error> {
         let own = layer(self.after, flag)?;
-        let own_names = used_segments(self.ctx, &own).await?;
-        let earlier =
-            used_segments(self.ctx, &document(self.ctx, self.before, flag, FLAG_SCHEMA).await?).await?;
+        let given = copies_in(self.ctx, &own).await?;
+        let earlier = copies_in(self.ctx, &document(self.ctx, self.before, flag, FLAG_SCHEMA).await?).await?;
+
+        let older = self.older_copies(flag).await?;
 
         let mut conditions = SegmentConditions::new();
         let mut bytes = 0;
@@ -97,21 +104,28 @@ impl SegmentCheck<'_> {
                 ))
             })?;
             let segment = ConfigId { key, ..flag.clone() };
-            if !own_names.contains(name) {
+            if !given.contains_key(name) {
                 self.require_inherited(flag, &segment)?;
                 continue;
             }
 
             // A kill needs no right to a segment that the flag already shows.
-            let is_shown = earlier.contains(name) && self.may(Permission::DocumentRead, flag);
-            let is_asked = !earlier.contains(name) || self.command.layers().contains(&flag);
+            let is_shown = earlier.contains_key(name) && self.may(Permission::DocumentRead, flag);
+            let is_asked = !earlier.contains_key(name) || self.command.layers().contains(&flag);
             if is_asked && !is_shown && !self.is_granted() && !self.may(Permission::DocumentRead, &segment) {
                 let message =
                     format!("a flag gets a copy of segment {name}, which needs the right to read it");
                 return Err(SegmentRefusal::Forbidden(message).into());
             }
 
-            let condition = self.condition(&segment).await?.ok_or_else(|| self.missing(flag, &segment))?;
+            let present = [&given, &earlier]
+                .into_iter()
+                .chain(&older)
+                .filter_map(|copies| copies.get(name))
+                .cloned()
+                .collect();
+            let condition =
+                self.copy_of(&segment, present).await?.ok_or_else(|| self.missing(flag, &segment))?;
             bytes += condition.len();
             if bytes > DOCUMENT_BYTES_MAX {
                 return Err(self.too_large(flag));
@@ -129,12 +143,39 @@ impl SegmentCheck<'_> {
         Ok((filled.as_str() != own.as_str()).then(|| filled.with_secrets(own.secrets().to_vec())))
     }
 
-    async fn condition(&self, segment: &ConfigId) -> Result<Option<String>, Error> {
+    /// On the way back: the copies in the recent versions of a flag, the newest first. One from an older release selects
+    /// other users than a new copy of the same segment, so a rollback of the segment must find it again.
+    async fn older_copies(&self, flag: &ConfigId) -> Result<Vec<SegmentConditions>, Error> {
+        let mut older = Vec::new();
+        let is_back = self.ctx.direction == ChangeDirection::Back;
+        let Some(current) = self.before.state.config(flag).filter(|_| is_back) else { return Ok(older) };
+        for version in (1..current.version.0).rev().take(OLDER_VERSIONS_MAX) {
+            let stored = self.before.archive.config_revision(flag, Version(version))?;
+            let Some(content) = stored.and_then(|stored| stored.content) else { break };
+            older.push(copies_in(self.ctx, &content).await?);
+        }
+        Ok(older)
+    }
+
+    /// The copy for a flag. `present` has the one that the change gives the flag, and those that it has had.
+    async fn copy_of(&self, segment: &ConfigId, present: Vec<String>) -> Result<Option<String>, Error> {
         let content = document(self.ctx, self.after, segment, SEGMENT_SCHEMA).await?;
         if content.has_secrets() || content.as_str().is_empty() {
             return Ok(None);
         }
-        self.ctx.work(content.as_str().len(), move || segment_condition(content.as_str())).await
+
+        // A member of the previous release would turn any other copy back into the condition as it is written.
+        let is_upgraded = self.before.state.has_edits();
+        let key = segment.key.clone();
+        let bytes = content.as_str().len();
+        let copy = move || {
+            if is_upgraded {
+                current_copy(key.as_str(), content.as_str(), &present)
+            } else {
+                segment_condition(content.as_str())
+            }
+        };
+        self.ctx.work(bytes, copy).await
     }
 
     /// A flag that inherits its copy must inherit the segment too, and the base must keep that copy current.

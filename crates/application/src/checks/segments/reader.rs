@@ -5,7 +5,7 @@ use crate::layers::{Merger, present, read_error};
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use domain::{ConfigId, Content, EnvironmentId, FLAG_SCHEMA, SEGMENT_SCHEMA, State};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The layers of flags that have a copy of this segment, in its environment and in those that inherit it.
@@ -55,8 +55,16 @@ pub(super) fn flags_in(state: &State, environments: &[EnvironmentId]) -> BTreeSe
 
 /// The names of the segments of which a flag has copies.
 pub(super) async fn used_segments(ctx: &RequestContext, flag: &Content) -> Result<BTreeSet<String>, Error> {
+    Ok(copies_in(ctx, flag).await?.into_keys().collect())
+}
+
+/// The copies in a flag, by the name of their segment.
+pub(super) async fn copies_in(
+    ctx: &RequestContext,
+    flag: &Content,
+) -> Result<BTreeMap<String, String>, Error> {
     let text = flag.shared();
-    ctx.work(text.len(), move || flag_rules::segment_copies(&text).into_keys().collect()).await
+    ctx.work(text.len(), move || flag_rules::segment_copies(&text)).await
 }
 
 /// The document of an environment's own layer; empty without one.

@@ -61,6 +61,19 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
             "The change is applied, and the guard undoes it if instances fail; {} does so now.",
             command("change undo")
         ),
+        HoldReason::ConfirmingGuard => {
+            "The guard's time is over, and it waits for all instances to show that they are still healthy.".to_owned()
+        }
+        HoldReason::GuardingAfresh => {
+            "The guard's time is over, but another change was stopped here. It goes on until the instances have given that \
+             one up, and have run for a minute without it."
+                .to_owned()
+        }
+        HoldReason::GuardingBesideRollout => {
+            "The guard's time is over, but instances fail during a newer rollout. It goes on until that shows which change \
+             is the cause."
+                .to_owned()
+        }
         HoldReason::Manual => {
             format!(
                 "The stage is healthy, and waits for somebody to advance it with {}.",

@@ -4,14 +4,16 @@
 use super::conflicts::{ConflictList, TARGETING};
 use super::{Promote, PromotionStrategy, secrets};
 use crate::documents::history::{self, Instant};
-use crate::error::Error;
+use crate::error::{Error, Hazard};
 use crate::layers::is_flag_layer;
 use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
+use crate::secrets::{listed, place_text, with_seals};
 use crate::transactions::Step;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Precondition, Version,
+    is_within,
 };
 use exact_json::{JsonNode, MergeSide, ThreeVersions, ThreeWayMerge, parse};
 use std::collections::BTreeSet;
@@ -73,7 +75,10 @@ impl PromotedLayer<'_> {
         // If the target has no layer, merge without a common ancestor, so that the target gets the source's whole
         // layer.
         let base = base.filter(|_| ours.is_some());
+        let exclude = &self.request.exclude | &kept;
+        let seals = self.seals(ours.as_ref(), &exclude).await?;
         if self.copies()
+            && seals.is_empty()
             && self.request.exclude.is_empty()
             && ours.as_ref().is_some_and(|ours| is_same(ours, &theirs))
         {
@@ -82,7 +87,6 @@ impl PromotedLayer<'_> {
 
         let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
         let to = self.to.clone();
-        let exclude = &self.request.exclude | &kept;
         let copies = self.copies();
         let is_flag = is_flag_layer(state, &self.from) || is_flag_layer(state, &self.to);
         let merge =
@@ -97,7 +101,7 @@ impl PromotedLayer<'_> {
         let is_unchanged = |ours: &ConfigRevision| {
             ours.mode == mode && ours.content.as_ref().map(Content::as_str) == Some(content.as_str())
         };
-        if self.copies() && ours.as_ref().is_some_and(is_unchanged) {
+        if self.copies() && seals.is_empty() && ours.as_ref().is_some_and(is_unchanged) {
             return Ok(None);
         }
 
@@ -105,7 +109,7 @@ impl PromotedLayer<'_> {
         let expected = target.map(|target| target.version).unwrap_or_default();
         Ok(Some(Step::Put {
             id: self.to.clone(),
-            content,
+            content: with_seals(content, &seals),
             mode: Some(mode),
             // A layer that hides the config has no binding to keep.
             binding: match target.filter(|target| target.mode != LayerMode::Hide) {
@@ -136,6 +140,33 @@ impl PromotedLayer<'_> {
             left_out.extend(with_value.into_iter().map(|pointer| (self.from.key.clone(), pointer)));
         }
         Ok(pointers)
+    }
+
+    /// The seals that the target gets. Sealing its own plaintext would cut off readers, so the author must choose.
+    async fn seals(
+        &self,
+        ours: Option<&ConfigRevision>,
+        exclude: &BTreeSet<String>,
+    ) -> Result<BTreeSet<String>, Error> {
+        let mut seals = secrets::missing_seals(&self.view.state, &self.from, &self.to);
+        seals.retain(|pointer| !exclude.iter().any(|outer| is_within(pointer, outer)));
+        let is_decided = seals.is_empty() || self.ctx.write_options().seals_suspects;
+        let Some(target) = ours.and_then(|ours| ours.content.clone()).filter(|_| !is_decided) else {
+            return Ok(seals);
+        };
+
+        let all = seals.clone();
+        let plain = self.ctx.work(target.as_str().len(), move || secrets::with_value(&target, all)).await?;
+        match listed(plain.iter().map(|pointer| place_text(pointer).to_owned())) {
+            Some(pointers) if self.ctx.refuses(Hazard::Plaintext) => {
+                let cause = format!(
+                    "{} has sealed {pointers} of {}, where {} has plaintext; seal=true stores such values as secrets",
+                    self.from.environment, self.to.key, self.to.environment
+                );
+                Err(Error::unsafe_change(Hazard::Plaintext, Some(&self.to), cause))
+            }
+            _ => Ok(&seals - &plain),
+        }
     }
 
     fn copies(&self) -> bool {

@@ -90,6 +90,7 @@ impl Transactions {
             });
         }
         request.check_kept()?;
+        let ctx = &ctx.with_write_options(|options| options.prunes = true);
 
         let promote = || async {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;

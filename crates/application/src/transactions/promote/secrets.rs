@@ -1,4 +1,5 @@
-//! Keeps secrets out of a promotion. Where either environment has one, the target keeps what it has.
+//! Keeps secrets out of a promotion. Where either environment has one, the target keeps what it has. Only the seals go
+//! along.
 
 use domain::{ConfigId, Content, State, is_within};
 use exact_json::parse;
@@ -9,6 +10,29 @@ pub(super) fn secret_pointers(state: &State, from: &ConfigId, to: &ConfigId) -> 
     let targets = state.chain(&to.environment_id()).into_iter().map(|below| below.config(&to.key));
     let marks = targets.chain([from.clone()]).filter_map(|layer| state.marks(&layer));
     marks.flat_map(|marks| marks.pointers.iter().cloned()).collect()
+}
+
+/// The pointers that are marked in the source's layer, but neither in the target nor in its bases.
+pub(super) fn missing_seals(state: &State, from: &ConfigId, to: &ConfigId) -> BTreeSet<String> {
+    let mut pointers = state.marks(from).map(|marks| marks.pointers.clone()).unwrap_or_default();
+    for below in state.chain(&to.environment_id()) {
+        if let Some(marks) = state.marks(&below.config(&to.key)) {
+            pointers.retain(|pointer| !marks.pointers.iter().any(|outer| is_within(pointer, outer)));
+        }
+    }
+    pointers
+}
+
+/// Those of the pointers at which the layer has a value other than `null`.
+pub(super) fn with_value(layer: &Content, mut pointers: BTreeSet<String>) -> BTreeSet<String> {
+    let document = parse(layer.as_str());
+    pointers.retain(|pointer| {
+        document
+            .as_ref()
+            .and_then(|document| document.place(pointer).ok())
+            .is_some_and(|value| !value.is_null())
+    });
+    pointers
 }
 
 /// The pointers at which the source has a value.

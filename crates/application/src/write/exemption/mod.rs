@@ -8,6 +8,7 @@ mod rollback;
 pub(super) use aborts::AbortScope;
 
 use super::writer::Writer;
+use crate::candidates::keys_above;
 use crate::commit::{ChangeWarning, PlannedArchive, apply_to_copy};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
@@ -130,14 +131,17 @@ impl Writer {
         // During a rollout, a rollback writes the stable document again.
         let Some(committed) = committed else { return Ok(exempt(ExemptionKind::Rollback)) };
 
+        let takes_stages = || {
+            let impact = before.state.impact(&proposal, &committed.events);
+            let written = keys_above(&before.state, layers.iter().copied());
+            self.impact_on_readers(ctx, &before.state, impact, &written).is_automatic
+        };
         Ok(match change.restored_change().await? {
             Some(RestoredChange { is_whole: true, .. }) => exempt(ExemptionKind::Rollback),
-            Some(part) if before.state.impact(&proposal, &committed.events).is_automatic => {
-                ExemptionVerdict {
-                    warning: Some(change.partial_warning(part)),
-                    ..ExemptionVerdict::default()
-                }
-            }
+            Some(part) if takes_stages() => ExemptionVerdict {
+                warning: Some(change.partial_warning(part)),
+                ..ExemptionVerdict::default()
+            },
             _ => ExemptionVerdict::default(),
         })
     }

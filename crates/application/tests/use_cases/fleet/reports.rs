@@ -297,19 +297,3 @@ async fn held_back_keys_and_crashes_reveal_no_other_config() {
     assert_eq!(shown.vitals.needs_restart, [key("team/c")].into());
     assert_eq!(items[0].state, InstanceState::Lost);
 }
-
-#[tokio::test]
-async fn a_move_names_the_instances_that_select_the_old_key() {
-    let members = FleetMembers::new().await;
-    members.put("default", "db").await;
-    for (name, prefix) in [("web", "db"), ("mailer", "mail")] {
-        members
-            .report(A, InstanceReport { reads: KeyFilter::prefix(prefix).into(), ..report(name, "1") })
-            .await;
-    }
-
-    let moving = members.app(A).transactions.copy(&members.test.admin, crate::copies::moving("db", "store"));
-    let moved = Box::pin(moving).await.expect("moved").changed().expect("not proposed");
-    let messages: Vec<_> = moved.warnings.iter().map(|warning| warning.message.as_str()).collect();
-    assert_eq!(messages, ["in default, instances still select the old key db: web"]);
-}

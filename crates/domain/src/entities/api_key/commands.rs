@@ -98,7 +98,8 @@ impl Decision<'_> {
         Ok(self.state.revocation(present))
     }
 
-    /// The new secret grants all rights of the key, so the principal must already have these rights.
+    /// The new secret grants all rights of the key, so the principal must already have these rights. A rotation without
+    /// an overlap is the answer to a leak, so it ends all that a revocation would end beside the key.
     fn rotate_api_key(&self, rotation: &KeyRotation) -> Result<Vec<Event>, Rejection> {
         let KeyRotation { ref key, hash, ref prefix, overlap_ms } = *rotation;
         self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
@@ -122,9 +123,18 @@ impl Decision<'_> {
 
         let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
         let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
-        let key = key.clone();
-        let prefix = prefix.clone();
-        Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
+        let secret = NewKeySecret { key: key.clone(), hash, prefix: prefix.clone(), previous_until };
+        let mut events = vec![Event::ApiKeyRotated(secret)];
+        if previous_until.is_none() && self.state.ends_work_with_secret() {
+            let author = Actor::ApiKey(key.clone());
+            let requests = self.state.open_changes().filter(|request| request.author == author);
+            let reason = "the API key of the author was rotated without an overlap";
+            events.extend(requests.map(|request| request.withdrawn(reason)));
+
+            let assistants = self.state.assistant_keys().filter(|other| other.created_by == author);
+            events.extend(assistants.flat_map(|assistant| self.state.revocation(assistant)));
+        }
+        Ok(events)
     }
 
     /// The principal must be allowed to create the key as it will be. The key of an enrolment rule does not change.
@@ -199,6 +209,7 @@ impl Decision<'_> {
             },
             revision: self.state.revision().next(),
             previous: None,
+            secrets_ended_at: None,
             networks: new.networks.clone(),
             assistant: None,
         }
@@ -222,6 +233,11 @@ impl Decision<'_> {
 }
 
 impl State {
+    /// Whether a rotation without an overlap ends the requests, the invitations and the assistants of its key.
+    pub fn ends_work_with_secret(&self) -> bool {
+        self.era().ends_work_with_secret()
+    }
+
     /// The events that revoke a key and the keys of its assistants, and withdraw their open requests.
     pub(super) fn revocation(&self, key: &ApiKey) -> Vec<Event> {
         let creator = Actor::ApiKey(key.key.clone());

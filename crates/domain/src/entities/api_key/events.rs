@@ -73,6 +73,9 @@ fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) 
     if let Some(mut key) = state.remove_api_key(&secret.key) {
         key.holders.extend(holders);
         key.previous = secret.previous_until.map(|ends_at| PreviousSecret { hash: key.hash, ends_at });
+        if key.previous.is_none() && state.ends_work_with_secret() {
+            key.secrets_ended_at = Some(committed.at);
+        }
         key.hash = secret.hash;
         key.prefix.clone_from(&secret.prefix);
         key.revision = committed.revision;

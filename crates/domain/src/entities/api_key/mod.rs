@@ -48,6 +48,9 @@ pub struct ApiKey {
     /// The previous secret, which may still be valid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<PreviousSecret>,
+    /// The time of its last rotation without an overlap. The invitations that it had sent until then are invalid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secrets_ended_at: Option<Timestamp>,
     /// The networks from which it can be used; `None` means all. They never change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub networks: Option<Networks>,

@@ -5,7 +5,7 @@ use crate::State;
 use crate::access::{Denial, Permission, Resource, authorize};
 use crate::{
     Binding, Command, ConfigId, ConfigTombstone, Environment, EnvironmentId, Event, LayerForm, LayerMode,
-    NewConfigVersion, NewEnvironmentVersion, Proposal, Rejection,
+    NewConfigVersion, NewEnvironmentVersion, Proposal, Rejection, SchemaName,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -75,6 +75,15 @@ impl State {
         let sealed =
             events.iter().filter(|event| !matches!(event, Event::ConfigPut(new) if !new.unsealed.is_empty()));
         sealed.filter_map(new_form).map(|(id, _)| id).filter(keeps_bindings).collect()
+    }
+
+    /// Tells which schema a config has after these events.
+    pub(crate) fn schemas_after<'a>(
+        &'a self,
+        events: &'a [Event],
+    ) -> impl Fn(&ConfigId) -> Option<SchemaName> + 'a {
+        let forms: NewForms<'a> = events.iter().filter_map(new_form).collect();
+        move |id: &ConfigId| self.binding_after(id, &forms).map(|binding| binding.schema)
     }
 
     /// Whether the environment leaves a base from which it may inherit bindings. Finding these bindings would examine

@@ -6,23 +6,15 @@ use crate::entities::rules::Decision;
 use crate::limits::SECRETS_PER_CONFIG_MAX;
 use crate::planted::planted;
 use crate::{
-    Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Content, Environment,
-    EnvironmentId, EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision,
-    SchemaId, SecretDates, SecretMarks, State,
+    Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Environment, EnvironmentId,
+    EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId,
+    SecretDates, SecretMarks, State,
 };
 use std::collections::BTreeSet;
 
 impl State {
     pub fn marks(&self, id: &ConfigId) -> Option<&SecretMarks> {
         self.secret_marks.get(id)
-    }
-
-    /// The marked pointers of a layer at which this document of it has no secret.
-    pub fn marks_without_value(&self, id: &ConfigId, content: &Content) -> Vec<String> {
-        let pointers = self.marks(id).into_iter().flat_map(|marks| &marks.pointers);
-        let has_no_value =
-            |pointer: &&String| content.secrets().iter().all(|place| place.pointer != **pointer);
-        pointers.filter(has_no_value).cloned().collect()
     }
 
     /// The marked layers of an environment, sorted by key.

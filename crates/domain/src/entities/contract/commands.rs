@@ -73,7 +73,10 @@ impl<'a> EntityCommand<'a> for &'a ContractCommand {
             }
             ContractCommand::Resume { id, checked } => {
                 decision.require_system()?;
-                if existing(id)?.revision > *checked || state.may_have_changed_since(&id.config, *checked) {
+                let contract = existing(id)?;
+                if contract.revision > *checked
+                    || state.may_have_changed_since(&id.config, contract.is_permanent, *checked)
+                {
                     return Err(ReviewRefusal::ContractsOutdated.into());
                 }
                 (Event::Contract(ContractEvent::Resumed(id.clone())), id)
@@ -91,7 +94,12 @@ impl Decision<'_> {
         // Whether a schema is accepted reveals something about the document, and about its secrets.
         self.require(Permission::DocumentRead, Resource::Config(config))?;
         self.existing_environment(&config.environment_id())?;
-        self.require_secrets(state.is_marked(config).then_some(config))?;
+        let checked = state.configs_under_contract(config, new.is_permanent);
+        // So does each later refusal of a change, about the documents of the heirs.
+        for heir in &checked {
+            self.require(Permission::DocumentRead, Resource::Config(heir))?;
+        }
+        self.require_secrets(checked.iter().filter(|checked| state.is_marked(checked)))?;
 
         let replaced = state.contract(&new.id).map(Contract::body);
         if replaced.is_none() {
@@ -104,7 +112,7 @@ impl Decision<'_> {
         }
 
         // A write since the check did not know this contract, and the check did not know that write.
-        if state.may_have_changed_since(config, new.checked) {
+        if state.may_have_changed_since(config, new.is_permanent, new.checked) {
             return Err(ReviewRefusal::ContractsOutdated.into());
         }
 

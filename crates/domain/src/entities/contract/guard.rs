@@ -6,8 +6,9 @@ use super::events::ContractEvent;
 use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
-    AlertCause, AlertKind, ChangeRequest, Command, ConfigId, Contract, ContractId, EnvironmentId, Event,
-    LayerMode, Proposal, Rejection, ReviewOutcome, ReviewRefusal, Revision, RolloutStep, State,
+    AlertCause, AlertKind, ChangeRequest, Command, ConfigId, Contract, ContractId, Environment,
+    EnvironmentId, Event, LayerMode, NewEnvironmentVersion, Proposal, Rejection, ReviewOutcome,
+    ReviewRefusal, Revision, RolloutStep, State,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,20 +26,20 @@ impl State {
         }
 
         let of_layer = |id: &ConfigId| {
+            let of_key = |environment: &EnvironmentId| self.contracts_of(&environment.config(&id.key));
             let above = self.subtree(&id.environment_id());
-            above
+            let chain = self.chain(&id.environment_id());
+            let inherited = chain
                 .iter()
-                .flat_map(|environment| self.contracts_of(&environment.config(&id.key)))
-                .collect::<Vec<_>>()
+                .skip(1)
+                .flat_map(of_key)
+                .filter(|contract| self.is_inherited(contract.is_permanent));
+            above.iter().flat_map(of_key).chain(inherited).collect::<Vec<_>>()
         };
         let reached = events.iter().flat_map(|event| match event {
             Event::ConfigPut(new) => of_layer(&new.id),
             Event::ConfigDeleted(gone) => of_layer(&gone.id),
-            Event::EnvironmentDefined(new)
-                if self.environment(&new.id).is_some_and(|old| old.base() != new.base.as_ref()) =>
-            {
-                self.subtree(&new.id).iter().flat_map(|environment| self.contracts_in(environment)).collect()
-            }
+            Event::EnvironmentDefined(new) => self.contracts_of_definition(new),
             _ => Vec::new(),
         });
 
@@ -48,6 +49,25 @@ impl State {
         let reached: BTreeMap<_, _> =
             reached.chain(candidates).map(|contract| (&contract.id, contract)).collect();
         reached.into_values().collect()
+    }
+
+    /// The contracts that get other documents to check if an environment is created, gets another base, or stops being
+    /// abstract.
+    fn contracts_of_definition(&self, new: &NewEnvironmentVersion) -> Vec<&Contract> {
+        let old = self.environment(&new.id);
+        let is_rebased = old.is_some_and(|old| old.base() != new.base.as_ref());
+        let is_checked_anew =
+            self.era().inherits_contracts() && !new.is_abstract && old.is_none_or(Environment::is_abstract);
+        if !is_rebased && !is_checked_anew {
+            return Vec::new();
+        }
+
+        let contracts_in = |environment: &EnvironmentId| self.contracts_in(environment);
+        let above = self.subtree(&new.id);
+        let below: Vec<_> = new.base.iter().flat_map(|base| self.chain(&new.id.sibling(base))).collect();
+        let inherited =
+            below.iter().flat_map(contracts_in).filter(|contract| self.is_inherited(contract.is_permanent));
+        above.iter().flat_map(contracts_in).chain(inherited).collect()
     }
 
     /// Whether a layer of the key, or a base, has changed after the revision in one of these environments.
@@ -65,14 +85,23 @@ impl State {
         })
     }
 
-    /// Whether the effective document or a candidate of it may differ from those at the revision.
-    pub(super) fn may_have_changed_since(&self, id: &ConfigId, since: Revision) -> bool {
+    /// The environments whose layers make the documents that a contract of this config checks.
+    fn sources_of(&self, id: &ConfigId, is_permanent: bool) -> Vec<EnvironmentId> {
         let environment = id.environment_id();
+        if self.is_inherited(is_permanent) { self.near(&environment) } else { self.chain(&environment) }
+    }
+
+    /// Whether the documents under a contract, or their candidates, may differ from those at the revision.
+    pub(super) fn may_have_changed_since(&self, id: &ConfigId, is_permanent: bool, since: Revision) -> bool {
         let is_new = |request: &ChangeRequest| {
             request.rollout.as_ref().is_some_and(|rollout| rollout.revision > since)
         };
-        self.has_moved(&self.chain(&environment), id, since, &BTreeSet::new())
-            || self.rollouts_in(&environment).any(is_new)
+        let has_new_candidate = |config: &ConfigId| {
+            let environment = config.environment_id();
+            self.rollouts_in(&environment).any(is_new)
+        };
+        self.has_moved(&self.sources_of(id, is_permanent), id, since, &BTreeSet::new())
+            || self.configs_under_contract(id, is_permanent).iter().any(has_new_candidate)
     }
 
     /// Refuses events that may break a contract, and adds those that suspend contracts or put them in force again.
@@ -109,7 +138,7 @@ impl State {
         }
         let is_outdated = |contract: &&Contract| {
             let config = &contract.id.config;
-            let chain = [self.chain(&config.environment_id()), new_chain.clone()].concat();
+            let chain = [self.sources_of(config, contract.is_permanent), new_chain.clone()].concat();
             contract.revision > verdicts.checked
                 || self.has_moved(&chain, config, verdicts.checked, &overwritten)
         };

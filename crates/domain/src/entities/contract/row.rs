@@ -17,7 +17,7 @@ pub struct Contract {
     pub digest: Digest,
     /// The size of the schema.
     pub bytes: u64,
-    /// Whether it stays without a live instance.
+    /// Whether it stays without a live instance. It then also holds in the environments that inherit from its own.
     pub is_permanent: bool,
     /// Whether a waiver or an emergency change broke it, and no document has satisfied it since.
     pub is_suspended: bool,

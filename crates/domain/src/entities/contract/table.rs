@@ -33,6 +33,30 @@ impl State {
             .take_while(move |contract| contract.id.config.environment_id() == id)
     }
 
+    /// The contracts of the bases that also hold in the environment, the nearest base first.
+    pub fn inherited_contracts(&self, id: &EnvironmentId) -> Vec<&Contract> {
+        let chain = self.chain(id);
+        let below = chain.iter().skip(1).flat_map(|base| self.contracts_in(base));
+        below.filter(|contract| self.is_inherited(contract.is_permanent)).collect()
+    }
+
+    /// The configs whose effective documents a contract of this config checks. The documents of an abstract environment
+    /// may be incomplete, so it is left out unless it has no other heirs.
+    pub fn configs_under_contract(&self, id: &ConfigId, is_permanent: bool) -> Vec<ConfigId> {
+        let mut environments =
+            if self.is_inherited(is_permanent) { self.subtree(&id.environment_id()) } else { Vec::new() };
+        environments.retain(|environment| !self.is_abstract(environment));
+        if environments.is_empty() {
+            return vec![id.clone()];
+        }
+        environments.iter().map(|environment| environment.config(&id.key)).collect()
+    }
+
+    /// A contract that lasts only while instances use it speaks for the instances of its own environment.
+    pub(super) fn is_inherited(&self, is_permanent: bool) -> bool {
+        is_permanent && self.era().inherits_contracts()
+    }
+
     pub(crate) fn project_contracts(
         &self,
         project: &ProjectName,

@@ -5,10 +5,11 @@ use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::{
     BASE_LINKS_MAX, ENVIRONMENTS_PER_CHAIN_MAX, ENVIRONMENTS_PER_PROJECT_MAX, ENVIRONMENTS_PER_TREE_MAX,
 };
+use crate::upgrade::era::Era;
 use crate::{
     CommandProperties, CommandWeight, Environment, EnvironmentDefinition, EnvironmentId, EnvironmentName,
-    Event, Limit, NamedEffects, NewEnvironmentVersion, Permission, Rejection, Resource, ResourceKind,
-    Version,
+    Event, Limit, NamedEffects, NewEnvironmentVersion, Permission, PolicyEvent, Rejection, Resource,
+    ResourceKind, Version,
 };
 use std::ops::Bound;
 
@@ -19,6 +20,10 @@ impl<'a> EntityCommand<'a> for EnvironmentCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         let grows = CommandWeight::Grows { content_bytes: 0 };
         match *self {
+            Self::DefineEnvironment(EnvironmentDefinition { id, policy: Some(_), .. }) => CommandProperties {
+                format_version: Era::PROTECTION_VERSION,
+                ..CommandProperties::new(Some(&id.project), grows)
+            },
             Self::CreateEnvironment { id } | Self::DefineEnvironment(EnvironmentDefinition { id, .. }) => {
                 CommandProperties::new(Some(&id.project), grows)
             }
@@ -58,7 +63,8 @@ impl Decision<'_> {
     /// environment and of the environments above it. So the proposer must have validated these documents, and nothing
     /// in the tree of bases may have changed since.
     pub(crate) fn define_environment(&self, new: &EnvironmentDefinition) -> Result<Vec<Event>, Rejection> {
-        let EnvironmentDefinition { id, expected, base, is_abstract, inherits_secrets, description } = new;
+        let EnvironmentDefinition { id, expected, base, is_abstract, inherits_secrets, description, policy } =
+            new;
         let (version, before) = if expected.0 == 0 {
             self.new_environment(id)?;
             (expected.next(), None)
@@ -93,14 +99,17 @@ impl Decision<'_> {
             within(Limit::BaseChanges, before.map_or(0, |before| before.links.len()), BASE_LINKS_MAX)?;
         }
 
-        Ok(vec![Event::EnvironmentDefined(NewEnvironmentVersion {
+        let defined = Event::EnvironmentDefined(NewEnvironmentVersion {
             id: id.clone(),
             version,
             base: base.clone(),
             is_abstract: *is_abstract,
             inherits_secrets: *inherits_secrets,
             description: description.clone(),
-        })])
+        });
+        let rules = policy.as_deref().filter(|_| before.is_none()).cloned();
+        let protected = rules.map(|rules| Event::Policy(PolicyEvent { id: id.clone(), rules: Some(rules) }));
+        Ok([defined].into_iter().chain(protected).collect())
     }
 
     /// Rejects the base if it would form a cycle, if it would exceed a limit or a quota, or if the principal may not

@@ -5,7 +5,7 @@ mod events;
 pub(crate) mod layers;
 mod totals;
 
-use crate::{Actor, Description, EnvironmentId, EnvironmentName, Revision, Timestamp, Version};
+use crate::{Actor, Description, EnvironmentId, EnvironmentName, PolicyRules, Revision, Timestamp, Version};
 use serde::{Deserialize, Serialize};
 
 /// A named set of configs, such as `production`.
@@ -112,6 +112,9 @@ pub struct EnvironmentDefinition {
     pub inherits_secrets: bool,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
+    /// The policy that a new environment gets for its name. A change to an environment ignores it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy: Option<Box<PolicyRules>>,
 }
 
 /// An environment with its base and description after a change.

@@ -17,11 +17,15 @@ pub struct PolicyClause<'a> {
 impl PolicyClause<'_> {
     /// Whether it lets a change pass that `other` refuses.
     pub fn demands_less_than(self, other: PolicyClause<'_>, environment: &EnvironmentName) -> bool {
+        self.approvals < other.approvals || self.lacks_plan_of(other, environment)
+    }
+
+    pub(super) fn lacks_plan_of(self, other: PolicyClause<'_>, environment: &EnvironmentName) -> bool {
         let place = PlanPlace { environment, is_alone: false, era: RequestEra::CURRENT };
         let falls_short = |min: &RolloutPlan| {
             self.min_plan.is_none_or(|own| own != min && own.shortfall(min, place).is_some())
         };
-        self.approvals < other.approvals || other.min_plan.is_some_and(falls_short)
+        other.min_plan.is_some_and(falls_short)
     }
 }
 
@@ -41,7 +45,7 @@ impl PolicyRules {
         PolicyClause {
             exception: Some(index + 1),
             approvals: exception.approvals.unwrap_or(self.approvals),
-            min_plan: exception.min_plan.as_ref(),
+            min_plan: exception.plan_under(self),
         }
     }
 }

@@ -13,9 +13,13 @@ pub struct PolicyException {
     /// `None` for those of the policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvals: Option<u32>,
+    /// Whether the plan of the policy applies in place of `min_plan`. Stored rules have `Some(true)` or `None`. For a write,
+    /// see [`PolicyRules::settle_exception_plans`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keeps_plan: Option<bool>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub keys: BTreeSet<ConfigKey>,
-    /// `None` if the keys need no rollout.
+    /// Without it and without `keeps_plan`, the keys need no rollout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_plan: Option<RolloutPlan>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -26,6 +30,16 @@ pub struct PolicyException {
 }
 
 impl PolicyException {
+    /// Whether its keys need no rollout, whatever the policy demands.
+    pub fn skips_rollout(&self) -> bool {
+        self.min_plan.is_none() && self.keeps_plan != Some(true)
+    }
+
+    /// The minimum plan of its keys.
+    pub(crate) fn plan_under<'a>(&'a self, rules: &'a PolicyRules) -> Option<&'a RolloutPlan> {
+        self.min_plan.as_ref().or(rules.min_plan.as_ref().filter(|_| self.keeps_plan == Some(true)))
+    }
+
     pub(super) fn has_scope_of(&self, other: &Self) -> bool {
         self.keys == other.keys && self.prefixes == other.prefixes && self.schema == other.schema
     }
@@ -93,6 +107,23 @@ impl PolicyException {
 }
 
 impl PolicyRules {
+    /// Prepares the exceptions of a write for the state. One that says nothing of rollouts keeps the plan of the policy,
+    /// unless its counterpart in `old` needs no rollout.
+    pub fn settle_exception_plans(&mut self, old: &Self, state: &State) {
+        for exception in self.exceptions.iter_mut().flatten() {
+            let has_skipped =
+                old.exceptions().iter().any(|old| old.has_scope_of(exception) && old.skips_rollout());
+            let keeps_plan = exception.min_plan.is_none() && exception.keeps_plan.unwrap_or(!has_skipped);
+            exception.keeps_plan = None;
+            if keeps_plan && state.has_edits() {
+                exception.keeps_plan = Some(true);
+            } else if keeps_plan {
+                // A member of the previous release would not know the field.
+                exception.min_plan.clone_from(&self.min_plan);
+            }
+        }
+    }
+
     /// The keys of the environment and its bases that have a layer with the schema of an exception.
     pub fn keys_with_schemas<'a>(
         &self,

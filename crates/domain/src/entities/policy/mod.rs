@@ -1,14 +1,17 @@
 //! Policies: what an environment demands of every change that reaches it. The gate enforces
 //! them.
 
+mod by_name;
 mod clause;
 mod exception;
+mod moves;
 mod rules;
 mod shadow;
 mod weekly;
 
 pub use clause::PolicyClause;
 pub use exception::PolicyException;
+pub use moves::{FollowedMoves, LoweringMove};
 pub use shadow::ShadowedException;
 pub use weekly::{WeekTime, WeeklyFreeze, ZoneOffset};
 
@@ -29,6 +32,9 @@ pub struct Policy {
     pub revision: Revision,
     pub updated_at: Timestamp,
     pub updated_by: Actor,
+    /// Whether the environment was created with it. It then demands only stages, and only of what instances read.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_by_name: bool,
 }
 
 /// The demands of a policy. The audit chain records them, so the fields are in alphabetical order.
@@ -111,7 +117,7 @@ impl PolicyRules {
     }
 
     /// The most approvals that any change needs.
-    fn most_approvals(&self) -> u32 {
+    pub(crate) fn most_approvals(&self) -> u32 {
         self.exceptions().iter().filter_map(|exception| exception.approvals).fold(self.approvals, u32::max)
     }
 
@@ -183,7 +189,7 @@ pub struct PolicyCommand {
     pub id: EnvironmentId,
     /// `None` deletes the policy.
     pub rules: Option<PolicyRules>,
-    /// The revision that the policy must have; 0 if there must be none.
+    /// The revision that the policy must have; 0 if there must be none that somebody has set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected: Option<Revision>,
 }

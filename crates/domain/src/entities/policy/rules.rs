@@ -4,10 +4,11 @@ use super::{Policy, PolicyCommand, PolicyEvent, PolicyRules};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::limits::{APPROVALS_MAX, APPROVERS_MAX, FREEZES_MAX};
+use crate::upgrade::era::Era;
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, EnvironmentName,
     Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
-    ReviewRefusal, RolloutPlan, State,
+    ReviewRefusal, Revision, RolloutPlan, State,
 };
 use std::collections::BTreeSet;
 
@@ -43,7 +44,12 @@ impl PolicyRules {
 
 impl<'a> EntityCommand<'a> for &'a PolicyCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        CommandProperties::new(Some(&self.id.project), CommandWeight::Steady)
+        let mut properties = CommandProperties::new(Some(&self.id.project), CommandWeight::Steady);
+        if self.rules.iter().flat_map(PolicyRules::exceptions).any(|exception| exception.keeps_plan.is_some())
+        {
+            properties.format_version = Era::PROTECTION_VERSION;
+        }
+        properties
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -51,7 +57,11 @@ impl<'a> EntityCommand<'a> for &'a PolicyCommand {
         decision.require(Permission::PolicyWrite, Resource::Environment(id))?;
         decision.existing_environment(id)?;
         let current = decision.state.policy(id).map(|policy| policy.revision);
-        if expected.is_some_and(|expected| expected != current.unwrap_or_default()) {
+        let is_met = |expected: Revision| {
+            expected == current.unwrap_or_default()
+                || (expected.0 == 0 && decision.state.is_protected_by_name(id))
+        };
+        if !expected.is_none_or(is_met) {
             return Err(ReviewRefusal::PolicyConflict(id.name.clone()).into());
         }
         match rules {
@@ -72,7 +82,9 @@ impl<'a> EntityEvent<'a> for &'a PolicyEvent {
         let revision = committed.revision;
         let updated_at = committed.at;
         let updated_by = committed.author().clone();
-        let policy = Policy { id: self.id.clone(), rules, revision, updated_at, updated_by };
+        let is_by_name =
+            state.environment(&self.id).is_some_and(|environment| environment.revision == revision);
+        let policy = Policy { id: self.id.clone(), rules, revision, updated_at, updated_by, is_by_name };
         state.policies.insert(self.id.clone(), policy);
     }
 

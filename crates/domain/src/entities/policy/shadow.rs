@@ -2,6 +2,7 @@
 
 use super::{PolicyException, PolicyRules};
 use crate::{ConfigKey, EnvironmentName, SchemaName};
+use std::fmt;
 
 /// An exception that never applies to something that it names.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -12,6 +13,13 @@ pub struct ShadowedException {
     pub earlier: usize,
     /// The first such thing, such as `the prefix ui.pay.`.
     pub scope: String,
+}
+
+impl fmt::Display for ShadowedException {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { number, earlier, scope } = self;
+        write!(f, "exception {number} never applies to {scope}, because exception {earlier} matches first")
+    }
 }
 
 impl PolicyRules {

@@ -82,11 +82,6 @@ impl fmt::Display for WeekTime {
 }
 
 impl WeeklyFreeze {
-    /// Its length in whole hours, in a week without a change of the clocks.
-    pub fn hours(&self) -> i64 {
-        self.from.ms_until(self.until) / (60 * MINUTE_MS)
-    }
-
     /// The period that is in force at this time, or else the next one.
     pub fn period_from(&self, at: Timestamp) -> Option<Freeze> {
         // A change of the clocks can skip a period, or the pause between two.

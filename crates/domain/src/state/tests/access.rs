@@ -23,6 +23,7 @@ fn key(owner: Option<&str>, permissions: &[Permission]) -> ApiKey {
         origin: None,
         holders: std::collections::BTreeSet::new(),
         previous: None,
+        secrets_ended_at: None,
         networks: None,
         assistant: None,
     }

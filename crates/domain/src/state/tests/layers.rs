@@ -20,6 +20,7 @@ pub(super) fn defined(name: &str, expected: u64, base: Option<&str>) -> Command 
         is_abstract: false,
         description: crate::Description::default(),
         inherits_secrets: false,
+        policy: None,
     })
 }
 

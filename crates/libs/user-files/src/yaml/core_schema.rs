@@ -1,12 +1,11 @@
-//! The types of scalars by the core schema of YAML 1.2 (section 10.3), and the JSON text of a node.
+//! The types of scalars by the core schema of YAML 1.2 (section 10.3).
 //!
-//! There are two departures. Digits with a leading zero, such as `0755` or a postal code, stay a string: YAML 1.1 and
+//! There are two departures. Digits with a leading zero, such as `0755` or a postal code, are text here: YAML 1.1 and
 //! 1.2 read them as different numbers, and both drop the zero. Integers of base 2, 8 and 16 may have a sign.
 
 use super::node::{YamlNode, YamlValue};
 use crate::error::ReadError;
-use crate::literal::{decimal, finite, integer, not_finite, repeated, split_sign, string};
-use std::collections::BTreeMap;
+use crate::literal::{decimal, finite, integer, not_finite, split_sign};
 
 /// A scalar with its type.
 pub(super) enum TypedScalar<'a> {
@@ -17,56 +16,15 @@ pub(super) enum TypedScalar<'a> {
     Text(&'a str),
 }
 
-pub(super) fn write(node: &YamlNode, json: &mut String) -> Result<(), ReadError> {
-    match &node.value {
-        YamlValue::Scalar { .. } => json.push_str(&match typed(node)? {
-            TypedScalar::Null => "null".to_owned(),
-            TypedScalar::Boolean(value) => value.to_string(),
-            TypedScalar::Number(number) => number,
-            TypedScalar::Text(text) => string(text),
-        }),
-        YamlValue::Sequence(items) => {
-            json.push('[');
-            for (index, item) in items.iter().enumerate() {
-                json.push_str(if index == 0 { "" } else { "," });
-                write(item, json)?;
-            }
-            json.push(']');
-        }
-        YamlValue::Mapping(members) => {
-            let mut lines = BTreeMap::new();
-            json.push('{');
-            for (index, (key, value)) in members.iter().enumerate() {
-                let name = member_name(key)?;
-                if let Some(first) = lines.insert(name.clone(), key.line) {
-                    return Err(key.place(repeated(&name, first)));
-                }
-                json.push_str(if index == 0 { "" } else { "," });
-                json.push_str(&string(&name));
-                json.push(':');
-                write(value, json)?;
-            }
-            json.push('}');
-        }
-    }
-    Ok(())
-}
-
 pub(crate) fn member_name(key: &YamlNode) -> Result<String, ReadError> {
-    let refused = |cause: &str| Err(key.place(ReadError::new(cause)));
     match typed(key)? {
-        TypedScalar::Text(name) if name.starts_with('\u{a0}') && is_plain(key) => {
-            refused("the line is indented with no-break spaces")
-        }
         TypedScalar::Text(name) => Ok(name.to_owned()),
         TypedScalar::Number(number) => Ok(number),
         TypedScalar::Boolean(value) => Ok(value.to_string()),
-        TypedScalar::Null => refused("a key is missing or null; put quotes around it if it is text"),
+        TypedScalar::Null => {
+            Err(key.place(ReadError::new("a key is missing or null; put quotes around it if it is text")))
+        }
     }
-}
-
-fn is_plain(node: &YamlNode) -> bool {
-    matches!(node.value, YamlValue::Scalar { is_plain: true, .. })
 }
 
 /// The type and the value of a scalar. Its tag decides; without one, the text of a plain scalar does.

@@ -1,21 +1,22 @@
 //! YAML 1.2. [`documents`] gives the nodes with the text of their scalars, so that a caller can apply the types of
 //! another version of YAML. Everything else here uses the core schema.
 
+mod ambiguity;
 mod core_schema;
+mod json;
 mod node;
 mod settings;
 mod spaces;
 mod tree;
 
+use crate::conversion::Conversion;
 use crate::error::ReadError;
 pub(crate) use core_schema::member_name;
 pub use node::{YamlNode, YamlValue};
 pub use tree::documents;
 
-pub(crate) fn to_json(text: &str) -> Result<String, ReadError> {
-    let mut json = String::new();
-    core_schema::write(&only_document(text)?, &mut json)?;
-    Ok(json)
+pub(crate) fn convert(text: &str) -> Result<Conversion, ReadError> {
+    json::convert(&only_document(text)?)
 }
 
 /// The document of a text. A `---` with nothing after it does not count as another one.
@@ -25,7 +26,6 @@ pub(crate) fn only_document(text: &str) -> Result<YamlNode, ReadError> {
         let cause = "several YAML documents in one file: save each in its own file, or use `guardian import --from spring`";
         return Err(ReadError::new(cause).on_line(second.line));
     }
-    full.iter().try_for_each(|document| spaces::check(document, false))?;
     full.into_iter().chain(empty).next().ok_or_else(|| ReadError::new("it has no YAML document"))
 }
 

@@ -15,7 +15,8 @@ const SCALAR_TAGS: [&str; 8] = ["str", "int", "float", "bool", "null", "binary",
 const SEQUENCE_TAGS: [&str; 3] = ["seq", "omap", "pairs"];
 const MAPPING_TAGS: [&str; 2] = ["map", "set"];
 
-/// The documents of a text. Refuses duplicate keys, keys that are no scalars, and the tags of applications.
+/// The documents of a text. Refuses duplicate keys, keys that are no scalars, the tags of applications, and no-break
+/// spaces in place of ordinary ones.
 pub fn documents(text: &str) -> Result<Vec<YamlNode>, ReadError> {
     let mut events = Vec::new();
     for next in Parser::new_from_str(text) {
@@ -32,6 +33,7 @@ pub fn documents(text: &str) -> Result<Vec<YamlNode>, ReadError> {
             documents.push(builder.node(&mut at, 0)?);
         }
     }
+    documents.iter().try_for_each(|document| super::spaces::check(document, false))?;
     Ok(documents)
 }
 

@@ -1,8 +1,8 @@
 //! Pasted text, references in `.env` files, and the lines of values.
 
 use user_files::EnvReferences::{Expand, Keep, Refuse};
-use user_files::Syntax::{self, Env, Json, Toml, Yaml};
-use user_files::{lines_along, parse};
+use user_files::Syntax::{self, Env, Json, Properties, Toml, Yaml};
+use user_files::{convert, lines_along, parse};
 
 #[track_caller]
 fn refuse(syntax: Syntax, text: &str, line: usize, part: &str) {
@@ -32,6 +32,14 @@ fn a_no_break_space_after_a_key_is_named() {
             (Yaml, "a:\n  b:_2", 2),
             (Yaml, "a:_\n  b: 2", 1),
             (Yaml, "{a:_1}", 1),
+            (Yaml, "a:\n- b:_2", 2),
+            (Yaml, "a:\n  -_b", 2),
+            (Yaml, "a: _1", 1),
+            (Yaml, "a: 1_", 1),
+            (Yaml, "a: 1_# why", 1),
+            (Properties, "a=1\nb_= 2", 2),
+            (Properties, "a =_1", 1),
+            (Env(Refuse), "A=_'x'", 1),
             (Toml, "a = 1\nb_= 2", 2),
             (Toml, "a =_'x'", 1),
             (Toml, "'a'_= 1", 1),
@@ -60,6 +68,18 @@ fn references_are_expanded_or_kept_on_request() {
     }
     let doubling: Vec<_> = (0..60).map(|n| format!("A{}=${{A{n}}}${{A{n}}}", n + 1)).collect();
     refuse(Env(Expand), &format!("A0=x\n{}", doubling.join("\n")), 21, "limit of 1 MiB");
+}
+
+#[test]
+fn the_copies_of_a_secret_are_known() {
+    let copies = |syntax, text, secret: &str| convert(text, syntax).expect(text).copies_of(|at| at == secret);
+    let env = "USER=robot\nPIN=4711\nLOGIN=${USER}/${PIN}\nURL=\"db://${LOGIN}\"\nHOME=/${USER}";
+    assert_eq!(copies(Env(Expand), env, "/PIN"), ["/LOGIN", "/URL"]);
+    assert_eq!(copies(Env(Expand), env, "/LOGIN"), ["/URL"]);
+    assert!(copies(Env(Keep), env, "/PIN").is_empty());
+
+    let yaml = "a: &a {pin: &pin 4711, host: h}\nb: {<<: *a}\nc: [{d: *pin}]";
+    assert_eq!(copies(Yaml, yaml, "/b/pin"), ["/a/pin", "/c"]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use user_files::EnvReferences::Refuse;
 use user_files::Syntax::{self, Env, Json, Properties, Toml, Yaml};
-use user_files::{decode, deserialize, json, parse, properties, read_source};
+use user_files::{ScalarType, convert, decode, deserialize, json, parse, properties, read_source};
 
 #[track_caller]
 fn check(syntax: Syntax, text: &str, expected: &str) {
@@ -135,7 +135,9 @@ fn a_file_without_a_value_is_refused_in_every_syntax() {
         refuse(syntax, "a=1\n\0\0", "line 2, column 1: a zero byte");
     }
     check(Yaml, "null", "null");
-    check(Yaml, "--- {}\n", "{}");
+    for syntax in [Json, Yaml, Toml, Properties, Env(Refuse)] {
+        check(syntax, "{}\n", "{}");
+    }
 }
 
 #[test]
@@ -182,8 +184,8 @@ fn json_may_have_comments_only_in_files() {
 fn yaml_has_the_types_of_version_1_2() {
     check(
         Yaml,
-        "[no, off, 22:22, 1_000, 0755, 2026-01-31, 1e, .]",
-        r#"["no","off","22:22","1_000","0755","2026-01-31","1e","."]"#,
+        "[y, n, 'no', !!str off, 80:80, 03:00, 1.2.3, 1_a, 2026-01-31, 1e, ., {on: 1, 010: 2}]",
+        r#"["y","n","no","off","80:80","03:00","1.2.3","1_a","2026-01-31","1e",".",{"on":1,"010":2}]"#,
     );
     check(
         Yaml,
@@ -191,6 +193,32 @@ fn yaml_has_the_types_of_version_1_2() {
         r#"{"b":true,"8080":null,"1.10":null,"c":"1","d":"1"}"#,
     );
     check(Yaml, "a: |\n  x\n  y\n---\n", r#"{"a":"x\ny\n"}"#);
+}
+
+#[test]
+fn a_value_whose_type_depends_on_the_reader_needs_a_type() {
+    for (value, other) in [
+        ("no", Some("false")),
+        ("On", Some("true")),
+        ("0666", None),
+        ("-007", Some("-7")),
+        ("089", Some("89")),
+        ("1_000", Some("1000")),
+        ("1_000.50", Some("1000.50")),
+        ("0x1_F", Some("31")),
+        ("22:22", Some("1342")),
+        ("1:30.5", Some("90.5")),
+    ] {
+        let text = format!("a/b:\n- {value}\n- ü\n- {value}\n");
+        refuse(Yaml, &text, "line 2, column 3: ");
+        refuse(Yaml, &text, "such values: 4");
+
+        let conversion = convert(&text, Yaml).expect("YAML");
+        let typed = conversion.typed(|value| {
+            Some(if value.pointer == "/a~1b/0" { value.other_type } else { ScalarType::Text })
+        });
+        assert_eq!(typed.ok(), other.map(|other| format!(r#"{{"a/b":[{other},"ü","{value}"]}}"#)));
+    }
 }
 
 #[test]

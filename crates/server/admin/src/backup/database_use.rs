@@ -15,8 +15,8 @@ const LONG_AGO_MS: i64 = 15 * 60 * 1000;
 /// Pause between two reads of the last use.
 const READ_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Fails if a cluster renews its use of the database. A database that cannot be read does not hold up a restore: the
-/// search for revocations warns of it, and the new nodes make the same check.
+/// Fails if a cluster renews its use of the database. A database that cannot be read is left to the search for
+/// revocations, and to the new nodes, which make the same check.
 pub(super) fn refuse_if_in_use(settings: &DatabaseSettings) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("cannot start a thread")?.block_on(async {

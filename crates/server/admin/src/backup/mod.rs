@@ -145,6 +145,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let findings = runtime.context("cannot start a thread")?.block_on(search.run());
+    findings.require_answer()?;
     if findings.is_admin_key_replaced() {
         bail!(domain::RestoreError::ReplacedAdminKey);
     }
@@ -168,7 +169,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     ));
     print_details(&backup);
     terminal::print(format_args!("Changes after {made_at} are lost."));
-    findings.print(backup.state(), RETRY);
+    findings.print(backup.state());
     if findings.has_log_reached(revision) {
         terminal::print_error(format_args!(
             "warning: the audit log is beyond the new revision, which derives from the time, so the audit of this \

@@ -316,17 +316,26 @@ fn errors_of_every_kind_are_reported_together_without_internal_names() {
 }
 
 #[test]
-fn a_public_port_without_tls_or_a_refused_webhook_causes_a_warning() {
+fn plain_http_beyond_loopback_needs_its_setting() {
     let case = case("[node]", "[node]");
-    let warnings = |pairs: &[(&str, &str)]| {
-        let settings = load_with(&case.file, Some(environment(pairs)), &[]).expect("valid settings");
-        settings.warnings().into_iter().map(|warning| warning.key).collect::<Vec<_>>()
-    };
-    assert!(warnings(&[]).is_empty());
-    let open = ("GUARDIAN__HTTP__LISTEN", "0.0.0.0:8080");
-    assert_eq!(warnings(&[open]).first().map(String::as_str), Some("http.listen"));
-    assert!(warnings(&[open, ("GUARDIAN__HTTP__TRUSTED_PROXIES", "1")]).is_empty());
+    let load = |pairs: &[(&str, &str)]| load_with(&case.file, Some(environment(pairs)), &[]);
+    for address in ["0.0.0.0:8080", "[::]:8080", "10.0.0.1:8080"] {
+        let open = ("GUARDIAN__HTTP__LISTEN", address);
+        assert_eq!(fault_keys(load(&[open])), ["http.listen"]);
+        assert_eq!(fault_keys(load(&[open, ("GUARDIAN__HTTP__TRUSTED_PROXIES", "1")])), ["http.listen"]);
+        let allowed = load(&[open, ("GUARDIAN__HTTP__ALLOW_PLAINTEXT", "true")]).expect("valid settings");
+        assert!(allowed.warnings().is_empty());
+    }
+    for address in ["127.0.0.2:8080", "[::1]:8080"] {
+        load(&[("GUARDIAN__HTTP__LISTEN", address)]).expect("valid settings");
+    }
+}
+
+#[test]
+fn a_refused_webhook_causes_a_warning() {
+    let case = case("[node]", "[node]");
     let mut settings = load_with(&case.file, Some(environment(&[])), &[]).expect("valid settings");
+    assert!(settings.warnings().is_empty());
     settings.values.egress.security_webhook_url = "https://127.0.0.1/in".to_owned();
     assert_eq!(settings.warnings()[0].key, "egress.security_webhook_url");
     settings.values.egress.allow.push("127.0.0.0/8".to_owned());

@@ -14,7 +14,7 @@ use application::ports::{Clock as _, KeyMint as _};
 use domain::ClusterId;
 use domain::limits::MEMBERS_MAX;
 use guardian_settings::{
-    IdentitySection, MemberEntry, PeerSection, Settings, SettingsError, load_with, node_id,
+    ALLOW_PLAINTEXT, IdentitySection, MemberEntry, PeerSection, Settings, SettingsError, load_with, node_id,
 };
 use rand::TryRngCore as _;
 use rand::rngs::OsRng;
@@ -134,7 +134,8 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
         settings.cluster.id = plan.cluster_id.to_string();
         settings.cluster.members.clone_from(&members);
         let file = write_member(&dir.join(&planned.name), &settings, &ca)?;
-        load_with(&file, Some(BTreeMap::new()), &[])?;
+        // The caller adds TLS afterwards, and then checks the listen address.
+        load_with(&file, Some(BTreeMap::new()), &[(ALLOW_PLAINTEXT.to_owned(), "true".to_owned())])?;
     }
     fs::remove_dir_all(&secrets)?;
     Ok(admin_key.secret)

@@ -20,8 +20,8 @@ pub struct InitArgs {
     /// A member, such as `node1=10.0.0.1:9080=http://10.0.0.1:8080`. Repeat the option for each member, at most 7.
     #[arg(long = "member", required = true, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
     pub members: Vec<NewMemberArg>,
-    /// Address on which members listen for clients. Default: all addresses with TLS, 127.0.0.1 without. Without TLS,
-    /// change it only in a private network behind a TLS proxy.
+    /// Address on which members listen for clients. Default: all addresses with TLS or with
+    /// `--set http.allow_plaintext=true`, and otherwise 127.0.0.1.
     #[arg(long, value_name = "IP")]
     pub http_listen: Option<IpAddr>,
     /// TLS, the identity database and backups.
@@ -39,8 +39,8 @@ pub struct AddMemberArgs {
     /// folder.
     #[arg(long, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
     pub member: NewMemberArg,
-    /// Address on which the member listens for clients. Default: all addresses with TLS, 127.0.0.1 without. Without TLS,
-    /// change it only in a private network behind a TLS proxy.
+    /// Address on which the member listens for clients. Default: all addresses if the cluster has TLS or
+    /// `http.allow_plaintext`, and otherwise 127.0.0.1.
     #[arg(long, value_name = "IP")]
     pub http_listen: Option<IpAddr>,
     /// A certificate of your own.

@@ -26,7 +26,8 @@ const HTTPS_PORT: u16 = 443;
 struct HttpListening {
     /// `--http-listen`.
     ip: Option<IpAddr>,
-    has_tls: bool,
+    /// Whether other machines may connect: with TLS, or with `http.allow_plaintext`.
+    is_open: bool,
     default_port: u16,
 }
 
@@ -35,7 +36,8 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
     let options = &args.options;
     let has_tls = args.options.has_tls();
     let default_port = if has_tls { HTTPS_PORT } else { HTTP_PORT };
-    let listening = HttpListening { ip: args.http_listen, has_tls, default_port };
+    let is_open = has_tls || options.allows_plaintext();
+    let listening = HttpListening { ip: args.http_listen, is_open, default_port };
     let members =
         args.members.iter().map(|member| planned(member, listening)).collect::<anyhow::Result<_>>()?;
     let cluster_id = match &args.cluster_id {
@@ -80,9 +82,14 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
             http_certificate::CA_FILE
         ));
     }
-    if !has_tls && args.http_listen.is_none_or(|ip| ip.is_loopback()) {
+    if !is_open && args.http_listen.is_none_or(|ip| ip.is_loopback()) {
         terminal::print(
-            "Members listen for clients on a loopback address only. Run a TLS proxy on each machine, or use --tls or --http-listen.",
+            "Members listen for clients on a loopback address only. Use --tls, run a TLS proxy on each machine, or use --set http.allow_plaintext=true in a private network.",
+        );
+    }
+    if !options.has_backups() {
+        terminal::print(
+            "Next, schedule backups, because this cluster writes none: set backup.dir on every member. See docs/backups.md.",
         );
     }
     if let Some(token) = token {
@@ -99,7 +106,8 @@ pub fn add_member(args: &AddMemberArgs) -> anyhow::Result<()> {
     let known = cluster_files::existing_settings(&args.cluster)?.0.http;
     let has_tls = args.certificate.tls_cert.is_some() || !known.tls.cert_file.is_empty();
     let default_port = if has_tls { known.listen.port() } else { HTTP_PORT };
-    let planned = planned(&args.member, HttpListening { ip: args.http_listen, has_tls, default_port })?;
+    let is_open = has_tls || known.allow_plaintext;
+    let planned = planned(&args.member, HttpListening { ip: args.http_listen, is_open, default_port })?;
     let (id, warnings) = cluster_files::add(&args.cluster, &planned, &args.certificate)?;
     warn(warnings);
     let dir = args.cluster.display();
@@ -132,7 +140,7 @@ fn planned(member: &NewMemberArg, listening: HttpListening) -> anyhow::Result<Me
     let (peer_host, peer_port) =
         member.peer_addr.rsplit_once(':').context("expected host:port").with_context(what)?;
     let peer_port = peer_port.parse().with_context(what)?;
-    let default_ip = if listening.has_tls {
+    let default_ip = if listening.is_open {
         listen_ip(url.host_str().unwrap_or_default())
     } else {
         Ipv4Addr::LOCALHOST.into()
@@ -163,13 +171,13 @@ fn listen_ip(host: &str) -> IpAddr {
 mod tests {
     use super::*;
 
-    fn plan(peer_addr: &str, api_url: &str, ip: Option<IpAddr>, has_tls: bool) -> MemberPlan {
+    fn plan(peer_addr: &str, api_url: &str, ip: Option<IpAddr>, is_open: bool) -> MemberPlan {
         let member = NewMemberArg {
             name: "a".to_owned(),
             peer_addr: peer_addr.to_owned(),
             api_url: api_url.to_owned(),
         };
-        planned(&member, HttpListening { ip, has_tls, default_port: HTTP_PORT }).expect("a member")
+        planned(&member, HttpListening { ip, is_open, default_port: HTTP_PORT }).expect("a member")
     }
 
     #[test]
@@ -186,7 +194,7 @@ mod tests {
     #[test]
     fn members_without_tls_listen_on_loopback_by_default() {
         let listens =
-            |ip, has_tls| plan("10.0.0.1:9080", "https://a.test:8443", ip, has_tls).http_listen.to_string();
+            |ip, is_open| plan("10.0.0.1:9080", "https://a.test:8443", ip, is_open).http_listen.to_string();
         assert_eq!(listens(None, false), "127.0.0.1:8443");
         assert_eq!(listens(Some(Ipv4Addr::UNSPECIFIED.into()), false), "0.0.0.0:8443");
         assert_eq!(listens(None, true), "0.0.0.0:8443");

@@ -8,7 +8,7 @@ use crate::private_file;
 use anyhow::{Context as _, ensure};
 use backup_files::BackupFiles;
 use clap::Args;
-use guardian_settings::{Fault, load_with};
+use guardian_settings::{ALLOW_PLAINTEXT, Fault, load_with};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -56,6 +56,20 @@ impl InitOptions {
     /// Whether the members serve HTTPS.
     pub(crate) fn has_tls(&self) -> bool {
         self.tls || self.certificate.tls_cert.is_some()
+    }
+
+    /// Whether the members may serve plain HTTP to other machines.
+    pub(crate) fn allows_plaintext(&self) -> bool {
+        self.last_override(ALLOW_PLAINTEXT) == Some("true")
+    }
+
+    /// Whether the leader will write backups.
+    pub(crate) fn has_backups(&self) -> bool {
+        self.last_override("backup.dir").or(self.backup_dir.as_deref()).is_some_and(|place| !place.is_empty())
+    }
+
+    fn last_override(&self, key: &str) -> Option<&str> {
+        self.overrides.iter().rfind(|(name, _)| name == key).map(|(_, value)| value.as_str())
     }
 
     /// Applies the options to the folder of a member in `dir`. Returns the warnings about its settings.

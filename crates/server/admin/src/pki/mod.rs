@@ -37,7 +37,8 @@ pub enum PkiCommand {
     ///
     /// Creates `NAME-secrets` and `NAME-peer-tls` for the members, `NAME-ca` with the authority, and `NAME-admin` with
     /// the administrator key. Existing Secrets are kept. Certificates and their authority are renewed a year before
-    /// they expire. The steps of a renewal are at least half a day apart.
+    /// they expire. The steps of a renewal are at least half a day apart. The authority for HTTPS, in `NAME-http-ca`, is
+    /// never replaced.
     #[command(after_help = "Example: guardian pki kubernetes --name guardian --cluster-id prod")]
     Kubernetes(KubernetesArgs),
 }

@@ -29,8 +29,8 @@ const KEYS: &str = "guardian/keys";
 /// What a key of the `ConfigMap` holds.
 #[derive(Clone, Copy, Debug)]
 pub enum KeyLayout {
-    /// A document in a format.
-    Files(TargetFormat),
+    /// A document in a format. Without one, a text is kept as it is, and any other document is JSON.
+    Files(Option<TargetFormat>),
     /// One value of a document, as an environment variable.
     Variables,
 }
@@ -59,6 +59,7 @@ impl ConfigMapContent {
             let name = &key[folder..];
             match layout {
                 KeyLayout::Files(format) => {
+                    let format = format.unwrap_or_else(|| TargetFormat::Json.unless_text(&config.content));
                     let bytes = format.write(&config.content).map_err(|reason| format!("{key}: {reason}"))?;
                     let text = String::from_utf8(bytes).map_err(|error| format!("{key}: {error}"))?;
                     data.add(key, name.replace('/', "_") + format.extension(), text)?;
@@ -183,8 +184,8 @@ mod tests {
     use guardian_client::api::Document;
     use serde_json::{Value, json};
 
-    const RAW: KeyLayout = KeyLayout::Files(TargetFormat::Raw);
-    const YAML: KeyLayout = KeyLayout::Files(TargetFormat::Yaml);
+    const RAW: KeyLayout = KeyLayout::Files(Some(TargetFormat::Raw));
+    const YAML: KeyLayout = KeyLayout::Files(Some(TargetFormat::Yaml));
 
     fn render(documents: &Value, prefix: &str, layout: KeyLayout) -> Result<ConfigMapContent, String> {
         let configs = documents.as_object().expect("documents by key").iter().map(|(key, document)| {
@@ -211,6 +212,8 @@ mod tests {
         check(&documents, "web/", KeyLayout::Variables, &json!({"APP_PORT": "80", "DB_MAIN": "1"}));
         check(&json!({"web/nginx.conf": "a"}), "web/ng", RAW, &json!({"nginx.conf": "a"}));
         check(&json!({"web/a": "a"}), "web", RAW, &json!({"web_a": "a"}));
+        let mixed = json!({"rules.yml": "a: 1\n", "db": 1});
+        check(&mixed, "", KeyLayout::Files(None), &json!({"rules.yml": "a: 1\n", "db.json": "1\n"}));
     }
 
     #[test]

@@ -1,10 +1,9 @@
 //! The checked settings of a `[[configmap]]`, and the way to the Kubernetes API.
 
 use super::content::KeyLayout;
-use crate::format::TargetFormat;
 use crate::processes::CommandLine;
 use crate::settings::{AgentSettings, ConfigMapSettings, KubernetesSettings};
-use crate::target::CHECK_TIMEOUT_MS;
+use crate::target::{CHECK_TIMEOUT_MS, names_path};
 use adapter_kubernetes::{ApiServerAccess, KubernetesWorkload, is_object_name};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::Pattern;
@@ -80,8 +79,12 @@ impl ConfigMapTarget {
         if !settings.restart.is_empty() && !is_object_name(&annotation_prefix(&settings.name)) {
             return Err("with `restart`, `name` may have at most 234 characters".to_owned());
         }
+        // The check cannot run in place, because pods would get the content meanwhile.
+        if !settings.check.is_empty() && !names_path(&settings.check) {
+            return Err("`check` needs {path}, or it would not read the new content".to_owned());
+        }
         let layout = match (settings.format, settings.variables) {
-            (format, false) => KeyLayout::Files(format.unwrap_or(TargetFormat::Json)),
+            (format, false) => KeyLayout::Files(format),
             (None, true) => KeyLayout::Variables,
             (Some(_), true) => return Err("`variables` cannot be combined with `format`".to_owned()),
         };
@@ -115,7 +118,8 @@ impl ConfigMapTarget {
     /// What the content is made from. Agents with the same source write the same content at the same revision.
     pub fn source(&self, project: &str) -> String {
         let layout = match self.layout {
-            KeyLayout::Files(format) => format!("{format:?}").to_lowercase(),
+            KeyLayout::Files(Some(format)) => format!("{format:?}").to_lowercase(),
+            KeyLayout::Files(None) => "raw or json".to_owned(),
             KeyLayout::Variables => "variables".to_owned(),
         };
         format!("{project}/{}/{} as {layout}", self.environment, self.pattern())
@@ -187,6 +191,7 @@ mod tests {
         let long = WEB.replace("'web'", &format!("'{}'", "a".repeat(235)));
         check(LOCAL, &format!("{long}\nrestart = ['deployment/web']"), "at most 234 characters");
         check(LOCAL, &format!("{WEB}\nvariables = true\nformat = 'env'"), "cannot be combined");
+        check(LOCAL, &format!("{WEB}\ncheck = ['nginx', '-t']"), "it would not read the new content");
         check(LOCAL, &format!("{WEB}\n[[configmap]]\n{WEB}"), "configmap/shop/web is named twice");
     }
 

@@ -4,7 +4,7 @@
 use super::{absent, hidden, tree};
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 /// The way back for one path. The path of a file must be the one at the end of its links.
@@ -24,11 +24,23 @@ impl UndoRecord {
     pub fn write(&self) -> io::Result<()> {
         match fs::read_link(&self.path) {
             Ok(folder) => symlink(folder, &self.old)?,
-            Err(_) if self.path.is_file() => fs::hard_link(&self.path, &self.old)?,
+            Err(_) if self.path.is_file() => fs::hard_link(&self.path, &self.old).or_else(|_| self.copy())?,
             Err(_) => drop(File::create_new(&self.nothing)?),
         }
         // After a power loss, the new content must not be there without this record.
         File::open(self.path.with_file_name("."))?.sync_all()
+    }
+
+    /// For a file that cannot be linked, such as one of another user. The record never has a part of the content.
+    fn copy(&self) -> io::Result<()> {
+        let mut source = File::open(&self.path)?;
+        let partial = hidden(&self.path, "copy");
+        absent(fs::remove_file(&partial))?;
+        let mut copy = File::options().write(true).create_new(true).mode(0o600).open(&partial)?;
+        io::copy(&mut source, &mut copy)?;
+        copy.set_permissions(fs::Permissions::from_mode(source.metadata()?.permissions().mode() & 0o777))?;
+        copy.sync_all()?;
+        fs::rename(partial, &self.old)
     }
 
     /// Keeps the new content.
@@ -69,7 +81,7 @@ impl UndoRecord {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::{Attributes, PathContent};
+    use crate::disk::{Attributes, PathContent, StagedContent};
 
     fn file(text: &str) -> PathContent {
         PathContent::File(text.into())
@@ -101,5 +113,16 @@ mod tests {
             assert!(restore() && content("good").is_at(&path, attributes));
             assert_eq!(count(), entries, "nothing else remains");
         }
+    }
+
+    #[test]
+    fn a_copy_is_a_way_back_too() {
+        let attributes = Attributes::parse(None, 0o640, None).expect("a mode");
+        let home = tempfile::tempdir().expect("a folder");
+        let path = home.path().join("conf");
+        let write = |text| file(text).stage(&path, attributes, false).and_then(StagedContent::replace);
+        let record = UndoRecord::of(&path);
+        write("good").and_then(|()| record.copy()).and_then(|()| write("bad")).expect("it can be written");
+        assert!(record.restore().expect("it can be restored") && file("good").is_at(&path, attributes));
     }
 }

@@ -125,7 +125,7 @@ impl Keeper {
             kept.applied.clone_from(&kept.fallback);
             kept.verified = false;
         }
-        self.write_accepted().await.map_err(|WriteFailure { at, reason }| {
+        self.write_accepted().await.map_err(|WriteFailure { at, reason, .. }| {
             let reason = format!("the stable content cannot be restored: {reason}");
             BlockingTarget { at, state: TargetState::Rejected, reason }
         })?;

@@ -54,7 +54,7 @@ pub struct Keeper {
     pub in_place_failure: Option<InPlaceFailure>,
 }
 
-/// Configs that have failed with `check_in_place`. Each attempt shows them to the application, so attempts are rare.
+/// Configs that have failed a check in place. Each attempt shows them to the application, so attempts are rare.
 pub struct InPlaceFailure {
     configs: Vec<Arc<ConfigsByKey>>,
     blocking: BlockingTarget,
@@ -262,7 +262,7 @@ impl Keeper {
     /// Handles a failed write of the `wanted` configs of `state`.
     async fn reject(
         &mut self,
-        WriteFailure { at, reason }: WriteFailure,
+        WriteFailure { at, reason, was_in_place }: WriteFailure,
         state: &ReplicaState,
         wanted: &[Arc<ConfigsByKey>],
     ) -> BlockingTarget {
@@ -274,8 +274,8 @@ impl Keeper {
         let reason = format!("revision {}: {reason}", state.revision);
         let blocking = BlockingTarget { at, state: TargetState::Rejected, reason };
         // A new host has no content to protect, and must not wait if its check only lacked the network.
-        let target = &self.targets[at].target;
-        if target.checks_in_place && target.exists() && !self.is_torn() {
+        let has_content = self.targets.iter().any(|kept| kept.target.exists());
+        if was_in_place && has_content && !self.is_torn() {
             let next_attempt = Instant::now() + RETRY_MAX;
             self.in_place_failure =
                 Some(InPlaceFailure { configs: wanted.to_vec(), blocking: blocking.clone(), next_attempt });

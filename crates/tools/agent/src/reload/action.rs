@@ -77,7 +77,7 @@ impl Reload {
             confirms,
             limit,
             debounce: Duration::from_millis(debounce_ms.unwrap_or(DEBOUNCE_MS)),
-            all_or_nothing,
+            all_or_nothing: all_or_nothing.unwrap_or(true),
         })
     }
 

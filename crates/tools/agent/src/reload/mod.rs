@@ -66,15 +66,16 @@ struct ReloadProgress {
 }
 
 impl Reloader {
-    /// Creates a reloader. Requests a reload if the previous run left one pending.
-    pub fn new(reload: Reload, mark: String, folder: Arc<StateFolder>) -> Self {
+    /// Creates a reloader. Requests a reload if the previous run left one pending. `targets` is the number of
+    /// targets that share it.
+    pub fn new(reload: Reload, targets: usize, mark: String, folder: Arc<StateFolder>) -> Self {
         let changed = Notify::new();
         let mut progress = ReloadProgress::default();
         if folder.is_marked(&mark) {
             // The agent was killed between a change and its reload.
             progress.announced = 1;
             progress.made = 1;
-            progress.is_torn = reload.all_or_nothing;
+            progress.is_torn = reload.all_or_nothing && targets > 1;
             changed.notify_one();
         }
         Self {

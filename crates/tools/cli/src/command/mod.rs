@@ -11,9 +11,9 @@ use crate::output::Output;
 use crate::{assumed_environment, complete, config, flag, folder, misspelt, process, segment};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
 use guardian_toolkit::context::{Options, with_options};
+use guardian_toolkit::exit;
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::runtime::run_to_end;
-use guardian_toolkit::{exit, warnings};
 use operating_system::signals::SignalDeferral;
 use std::io::{self, IsTerminal as _};
 use std::process::ExitCode;
@@ -268,17 +268,16 @@ enum CommandTree {
 }
 
 impl CommandTree {
-    /// Whether the command takes its environments from its arguments, a file or a change request.
-    fn names_environments(&self) -> bool {
+    /// Whether the command stops harm, and so cannot wait for a frozen node.
+    fn is_urgent(&self) -> bool {
+        use change_request::ChangeRequestVerb::{Steer, Undo};
+        use rollout::{RolloutVerb, SteeringVerb};
         matches!(
             self,
-            Self::Plan(_)
-                | Self::Apply(_)
-                | Self::Promote(_)
-                | Self::Copy(_)
-                | Self::Move(_)
-                | Self::Change(_)
-                | Self::Api(_)
+            Self::Rollback(_)
+                | Self::Flag(flag::FlagVerb::Kill(_) | flag::FlagVerb::Off(_))
+                | Self::Change(Undo(_) | Steer(SteeringVerb::Abort(_) | SteeringVerb::Pause(_)))
+                | Self::Rollout(RolloutVerb::Steer(SteeringVerb::Abort(_) | SteeringVerb::Pause(_)))
         )
     }
 
@@ -357,10 +356,10 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
     if command.serves_program() {
         invocation.target.serve_program();
     }
-    let invocation = &invocation;
-    if invocation.target.chosen_environment().is_some() || command.names_environments() {
-        warnings::omit("empty_default");
+    if command.is_urgent() {
+        invocation.target.hurry();
     }
+    let invocation = &invocation;
 
     // Scripts call `get` often, and should not pay for a request whose note nobody reads.
     let may_have_reader = !matches!(command, CommandTree::Get(_)) || io::stderr().is_terminal();

@@ -57,8 +57,6 @@ pub async fn move_config(invocation: &Invocation, args: MoveArgs) -> Result {
     if !yes && !args.change.review.only_proposes() {
         body.expected_revision = Some(args.preview(invocation, &body).await?);
         confirm(&format!("Move {} to {} in all environments?", args.old, args.new), false)?;
-        // The preview has warned of them.
-        body.allow_new_buckets = true;
     }
     args.commit(invocation, &body).await
 }
@@ -97,8 +95,7 @@ impl CopyArgs {
 
     fn advised(&self, error: Error) -> Failure {
         let problem = error.problem();
-        let needs_consent =
-            problem.is_some_and(|problem| problem.field.as_deref() == Some("allow_new_buckets"));
+        let needs_consent = problem.is_some_and(|problem| problem.allow.as_deref() == Some("new_buckets"));
         let is_about_new_key = problem.is_some_and(|problem| {
             problem.key.as_ref() != Some(&self.old) && problem.expected_version.is_none()
         });

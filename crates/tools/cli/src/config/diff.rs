@@ -6,7 +6,7 @@ use super::moment::{EarlierState, document};
 use super::suggest;
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{Format, ListTable, coloured, note, uncut_texts, unified};
+use crate::output::{Format, ListTable, coloured, config_diff, note, uncut_texts};
 use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
@@ -121,7 +121,7 @@ async fn versions(
             let content = environment.call(Method::GET, &["configs", key, "content"]);
             let before = diff.from_exists.then(|| content.clone().query("version", diff.from_version));
             let after = diff.to_exists.then(|| content.query("version", diff.to_version));
-            out.long_text(&coloured(&completed(&diff.text, before, after).await?))?;
+            out.long_text(&coloured(&completed(key, &diff.text, before, after).await?))?;
         }
         None | Some(Format::Table) => out.long_text(&coloured(&diff.text))?,
         _ => out.value(&diff, key, String::new)?,
@@ -144,7 +144,7 @@ async fn effective(
     let before = EarlierState::Revision(from);
     let after = to.map(EarlierState::Revision);
     let old = document(environment, key, Some(&before)).await?;
-    let lines = unified(old.as_ref(), document(environment, key, after.as_ref()).await?.as_ref());
+    let lines = config_diff(key, old.as_ref(), document(environment, key, after.as_ref()).await?.as_ref());
     let after = after.map_or_else(|| "now".to_owned(), |after| after.to_string());
     let text = if lines.is_empty() { lines } else { format!("--- {before}\n+++ {after}\n{lines}") };
     let out = &invocation.out;
@@ -177,7 +177,7 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
                     let content = |name| project.environment(name).call(Method::GET, &path);
                     let before = config.from.as_ref().map(|_| content(from));
                     let after = config.to.as_ref().map(|_| content(to));
-                    text += &coloured(&completed(&config.text, before, after).await?);
+                    text += &coloured(&completed(&config.key, &config.text, before, after).await?);
                 } else {
                     text += &coloured(&config.text);
                 }
@@ -199,11 +199,11 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
 }
 
 /// A diff that the server has cut off: the whole diff if the calls read texts, and otherwise with a warning.
-async fn completed(diff: &str, before: Option<Call>, after: Option<Call>) -> Result<String> {
+async fn completed(key: &str, diff: &str, before: Option<Call>, after: Option<Call>) -> Result<String> {
     let before = read(before).await?;
     let after = read(after).await?;
 
-    Ok(match uncut_texts(before.as_ref(), after.as_ref()) {
+    Ok(match uncut_texts(key, before.as_ref(), after.as_ref()) {
         Some(whole) => diff.split_inclusive('\n').take(2).collect::<String>() + &whole,
         None => format!("{diff}WARNING: the diff ends after 1 MiB; more has changed\n"),
     })

@@ -2,6 +2,7 @@
 
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
+use crate::secret::mask::{masked, without_passwords};
 use guardian_client::api::{ConfigDifferenceBody, DiffOperation, DifferenceState};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
@@ -37,7 +38,9 @@ pub(super) fn print_values(
                 rows.push(row("", "only the form differs".to_owned()));
             }
             DifferenceState::Different => {
-                rows.extend(config.patch.iter().map(|step| row(&step.path, difference(step, from, to))));
+                rows.extend(
+                    config.patch.iter().map(|step| row(&step.path, difference(&config.key, step, from, to))),
+                );
             }
         }
     }
@@ -50,12 +53,14 @@ pub(super) fn print_values(
     Ok(())
 }
 
-fn difference(step: &DiffOperation, from: &str, to: &str) -> String {
+fn difference(key: &str, step: &DiffOperation, from: &str, to: &str) -> String {
     let Some(value) = &step.value else { return format!("only in {from}") };
-    let text = value.as_str();
+    // An item has the name of its list.
+    let name = step.path.rsplit('/').find(|token| !token.bytes().all(|byte| byte.is_ascii_digit()));
+    let text = masked(&without_passwords(name.unwrap_or(key), value.as_str()));
     let shown = match text.char_indices().nth(VALUE_CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
+        None => text,
     };
     if step.op == "add" { format!("only in {to}: {shown}") } else { format!("{to} has {shown}") }
 }

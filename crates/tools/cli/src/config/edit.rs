@@ -7,6 +7,8 @@ use super::update::ConfigUpdate;
 use super::{suggest, written};
 use crate::change::{ReviewArgs, WithRollout};
 use crate::complete;
+use crate::config_reader::ConfigReader;
+use crate::folder::server::KeyTrace;
 use crate::invocation::Invocation;
 use crate::output::note;
 use crate::readers::ChangedConfigs;
@@ -57,6 +59,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
     let format = if args.json { EditFormat::Json } else { EditFormat::of(&args.key, &base.config.content) };
     let text = format.show(&base.config.content)?.unwrap_or_default();
     let mut draft = Draft { format, text, remarks: Vec::new(), is_merged: false };
+    let mut reader = ConfigReader::new(&invocation.project()?);
     loop {
         let before = draft.text.clone();
         // After the first round, the text contains the user's work.
@@ -72,7 +75,10 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Some(_) => Err(draft.abandon()),
             };
         }
-        let content = draft.format.parse(&draft.text, &base.config.content);
+        let content = match draft.format.parse(&draft.text, &base.config.content) {
+            Ok(file) => reader.document(&file, &KeyTrace::of(&base.config)).await,
+            Err(failure) => Err(failure),
+        };
         let failure = match content.and_then(|content| save(&args, &base, content)) {
             Err(failure) => failure,
             Ok(call) => match submit(invocation, &call, &args.review).await {
@@ -118,6 +124,7 @@ fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Cal
         // Only the changed members are written to the layer of this environment.
         let changes = difference(&base.content, &new)?;
         let call = update.call(Method::PATCH).bytes("application/merge-patch+json", changes.as_str().into());
+        let call = new.secrets().iter().fold(call, |call, copy| call.query("secret", copy));
         call.precondition(CallPrecondition::Layers { version, revision })
     } else {
         update.call(Method::PUT).body(&ConfigPut::new(new)).precondition(CallPrecondition::Version(version))

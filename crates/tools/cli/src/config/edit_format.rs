@@ -3,7 +3,7 @@
 use crate::output::{note, pretty};
 use crate::text_file::{self, text_of};
 use guardian_client::api::Document;
-use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::document::{self, Conversion, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::writer::yaml;
 use std::path::Path;
@@ -72,13 +72,14 @@ impl EditFormat {
             .collect())
     }
 
-    /// The document that an edited text stands for. `old` is the document before the edit.
-    pub fn parse(&self, text: &str, old: &Document) -> Result<Document> {
+    /// What an edited text stands for. `old` is the document before the edit.
+    pub fn parse(&self, text: &str, old: &Document) -> Result<Conversion> {
+        let whole = |document: Document| Conversion::from(document.as_str().to_owned());
         match self {
-            Self::Json => document::parse(text, Syntax::Json, "the document"),
+            Self::Json => Ok(document::convert(text, Syntax::Json, "the document")?),
             Self::Yaml => {
-                let new = document::parse(text, Syntax::Yaml, "the document")?;
-                if text_of(old).is_some() && text_of(&new).is_some() && has_bare_lines(text) {
+                let new = document::convert(text, Syntax::Yaml, "the document")?;
+                if text_of(old).is_some() && new.untyped().starts_with('"') && has_bare_lines(text) {
                     return Err(Failure::usage(
                         "this string of one line is edited as YAML, which would join your lines and drop their comments; \
                          to keep them, put `|` on the first line and indent the others",
@@ -94,9 +95,9 @@ impl EditFormat {
                     note(
                         "note: the editor saved one string of JSON or YAML, so its content becomes the text",
                     );
-                    Ok(document)
+                    Ok(whole(document))
                 }
-                _ => text_file::to_document(text, "the text"),
+                _ => text_file::to_document(text, "the text").map(whole),
             },
         }
     }
@@ -126,6 +127,10 @@ mod tests {
         Document::from_value(&text).expect("JSON")
     }
 
+    fn text_in(saved: &Conversion) -> Option<String> {
+        serde_json::from_str(saved.untyped()).ok()
+    }
+
     #[test]
     fn only_a_string_with_a_line_break_opens_as_text() {
         assert_eq!(
@@ -138,7 +143,7 @@ mod tests {
     #[test]
     fn lines_that_are_added_to_a_string_of_one_line_are_not_joined() {
         let saved =
-            |text| EditFormat::Yaml.parse(text, &string("deny a;")).ok().and_then(|new| text_of(&new));
+            |text| EditFormat::Yaml.parse(text, &string("deny a;")).ok().and_then(|new| text_in(&new));
         assert_eq!(saved("deny a;\ndeny b; # why\n"), None);
         assert_eq!(saved("|\n  deny a;\n  deny b; # why\n").as_deref(), Some("deny a;\ndeny b; # why\n"));
         assert_eq!(saved("# why\ndeny b;\n").as_deref(), Some("deny b;"));
@@ -153,7 +158,7 @@ mod tests {
             ("\"a\"\n", "\"b\"\n", "\"b\"\n"),
         ] {
             let document = EditFormat::of("a", &string(old)).parse(saved, &string(old)).expect("a document");
-            assert_eq!(text_of(&document).as_deref(), Some(expected), "{saved}");
+            assert_eq!(text_in(&document).as_deref(), Some(expected), "{saved}");
         }
     }
 }

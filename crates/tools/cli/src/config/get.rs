@@ -31,7 +31,7 @@ pub struct GetArgs {
     /// Only a part of the document, by its JSON Pointer, such as /limits/0
     #[arg(long, value_name = "POINTER")]
     pointer: Option<String>,
-    /// Print a string without quotes. `-o raw` prints JSON, which has them
+    /// Print a string without quotes; a pipe or a file gets no added line break. `-o raw` prints JSON, which has them
     #[arg(long)]
     string: bool,
     /// Print secrets in plaintext. Needs the permission config:secret:read
@@ -78,7 +78,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         }
         None => content.clone(),
     };
-    if string { out.data(&text(&part)?) } else { out.document(&part) }?;
+    if string { out.exact(&text(&part)?) } else { out.document(&part) }?;
     if !string && out.format() == Some(Format::Raw) && out.is_terminal() && part.as_str().starts_with('"') {
         note("\nnote: -o raw prints the exact JSON; --string prints the text without quotes");
     }

@@ -7,7 +7,7 @@ use super::suggest;
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note, pretty};
-use crate::secret::mask::masked;
+use crate::secret::mask::{masked, without_passwords};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody};
@@ -122,7 +122,7 @@ async fn one_version(
         &ReviewedVersion { version: &found, member: &member },
         &item.version.to_string(),
         || {
-            let document = pretty(&masked(document), console::colors_enabled());
+            let document = pretty(&masked(&without_passwords(key, document)), console::colors_enabled());
             let review = member
                 .review
                 .as_ref()

@@ -5,7 +5,7 @@ use super::history_text::{author, kind, name_approvers_in_projects, review};
 use super::moment::{EarlierState, document};
 use crate::all_projects::{InProject, in_all_projects};
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago, coloured, inert, note, unified};
+use crate::output::{ListTable, ago, coloured, config_diff, inert, note};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{ActivityItem, Authored};
@@ -168,5 +168,5 @@ async fn diff(environment: &EnvironmentClient, item: &ActivityItem) -> Result<St
     let Some(key) = &item.key else { return Ok("(no diff: a base can change every config)\n".to_owned()) };
     let at = async |revision| document(environment, key, Some(&EarlierState::Revision(revision))).await;
     let revision = item.change.revision;
-    Ok(unified(at(revision.saturating_sub(1)).await?.as_ref(), at(revision).await?.as_ref()))
+    Ok(config_diff(key, at(revision.saturating_sub(1)).await?.as_ref(), at(revision).await?.as_ref()))
 }

@@ -40,6 +40,9 @@ pub struct PromoteArgs {
     /// Apply the changes since this revision. Default: since the last promotion
     #[arg(long, value_name = "REVISION")]
     since: Option<u64>,
+    /// Store as secrets the values that look like passwords, and those of --to at pointers that --from has sealed
+    #[arg(long)]
+    seal: bool,
     /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
@@ -60,7 +63,8 @@ enum Strategy {
 }
 
 /// Shows the plan, asks for confirmation, and makes exactly the planned changes.
-pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
+pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
+    args.change.review.seals_suspects = args.seal;
     let from = args.from;
     let to = args.to;
     let mut body = PromotionBody {

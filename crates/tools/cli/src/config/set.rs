@@ -5,8 +5,10 @@ use super::set_part::PartChange;
 use super::{binding, set_stored, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
+use crate::config_reader;
 use crate::invocation::Invocation;
-use crate::secret::{self, SecretArgs, check_pointer};
+use crate::secret::suspect::{self, sealable};
+use crate::secret::{self, SecretArgs, SuspectReport, check_pointer};
 use clap::Args;
 use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody};
 use guardian_client::{CallPrecondition, Method};
@@ -30,7 +32,7 @@ pub struct SetArgs {
     /// Syntax of the value: json, yaml, toml, properties or env
     #[arg(long, conflicts_with = "string")]
     syntax: Option<Syntax>,
-    /// In a .env file: expand or keep ${NAME}. An expanded copy of a secret is not sealed with it
+    /// In a .env file: expand or keep ${NAME}. A copy of a secret is sealed with it
     #[arg(long, value_name = "HOW", requires = "value", conflicts_with = "string")]
     variables: Option<EnvReferences>,
     /// Change only the members that are in the value, and keep all others
@@ -48,9 +50,10 @@ pub struct SetArgs {
     expected: ExpectedArgs,
     #[command(flatten)]
     marks: SecretArgs,
-    /// Make a stored value a secret. Its plaintext stays in the history. May be repeated
-    #[arg(long, value_name = "POINTER", conflicts_with_all = ["value", "secret", "create"], help_heading = SecretArgs::HEADING)]
-    seal: Vec<String>,
+    /// Store the values that look like passwords as secrets. With a pointer and no value, make the stored value there a
+    /// secret. May be repeated
+    #[arg(long, value_name = "POINTER", num_args = 0..=1, help_heading = SecretArgs::HEADING)]
+    seal: Option<Vec<String>>,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
 }
@@ -79,11 +82,30 @@ struct ExpectedArgs {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
+    args.take_document_after_seal();
     args.check()?;
+    let seals_suspects = args.seal.as_ref().is_some_and(Vec::is_empty);
+    args.change.review.seals_suspects = seals_suspects;
     let environment = invocation.environment()?;
     let content = match (&args.value, args.marks.secret.first()) {
         (Some(value), _) if args.string => Some(document::text_argument(value)?),
-        (Some(value), _) => Some(args.marks.argument(value, args.syntax_of(value)?)?),
+        (Some(value), _) => {
+            let has_secrets = seals_suspects || !args.marks.secret.is_empty();
+            let file = document::convert_argument(value, args.syntax_of(value)?, has_secrets)?;
+            let outer = args.pointer.as_ref().map_or("", |pointer| pointer.text.as_str());
+            let place = |pointer: &str| Some(format!("{outer}{pointer}"));
+            let binding = args.schema.binding();
+            let content = config_reader::argument(
+                invocation,
+                &args.key,
+                &file,
+                &binding,
+                &mut args.marks,
+                seals_suspects,
+                place,
+            );
+            Some(Box::pin(content).await?)
+        }
         (None, Some(pointer)) => {
             let part = (!pointer.is_empty()).then(|| PartPointer::parse(pointer));
             args.pointer = part.transpose().map_err(Failure::usage)?;
@@ -92,12 +114,14 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
         }
         (None, None) => None,
     };
-    args.marks.secret.append(&mut args.seal);
+    args.marks.secret.extend(args.seal.take().unwrap_or_default());
     // A schema may mark secrets.
-    args.change.seals = !args.marks.secret.is_empty() || args.schema.schema.is_some();
+    args.change.seals = seals_suspects || !args.marks.secret.is_empty() || args.schema.schema.is_some();
     let SetArgs { key, marks, change, .. } = &args;
     let ExpectedArgs { if_version, create } = args.expected;
     marks.warn_ahead(invocation, &environment, key, change).await;
+    let suspects = content.as_ref().filter(|_| seals_suspects && args.pointer.is_none());
+    let sealed = suspects.map(|content| sealable(&suspect::find(key, content))).unwrap_or_default();
     let changed = match (content, &args.pointer) {
         (None, _) => Box::pin(set_stored::run(invocation, key, marks, if_version, change)).await,
         (Some(content), None) => write(invocation, &args, content).await,
@@ -116,7 +140,17 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
             Box::pin(part.run(invocation, change)).await
         }
     };
+    if changed.is_ok() {
+        SuspectReport::sealing(environment.name(), key, &sealed);
+    }
     suggest(&environment, key, changed).await
+}
+
+impl SchemaArgs {
+    fn binding(&self) -> BindingField {
+        let removed = if self.no_schema { BindingField::Null } else { BindingField::Missing };
+        self.schema.clone().unwrap_or(removed)
+    }
 }
 
 impl SetArgs {
@@ -126,6 +160,13 @@ impl SetArgs {
         match self.syntax.or_else(|| Syntax::of(value.strip_prefix('@')?.as_ref())) {
             Some(Syntax::Env(_)) => Ok(Some(Syntax::Env(references))),
             _ => Err(Failure::usage("--variables needs a .env file, or --syntax env")),
+        }
+    }
+
+    /// In `set KEY --seal @FILE`, the word after the option is the document.
+    fn take_document_after_seal(&mut self) {
+        if let Some(words) = self.seal.as_mut().filter(|_| self.value.is_none()) {
+            self.value = words.pop_if(|word| word.starts_with(['@', '{']) || word == "-");
         }
     }
 
@@ -143,7 +184,14 @@ impl SetArgs {
     /// Refuses invalid pointers, and options that would have no effect without a value.
     fn check(&self) -> Result {
         self.marks.check()?;
-        self.seal.iter().try_for_each(|pointer| check_pointer("--seal", pointer))?;
+        let stored = self.seal.as_deref().unwrap_or_default();
+        stored.iter().try_for_each(|pointer| check_pointer("--seal", pointer))?;
+        if !stored.is_empty()
+            && (self.value.is_some() || !self.marks.secret.is_empty() || self.expected.create)
+        {
+            return Err(Failure::usage("--seal POINTER is for a stored value")
+                .advise("for a new value, use --secret POINTER, or --seal without a pointer"));
+        }
         if self.has_misplaced_secret() {
             return Err(Failure::usage("the argument seems to be the secret itself, so nothing was changed").advise(
                 "leave it out: `guardian set KEY --secret POINTER` reads it from a hidden prompt or from standard \
@@ -183,12 +231,10 @@ async fn write(invocation: &Invocation, args: &SetArgs, content: Document) -> Re
         let call = args.marks.attach(environment.call(Method::PATCH, &path));
         call.bytes("application/merge-patch+json", content.as_str().into())
     } else {
-        let removed = if args.schema.no_schema { BindingField::Null } else { BindingField::Missing };
-        let schema = args.schema.schema.clone().unwrap_or(removed);
         environment.call(Method::PUT, &path).body(&ConfigPut {
             content: args.marks.mark(content),
             mode: args.replace.then_some(LayerModeBody::Replace),
-            schema,
+            schema: args.schema.binding(),
             inherit_schema: false,
             message: None,
         })

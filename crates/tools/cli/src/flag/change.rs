@@ -1,13 +1,14 @@
-//! `guardian flag set`, `on`, `off` and `kill`. No concurrent change is lost, and an inherited flag gets a merge layer.
+//! `guardian flag set`, `on`, `kill` and `disable`. No concurrent change is lost, and an inherited flag gets a merge
+//! layer.
 
 use super::edit::{EditedFlag, FlagEdit, FlagEditArgs};
 use super::kill::{KillSwitch, has_kill};
 use super::object::{TextObject, quoted};
 use super::segments::SegmentBranches;
-use super::summary::{ENABLED, FlagOutline, OFF_MEANS, STATE, TARGETING, TargetingForm};
+use super::summary::{ENABLED, FlagOutline, IN_CODE, STATE, TARGETING, TargetingForm};
 use super::{heirs, obstacles};
 use crate::built_in::{self, is_flag};
-use crate::change::{ChangeArgs, WithRollout};
+use crate::change::{ChangeArgs, ReviewArgs, WithRollout};
 use crate::complete;
 use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use crate::config::{suggest, written};
@@ -23,6 +24,9 @@ use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Me
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::{exit, warnings};
 
+/// The warning with which the server names an environment that a change of a flag does not reach.
+const CHANGE_MISSED: &str = "change_missed";
+
 /// `guardian flag set`.
 #[derive(Args, Debug)]
 pub struct SetArgs {
@@ -32,7 +36,7 @@ pub struct SetArgs {
     flag: ChangedFlagArgs,
 }
 
-/// `guardian flag kill`.
+/// `guardian flag kill` and `off`.
 #[derive(Args, Debug)]
 pub struct KillArgs {
     /// The variant that everyone gets. Default: the one named off, or else the one that is false
@@ -109,9 +113,9 @@ fn with_quick_way(refusal: Failure) -> Failure {
 /// Changes an existing flag.
 pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagEdit) -> Result {
     let is_made = !args.change.dry_run && !args.change.review.proposes();
-    if is_made {
+    if is_made && edit.begins_kill() {
         // The look at the result has the command to paste, and also follows a repeated kill, which changes nothing.
-        warnings::omit("kill_missed");
+        warnings::omit(CHANGE_MISSED);
     }
     if edit.ends_kill() {
         warnings::omit("kill_ended");
@@ -124,10 +128,15 @@ pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagE
         _ => failure,
     });
     suggest(&change.environment, &args.key, done).await?;
-    if !is_made {
-        return Ok(());
+    if is_made {
+        return Box::pin(obstacles::warn(invocation, &args.key, change.edit.verb())).await;
     }
-    Box::pin(obstacles::warn(invocation, &args.key, change.edit.verb())).await
+    if change.edit.begins_kill() && warnings::has_printed(CHANGE_MISSED) {
+        let message =
+            format!("this kill of {} does not reach the environments that are named above", args.key);
+        return Err(Failure::new(exit::CONFLICT, message).advise("repeat the command for each, with --env"));
+    }
+    Ok(())
 }
 
 /// Creates or changes a flag.
@@ -188,7 +197,11 @@ impl FlagChange<'_> {
         let before = content.as_str();
         let sealed = || {
             let failure = Failure::new(exit::CONFLICT, format!("this would overwrite a secret of {key}"));
-            failure.advise("write the whole secret with `guardian set`")
+            failure.advise(if self.edit.begins_kill() {
+                "a secret rule cannot be killed; `guardian flag disable` leaves the flag to the default in the code"
+            } else {
+                "write the whole secret with `guardian set`"
+            })
         };
         if is_ciphertext(before) {
             return Err(sealed());
@@ -300,16 +313,16 @@ impl FlagChange<'_> {
         };
         let project = self.invocation.project()?;
         let key = &self.args.key;
-        let mut operations = Box::pin(heirs::followers(&project, &self.environment, key, wanted)).await?;
+        // A scheduled change builds on the layers as they will be at its time.
+        let review = &self.args.change.review;
+        let reading = if review.at.is_some() { review.clone() } else { ReviewArgs::default() };
+        let followers = heirs::followers(&project, &self.environment, key, wanted, &reading);
+        let mut operations = Box::pin(followers).await?;
         if operations.is_empty() {
             return Ok(false);
         }
         let names =
             operations.iter().map(|operation| operation.environment.as_str()).collect::<Vec<_>>().join(", ");
-        if self.args.change.review.at.is_some() {
-            note(&format!("warning: with --at, this does not reach {names}; schedule it there too"));
-            return Ok(false);
-        }
         operations.insert(0, heirs::put(update, layer));
         let call = project
             .call(Method::POST, &["transactions"])
@@ -327,11 +340,6 @@ impl FlagChange<'_> {
         if self.edit.names_rule() {
             for doubt in flag_rules::doubts(definition, None) {
                 note(&inert(&format!("warning: {doubt}")));
-            }
-            if self.edit.keeps_other_order(TextObject::parse(definition).unwrap_or_default()) {
-                note(
-                    "warning: the segments of the flag keep their order; to change it, use --first-segment NAME",
-                );
             }
         }
     }
@@ -353,7 +361,7 @@ fn loses_rule(mut before: TextObject, mut after: TextObject) -> bool {
 }
 
 /// The merge patch from `before` to `wanted`. It also has the given members that are unchanged, so that a flag that is
-/// switched off stays off when it is switched on in the base.
+/// disabled stays so when it is switched on in the base.
 fn layer_patch<'a>(
     before: &JsonNode<'a>,
     wanted: &JsonNode<'a>,
@@ -372,7 +380,7 @@ fn confirmation(config: &ConfigBody, loses_rule: bool) -> Confirmation {
     let effect = match state {
         "on" => format!("It is on, and serves {serves}."),
         "killed" => format!("It is killed: everyone gets {serves}, until `guardian flag on`."),
-        "off" => format!("It is off: {OFF_MEANS}."),
+        "disabled" => format!("It is disabled: {IN_CODE}."),
         _ => "It has no state.".to_owned(),
     };
     let lost = if loses_rule {

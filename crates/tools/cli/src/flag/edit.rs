@@ -45,7 +45,8 @@ struct RuleArgs {
     /// Allow --split to replace a rule that is more than percentages
     #[arg(long, requires = "split")]
     replace_rule: bool,
-    /// Serve a variant, by default `on`, to a segment, before the percentages or the rule apply. May be repeated
+    /// Serve a variant, by default `on`, to a segment, before the percentages or the rule apply. May be repeated, in
+    /// the order in which the segments apply
     #[arg(long = "segment", value_name = "NAME[=VARIANT]")]
     segments: Vec<String>,
     /// Put a segment before the others, such as a block list. A user gets the variant of the first segment that matches
@@ -169,7 +170,7 @@ impl FlagEdit {
         match self.kill {
             KillEdit::Begin { .. } => "kill",
             KillEdit::End => "on",
-            KillEdit::Keep => "off",
+            KillEdit::Keep => "disable",
         }
     }
 
@@ -188,14 +189,6 @@ impl FlagEdit {
 
     fn names_segments(&self) -> bool {
         !self.segments.is_empty() || self.first_segment.is_some() || !self.removed_segments.is_empty()
-    }
-
-    /// Whether the edited flag has its segments in another order than the options name them.
-    pub fn keeps_other_order(&self, mut edited: TextObject) -> bool {
-        KillSwitch::take(&mut edited);
-        let branches = SegmentBranches::take(&mut edited);
-        let positions = self.segments.iter().filter_map(|term| branches.position(segment_term(term).0));
-        self.first_segment.is_none() && !positions.is_sorted()
     }
 
     /// Edits the present definition, or that of a new flag. `inherits_rule` says that the environment has no rule of its own.
@@ -290,6 +283,7 @@ impl FlagEdit {
                 flag.set(DEFAULT, &quoted(off));
             }
         }
+        branches.arrange(&self.segments.iter().map(|term| segment_term(term).0).collect::<Vec<_>>());
 
         if let Some(name) = &self.first_segment
             && !branches.put_first(name)

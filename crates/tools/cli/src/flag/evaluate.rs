@@ -1,7 +1,7 @@
 //! `guardian flag evaluate`: asks the server what a flag serves for an evaluation context.
 
 use super::object::{TextObject, loose_value, quoted};
-use super::summary::OFF_MEANS;
+use super::summary::IN_CODE;
 use crate::complete;
 use crate::config::suggest;
 use crate::invocation::Invocation;
@@ -45,8 +45,8 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
             note(&inert(&format!("warning: {doubt}")));
         }
     }
-    let cause = if evaluated.reason == "DISABLED" { "is off" } else { "has no default variant" };
-    let off = format!("{key} {cause}: {OFF_MEANS}.");
+    let cause = if evaluated.reason == "DISABLED" { "is disabled" } else { "has no default variant" };
+    let off = format!("{key} {cause}: {IN_CODE}.");
     match (out.format(), &evaluated.value) {
         (Some(Format::Raw), Some(value)) => out.data(value.as_str()),
         (Some(Format::Raw), None) => {

@@ -5,6 +5,7 @@ use super::object::TextObject;
 use super::summary::TARGETING;
 use crate::change::ReviewArgs;
 use crate::config::update::ConfigUpdate;
+use crate::output::note;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{
     BindingField, Document, EnvironmentBody, ExpectedVersion, LayerModeBody, TransactionOperationBody,
@@ -38,13 +39,14 @@ pub async fn followers(
     base: &EnvironmentClient,
     key: &str,
     wanted: &TextObject,
+    reading: &ReviewArgs,
 ) -> Result<Vec<TransactionOperationBody>> {
     let kill = KillSwitch::of(wanted);
     let mut operators = wanted.object(TARGETING);
     let mut operations = Vec::new();
     for name in names(project, base.name()).await {
         let heir = project.environment(&name);
-        let Ok(update) = ConfigUpdate::read(&heir, key, None, &ReviewArgs::default()).await else { continue };
+        let Ok(update) = ConfigUpdate::read(&heir, key, None, reading).await else { continue };
         if !update.config.meta.layers.iter().flatten().any(|layer| layer.environment == base.name()) {
             continue;
         }
@@ -60,6 +62,12 @@ pub async fn followers(
             (None, Some(own)) if was_written_with(&heir, base, key).await => {
                 own.end_in(&mut layer, &operators);
                 operations.push(put(&update, &layer.text()));
+            }
+            // The look at the result of any other change says this.
+            (None, Some(_)) if reading.at.is_some() => {
+                note(&format!(
+                    "warning: {key} stays killed in {name}; schedule `guardian flag on` there too"
+                ));
             }
             _ => {}
         }

@@ -53,7 +53,10 @@ impl KillSwitch {
         let off = off.or_else(|| variants.members().find(|(_, value)| *value == "false"));
         let variant = variant.or(off.map(|(name, _)| name)).ok_or_else(|| {
             Failure::usage("the flag has no variant that is named off or is false")
-                .advise(format!("choose one with --variant: {}", inert(&variants.names().join(", "))))
+                .advise(format!(
+                "choose one with --variant: {}; or leave it to the default in the code with `guardian flag disable`",
+                inert(&variants.names().join(", "))
+            ))
         })?;
         require_variant("the kill switch", variant, &variants)?;
         let kept = flag.get(TARGETING).filter(|rule| !["{}", "null"].contains(rule));

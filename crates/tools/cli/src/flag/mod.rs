@@ -13,7 +13,6 @@ mod split;
 mod summary;
 
 use crate::invocation::Invocation;
-use crate::output::note;
 use clap::Subcommand;
 use edit::FlagEdit;
 use guardian_toolkit::failure::Result;
@@ -27,7 +26,7 @@ pub enum FlagVerb {
     List(list::ListArgs),
     /// Create a flag, or change its variants, percentages or rule
     ///
-    /// A new flag is off, unless --on or its definition says otherwise. Without --variant, it has the variants on
+    /// A new flag is disabled, unless --on or its definition says otherwise. Without --variant, it has the variants on
     /// (true) and off (false), and serves on. An existing flag keeps what the options do not name.
     #[command(
         after_help = "Examples:\n  guardian flag set new-cart\n  guardian flag set new-cart --split on=25\n  guardian flag set theme --variant light --variant dark --default light --on\n  guardian flag set theme --targeting @rule.yaml"
@@ -36,17 +35,20 @@ pub enum FlagVerb {
     /// Switch a flag on, also after a kill: it serves what its rule chooses, or else its default variant
     #[command(after_help = "Example: guardian flag on new-cart --env prod -m 'launch'")]
     On(change::ChangedFlagArgs),
-    /// Switch a flag off: applications use the default in their code. Its rule is kept
-    ///
-    /// That default may be true. To serve the off variant to everyone, use `guardian flag kill`.
-    #[command(after_help = "Example: guardian flag off new-cart --env prod -m 'the code decides'")]
-    Off(change::ChangedFlagArgs),
+    /// Switch a flag off: everyone gets its off variant. The same as `guardian flag kill`
+    #[command(after_help = "Example: guardian flag off sale --env prod --at 10h")]
+    Off(change::KillArgs),
     /// Serve the off variant to everyone. The rule is kept, and `guardian flag on` brings it back
     #[command(after_help = "Example: guardian flag kill new-cart --env prod -m 'carts are lost'")]
     Kill(change::KillArgs),
+    /// Serve no variant, so that applications use the default in their code. The rule is kept
+    ///
+    /// This is the state DISABLED of flagd. `guardian flag on` ends it.
+    #[command(after_help = "Example: guardian flag disable new-cart --env prod -m 'the code decides'")]
+    Disable(change::ChangedFlagArgs),
     /// Show what a flag serves to a user
     ///
-    /// `-o raw` prints only the value, and nothing if the flag is off.
+    /// `-o raw` prints only the value, and nothing if the flag is disabled.
     #[command(
         after_help = "Example: guardian flag evaluate new-cart --targeting-key user-7 --attribute plan=pro"
     )]
@@ -59,14 +61,8 @@ pub async fn run(invocation: &Invocation, command: FlagVerb) -> Result {
         FlagVerb::List(args) => list::run(invocation, args).await,
         FlagVerb::Set(args) => change::set(invocation, *args).await,
         FlagVerb::On(args) => change::switch(invocation, &args, FlagEdit::switch(true)).await,
-        FlagVerb::Off(args) => {
-            change::switch(invocation, &args, FlagEdit::switch(false)).await?;
-            note(
-                "The default in the code may be true. `guardian flag kill` serves the off variant to everyone.",
-            );
-            Ok(())
-        }
-        FlagVerb::Kill(args) => change::kill(invocation, args).await,
+        FlagVerb::Off(args) | FlagVerb::Kill(args) => change::kill(invocation, args).await,
+        FlagVerb::Disable(args) => change::switch(invocation, &args, FlagEdit::switch(false)).await,
         FlagVerb::Evaluate(args) => evaluate::run(invocation, args).await,
     }
 }

@@ -1,4 +1,4 @@
-//! Warns of what works against `flag on`, `off` or `kill`: other layers, rollouts and scheduled requests. What the
+//! Warns of what works against `flag on`, `kill` or `disable`: other layers, rollouts and scheduled requests. What the
 //! caller may not read is left out.
 
 use super::heirs;
@@ -22,7 +22,7 @@ pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
     for name in &heirs {
         let effect = match (verb, state(&project, name, key).await) {
             ("on", Some("killed")) if own == "on" => "still killed",
-            ("off", Some("on" | "killed")) => "not off",
+            ("disable", Some("on" | "killed")) => "not disabled",
             ("kill", Some(state)) if state != "killed" => {
                 missed.push(name.clone());
                 continue;

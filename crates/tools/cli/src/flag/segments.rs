@@ -10,7 +10,7 @@ use std::fmt;
 #[derive(Debug, Default)]
 pub struct SegmentBranches(Vec<SegmentBranch>);
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct SegmentBranch {
     segment: String,
     /// The marked copy, as compact JSON.
@@ -64,7 +64,19 @@ impl SegmentBranches {
         true
     }
 
-    pub fn position(&self, segment: &str) -> Option<usize> {
+    /// Puts the named segments into this order, in the places that they have among the others.
+    pub fn arrange(&mut self, segments: &[&str]) {
+        let mut places: Vec<_> = segments.iter().filter_map(|segment| self.position(segment)).collect();
+        places.sort_unstable();
+        places.dedup();
+        let mut named: Vec<_> = places.iter().map(|at| self.0[*at].clone()).collect();
+        named.sort_by_key(|branch| segments.iter().position(|segment| *segment == branch.segment));
+        for (at, branch) in places.into_iter().zip(named) {
+            self.0[at] = branch;
+        }
+    }
+
+    fn position(&self, segment: &str) -> Option<usize> {
         self.0.iter().position(|branch| branch.segment == segment)
     }
 

@@ -14,8 +14,8 @@ pub const DEFAULT: &str = "defaultVariant";
 pub const TARGETING: &str = "targeting";
 pub const ENABLED: &str = "ENABLED";
 pub const DISABLED: &str = "DISABLED";
-/// What applications do with a flag that is off.
-pub const OFF_MEANS: &str = "applications use the default in their code";
+/// What applications do with a flag that serves no variant.
+pub const IN_CODE: &str = "applications use the default in their code";
 
 /// How a flag chooses among its variants.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ impl TargetingForm {
 /// The parts of a definition, as text for a terminal.
 #[derive(Debug)]
 pub struct FlagOutline {
-    /// `on`, `off` or `killed`.
+    /// `on`, `killed` or `disabled`.
     pub state: &'static str,
     pub default: String,
     pub variants: String,
@@ -55,7 +55,7 @@ impl FlagOutline {
         let state = match flag.string(STATE).as_deref() {
             Some(ENABLED) if kill.is_some() => "killed",
             Some(ENABLED) => "on",
-            Some(DISABLED) => "off",
+            Some(DISABLED) => "disabled",
             _ if is_ciphertext(flag.get(STATE).unwrap_or(definition.as_str())) => "(secret)",
             _ => "incomplete",
         };

@@ -60,7 +60,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     crate::proposal::warn_of_earlier_steps(&project, &args.review).await;
     let is_behind = Cell::new(false);
     let attempt = async || {
-        let mut plan = Plan::make(&project, &layout, &manifest, args.comparison).await?;
+        let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.review.allow).await?;
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
         is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
@@ -80,7 +80,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         plan.check_unless_atomic(&project).await?;
         confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
         let message = args.message.as_deref();
-        let review = ReviewArgs::clone(&args.review);
+        let review = ReviewArgs { allow: plan.allowed.clone(), ..ReviewArgs::clone(&args.review) };
         plan.apply(
             PlanSubmission { invocation, project: &project, message, review, has_proposed: false },
             "Applied",
@@ -235,6 +235,7 @@ async fn change(
                     | Code::SecretKeyUnavailable
                     | Code::SecretNotInherited
                     | Code::SecretLost
+                    | Code::UnsafeChange
                     | Code::ContractViolated,
                 ) => failure,
                 // Without a code, the failure is that of a proxy or the network, and its own advice says more.

@@ -1,6 +1,7 @@
 //! Transactions of many changes.
 
 use super::change::PlannedChange;
+use super::plan::Plan;
 use crate::change_call::is_automatic;
 use guardian_client::api::{Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
@@ -45,13 +46,20 @@ fn whole_keys(configs: &[PlannedChange], count: usize) -> usize {
 
 /// The call that sends a batch as one transaction.
 pub fn transaction(project: &ProjectClient, batch: &[PlannedChange], message: Option<&str>) -> Call {
-    project.call(Method::POST, &["transactions"]).body(&body(batch, message))
+    project.call(Method::POST, &["transactions"]).query("prune", true).body(&body(batch, message))
 }
 
-/// Makes a dry run of a batch, and returns its impact. The failure names the file.
-pub async fn try_batch(project: &ProjectClient, batch: &[PlannedChange]) -> Result<Option<ImpactBody>> {
-    let answer = check_call(transaction(project, batch, None).query("dry_run", true)).await;
-    answer.and_then(|answer| answer.impact()).map_err(|error| failure(error, batch))
+impl Plan {
+    /// Makes a dry run of a batch, and returns its impact. The failure names the file.
+    pub(super) async fn try_batch(
+        &self,
+        project: &ProjectClient,
+        batch: &[PlannedChange],
+    ) -> Result<Option<ImpactBody>> {
+        let answer =
+            check_call(self.allowing(transaction(project, batch, None)).query("dry_run", true)).await;
+        answer.and_then(|answer| answer.impact()).map_err(|error| failure(error, batch))
+    }
 }
 
 /// Sends a call that changes nothing. Prints the warnings of its impact, which has more of them than the headers.
@@ -93,7 +101,12 @@ pub fn failure(mut error: Error, batch: &[PlannedChange]) -> Failure {
         name_configs(problem, batch);
     }
     let at = error.problem().and_then(|problem| problem.operation).and_then(|at| usize::try_from(at).ok());
-    let failure = Failure::from(error);
+    let is_rename = error.problem().is_some_and(|problem| problem.allow.as_deref() == Some("new_buckets"));
+    let mut failure = Failure::from(error);
+    if is_rename {
+        failure = failure
+            .advise("give the file its old name; or to rename the flag anyway, add --allow-new-buckets");
+    }
     match at.and_then(|at| batch.get(at)) {
         Some(config) => failure.during(config.place()),
         None => failure,

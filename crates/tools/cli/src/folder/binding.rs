@@ -18,6 +18,16 @@ impl Manifest {
         }
     }
 
+    /// As [`Self::binding`], for a config that is a flag or a segment if it has the `built_in` schema. Only an entry with
+    /// its key changes that.
+    pub fn binding_over(&self, key: &str, built_in: Option<&String>) -> Result<BindingField> {
+        let binding = self.binding(key)?;
+        let is_other =
+            |schema: &String| !matches!(&binding, BindingField::Named(named) if named.name == *schema);
+        let is_skipped = built_in.is_some_and(is_other) && !self.bindings.contains_key(key);
+        Ok(if is_skipped { BindingField::Missing } else { binding })
+    }
+
     /// The patterns that match none of these keys.
     pub fn unused_bindings(&self, keys: &[&String]) -> Vec<&String> {
         self.bindings.keys().filter(|pattern| !keys.iter().any(|key| fits(pattern, key))).collect()
@@ -46,5 +56,18 @@ mod tests {
             assert_eq!(manifest.binding(key).expect("valid"), schema.expect("valid"), "{key}");
         }
         assert_eq!(Manifest::new("p").binding("db").expect("valid"), BindingField::Missing);
+    }
+
+    #[test]
+    fn only_its_key_gives_a_flag_another_schema() {
+        let mut manifest = Manifest::new("p");
+        for (pattern, schema) in [("a.*", Some("limits")), ("a.named", Some("limits")), ("b.*", None)] {
+            manifest.bindings.insert(pattern.to_owned(), schema.map(str::to_owned));
+        }
+        let flag = "guardian.flag".to_owned();
+        let of_flag = |key| manifest.binding_over(key, Some(&flag)).expect("valid");
+        assert_eq!([of_flag("a.cart"), of_flag("b.cart")], [BindingField::Missing, BindingField::Missing]);
+        assert_eq!(of_flag("a.named"), binding("limits").expect("valid"));
+        assert_eq!(manifest.binding_over("a.pool", None).expect("valid"), binding("limits").expect("valid"));
     }
 }

@@ -6,7 +6,6 @@ use super::server::{KeyTrace, SchemaPin, ServerConfig};
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect};
-use crate::secret::text_mask::masked_texts;
 use crate::secret::{SuspectReport, exposure, is_within, places};
 use crate::text_file::text_of;
 use guardian_client::api::{
@@ -199,16 +198,16 @@ impl PlannedChange {
 
     /// The unified diff of the documents, without secrets and suspects.
     pub fn diff(&self) -> String {
-        let Some(mut hidden) = self.hidden.clone() else {
+        let Some(hidden) = self.hidden.clone() else {
             return "(no diff: the schema may mark secrets, and no dry run shows which)\n".to_owned();
         };
         let before = self.before.as_ref().map(|before| &before.content);
         let after = self.after.as_ref();
-        let suspects =
-            before.into_iter().chain(after).flat_map(|document| suspect::find(&self.key, document));
-        hidden.extend(suspects.filter(|suspect| suspect.line.is_none()).map(|suspect| suspect.pointer));
-        let texts = masked_texts(&self.key, before, after);
-        unified_with(before, after, &DiffMask { sealed: self.secrets.clone(), hidden, texts })
+        unified_with(
+            before,
+            after,
+            &DiffMask { sealed: self.secrets.clone(), hidden, key: Some(self.key.clone()) },
+        )
     }
 
     /// Lets the diff show all values but secrets, suspects and these.

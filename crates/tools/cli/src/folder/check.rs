@@ -1,6 +1,6 @@
 //! Checks a plan on the server, without changing anything.
 
-use super::batch::{self, batches, check_call, try_batch};
+use super::batch::{self, batches, check_call};
 use super::change::PlannedChange;
 use super::environments::EnvironmentDifference;
 use super::impact;
@@ -11,7 +11,7 @@ use crate::schema_warnings;
 use guardian_client::api::{
     Code, ImpactBody, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody,
 };
-use guardian_client::{Error, Method, ProjectClient};
+use guardian_client::{Call, Error, Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::warnings;
 
@@ -60,7 +60,7 @@ impl Plan {
             }
             CheckVerdict::Unchecked(reason) => {
                 for schema in &self.schemas {
-                    let tried = schema.call(project).query("dry_run", true).json().await;
+                    let tried = self.allowing(schema.call(project)).query("dry_run", true).json().await;
                     let warnings =
                         tried.map_err(|error| Failure::from(error).during(schema.path.display()))?;
                     schema_warnings::print(&schema.path.display(), &warnings);
@@ -103,7 +103,7 @@ impl Plan {
         }
         let mut impact = None;
         for batch in self.batches() {
-            add_impact(&mut impact, try_batch(project, batch).await?);
+            add_impact(&mut impact, self.try_batch(project, batch).await?);
         }
         Ok(impact)
     }
@@ -121,7 +121,7 @@ impl Plan {
             if steps.len() > STEPS_MAX {
                 return Ok(too_large);
             }
-            warnings = match send(project, steps).await {
+            warnings = match send(self.allowing(project.call(Method::POST, &["plan-checks"])), steps).await {
                 Ok(checked) => {
                     for warning in &checked.warning_details {
                         warnings::print(&warning.code, &warning.message);
@@ -196,11 +196,8 @@ impl Plan {
     }
 }
 
-async fn send(
-    project: &ProjectClient,
-    steps: Vec<PlanStepBody>,
-) -> std::result::Result<PlanCheckBody, Error> {
-    check_call(project.call(Method::POST, &["plan-checks"]).body(&PlanBody::new(steps))).await?.json()
+async fn send(call: Call, steps: Vec<PlanStepBody>) -> std::result::Result<PlanCheckBody, Error> {
+    check_call(call.query("prune", true).body(&PlanBody::new(steps))).await?.json()
 }
 
 /// The failure of a check, with the file or the environment that was refused.

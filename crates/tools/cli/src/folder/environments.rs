@@ -19,6 +19,8 @@ pub struct EnvironmentDifference {
     base: BaseField,
     /// The new value of the abstract flag; `None` if the flag does not change.
     is_abstract: Option<bool>,
+    /// Whether a new environment declines the protection for its name.
+    is_unprotected: bool,
     /// The entity tag of the environment when it was compared.
     pub etag: Option<String>,
 }
@@ -27,7 +29,14 @@ impl EnvironmentDifference {
     /// An environment to create.
     pub fn new(name: &str, settings: &EnvironmentSettings) -> Self {
         let is_abstract = Some(settings.is_abstract);
-        Self { name: name.to_owned(), is_new: true, base: settings.base.clone(), is_abstract, etag: None }
+        Self {
+            name: name.to_owned(),
+            is_new: true,
+            base: settings.base.clone(),
+            is_abstract,
+            is_unprotected: settings.unprotected,
+            etag: None,
+        }
     }
 
     /// Compares an environment with the one on the server; `None` if nothing differs.
@@ -41,7 +50,14 @@ impl EnvironmentDifference {
         let was_abstract = before.is_abstract == Some(true);
         let is_abstract = (was_abstract != settings.is_abstract).then_some(settings.is_abstract);
         let differs = !is_same_base || is_abstract.is_some();
-        differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract, etag: None })
+        differs.then(|| Self {
+            name: before.name.clone(),
+            is_new: false,
+            base,
+            is_abstract,
+            is_unprotected: false,
+            etag: None,
+        })
     }
 
     /// Whether an existing environment gets another base, or loses its base.
@@ -61,7 +77,9 @@ impl EnvironmentDifference {
         if self.is_new {
             let base = self.new_base().cloned();
             let is_abstract = (base.is_some() || self.is_abstract == Some(true)).then_some(true);
-            let body = NewEnvironment { name: self.name.clone(), base, is_abstract, description: None };
+            let unprotected = self.is_unprotected.then_some(true);
+            let body =
+                NewEnvironment { name: self.name.clone(), base, is_abstract, description: None, unprotected };
             let mut step = PlanStepBody::new();
             step.create_environment = Some(body);
             return Some(step);
@@ -144,7 +162,8 @@ impl EnvironmentDifference {
             Some(false) if !self.is_new => Some("not abstract".to_owned()),
             Some(false) | None => None,
         };
-        let parts: Vec<String> = base.into_iter().chain(is_abstract).collect();
+        let unprotected = self.is_unprotected.then(|| "unprotected".to_owned());
+        let parts: Vec<String> = base.into_iter().chain(is_abstract).chain(unprotected).collect();
         (!parts.is_empty()).then(|| parts.join(", "))
     }
 }

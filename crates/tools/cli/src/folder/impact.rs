@@ -1,6 +1,6 @@
 //! What policies demand of a plan.
 
-use super::batch::{check_call, try_batch};
+use super::batch::check_call;
 use super::plan::Plan;
 use crate::batches::add_impact;
 use crate::output::{impact_lines, note};
@@ -32,11 +32,15 @@ impl Plan {
         let calls = environments.flatten().chain(self.schemas.iter().map(|schema| schema.call(project)));
         let mut impacts = Vec::new();
         for call in calls {
-            impacts
-                .push(check_call(call.query("dry_run", true)).await.and_then(|answer| answer.impact()).ok());
+            impacts.push(
+                check_call(self.allowing(call).query("dry_run", true))
+                    .await
+                    .and_then(|answer| answer.impact())
+                    .ok(),
+            );
         }
         for batch in self.batches() {
-            impacts.push(try_batch(project, batch).await.ok());
+            impacts.push(self.try_batch(project, batch).await.ok());
         }
         let is_complete = impacts.iter().all(Option::is_some);
         let mut total = None;

@@ -3,9 +3,12 @@
 use super::files::{DocumentFile, MODES, find, mode_folder};
 use super::manifest::{FILE, Manifest};
 use super::scan::{FolderScan, SkippedEntry, entries, is_present, repeated};
+use super::server::KeyTrace;
 use super::texts::TextPatterns;
+use crate::config_reader::ConfigReader;
 use crate::output::{inert, note};
 use guardian_client::api::LayerModeBody;
+use guardian_toolkit::document::convert_file;
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -70,12 +73,23 @@ impl FolderLayout {
         self.environments.get(environment).map_or(&[], Vec::as_slice)
     }
 
-    /// Reads all layers of an environment, by key.
-    pub fn read_layers(&self, environment: &str) -> Result<BTreeMap<String, DocumentFile>> {
+    /// Reads all layers of an environment, by key. `config` says what is known of a key.
+    pub async fn read_layers(
+        &self,
+        environment: &str,
+        reader: &mut ConfigReader,
+        config: impl Fn(&str) -> Result<KeyTrace>,
+    ) -> Result<BTreeMap<String, DocumentFile>> {
         let mut files = BTreeMap::new();
         for folder in self.layers(environment) {
             for (key, path) in &folder.documents {
-                let file = DocumentFile::read(path, folder.mode, folder.is_text(path))?;
+                let mode = folder.mode;
+                let file = if mode == LayerModeBody::Hide || folder.is_text(path) {
+                    DocumentFile::read(path, mode, folder.is_text(path))?
+                } else {
+                    let content = reader.document(&convert_file(path)?, &config(key)?).await?;
+                    DocumentFile { path: path.clone(), content, mode, is_text: false }
+                };
                 if let Some(other) = files.insert(key.clone(), file) {
                     return Err(repeated(&other.path, path));
                 }

@@ -47,6 +47,9 @@ pub struct EnvironmentSettings {
     /// Whether the environment is abstract: only a base, whose documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
+    /// Whether an environment with the name of production is created without a policy. An existing one keeps its policy.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unprotected: bool,
 }
 
 fn schemas() -> String {

@@ -11,6 +11,7 @@ pub mod files;
 mod impact;
 pub mod kills;
 mod layout;
+mod local_edits;
 mod manifest;
 mod marks;
 mod outside;

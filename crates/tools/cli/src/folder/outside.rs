@@ -95,7 +95,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
         format!("the folder would overwrite changes that were made outside it, in {count}"),
     );
     Err(conflicts.into_iter().fold(failure, Failure::detail).advise(
-        "nothing was changed. Run `guardian pull`, and merge the files with yours; to discard those changes, add --overwrite",
+        "nothing was changed. Commit your files, run `guardian pull --overwrite`, and merge the result with them; to discard those changes, add --overwrite",
     ))
 }
 

@@ -12,13 +12,14 @@ use super::pulled::PulledVersions;
 use super::report::{CommentedChange, PlanComment};
 use super::rotated::RotatedSecretArgs;
 use super::schemas::{self, SchemaDifference};
-use super::secrets::PlanDryRuns;
+use super::secrets::{PlanDryRuns, with_suspects_sealed};
 use super::server::{self, KeyTrace};
+use crate::config_reader::ConfigReader;
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, coloured, counted, inert, note};
 use clap::Args;
 use guardian_client::api::{BaseField, BindingField, FolderFileBody, LayerModeBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::{Call, Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,6 +37,9 @@ pub(super) struct ComparisonArgs {
     secrets: RotatedSecretArgs,
     #[command(flatten)]
     outside: OverwriteArgs,
+    /// Store the values that look like passwords as secrets
+    #[arg(long)]
+    seal: bool,
 }
 
 /// The differences between the folder and the server.
@@ -59,6 +63,8 @@ pub struct Plan {
     pub(super) dry_runs: Option<PlanDryRuns>,
     /// The warning about instances that may not read the secrets.
     pub(super) unpermitted: Option<String>,
+    /// The hazards that the user allows.
+    pub allowed: Vec<String>,
 }
 
 impl Plan {
@@ -74,6 +80,7 @@ impl Plan {
             traces: BTreeMap::new(),
             dry_runs: None,
             unpermitted: None,
+            allowed: Vec::new(),
         }
     }
 
@@ -83,6 +90,7 @@ impl Plan {
         layout: &FolderLayout,
         manifest: &Manifest,
         options: ComparisonArgs,
+        allowed: &[String],
     ) -> Result<Self> {
         let keys: Vec<_> =
             layout.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
@@ -100,6 +108,8 @@ impl Plan {
         }
         let schemas = schemas::compare(project, &layout.schemas).await?;
         let mut plan = Self { marks: Some(Vec::new()), ..Self::new(schemas) };
+        plan.allowed.extend_from_slice(allowed);
+        plan.allowed.extend(options.prune.allow_new_buckets.then(|| "new_buckets".to_owned()));
         for environment in manifest.bases_first() {
             plan.add(project, layout, manifest, environment, options).await?;
         }
@@ -115,6 +125,11 @@ impl Plan {
         Ok(plan)
     }
 
+    /// Lets a check pass the hazards that the user allows.
+    pub(super) fn allowing(&self, call: Call) -> Call {
+        call.query_if("allow", (!self.allowed.is_empty()).then(|| self.allowed.join(",")))
+    }
+
     /// Adds the differences of an environment.
     async fn add(
         &mut self,
@@ -124,8 +139,7 @@ impl Plan {
         environment: &str,
         options: ComparisonArgs,
     ) -> Result {
-        let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside } = options;
-        let mut files = layout.read_layers(environment)?;
+        let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside, seal } = options;
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
         let (found, marks) = marks::marked_configs(project, environment, is_based).await?.unzip();
@@ -144,6 +158,17 @@ impl Plan {
         }
         let configs = found.unwrap_or_default();
         self.trace(&configs);
+        let mut reader = ConfigReader::new(project);
+        reader.seals_suspects = seal;
+        for schema in &self.schemas {
+            reader.plan_schema(&schema.name, &schema.after);
+        }
+        // A key that the environment does not have yet may be inherited from a base that was read before.
+        let config = |key: &str| -> Result<KeyTrace> {
+            let known = configs.traces.get(key).or_else(|| self.traces.get(key));
+            Ok(known.cloned().unwrap_or_default().bound(&manifest.binding(key)?))
+        };
+        let mut files = layout.read_layers(environment, &mut reader, config).await?;
         secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
         keep_kills(environment, &mut files, &configs);
 
@@ -185,9 +210,13 @@ impl Plan {
             }
 
             let schema = match file {
-                Some(file) if file.mode != LayerModeBody::Hide => manifest.binding(key)?,
+                Some(file) if file.mode != LayerModeBody::Hide => {
+                    manifest.binding_over(key, configs.built_in.get(key))?
+                }
                 _ => BindingField::Missing,
             };
+            let sealing = file.filter(|_| seal).and_then(|file| with_suspects_sealed(key, file));
+            let file = sealing.as_ref().or(file);
             let change = match mark {
                 Some(mark) if mark.pending => {
                     Some(PlannedChange::after_pending(environment, key, before, file, schema))
@@ -197,7 +226,7 @@ impl Plan {
             let is_layered = is_based || configs.has_base;
             let needs_mark = digest.as_deref() != marked;
             if let Some(mut change) = change {
-                change.needs_mark = needs_mark;
+                change.needs_mark = needs_mark || sealing.is_some();
                 self.configs.push(if is_layered { change.in_layers() } else { change });
             } else if needs_mark {
                 let mark = FolderFileBody { environment: environment.to_owned(), key: key.clone(), digest };

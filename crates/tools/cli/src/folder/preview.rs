@@ -22,6 +22,9 @@ pub struct PlanArgs {
     folder: PathBuf,
     #[command(flatten)]
     comparison: ComparisonArgs,
+    /// Check the changes in spite of this hazard, which their refusal has named; repeatable
+    #[arg(long, value_name = "HAZARD", value_delimiter = ',')]
+    allow: Vec<String>,
     /// Exit with 8 if there are differences, also in configs that were changed outside the folder
     #[arg(long)]
     exit_code: bool,
@@ -66,7 +69,7 @@ async fn compare(invocation: &Invocation, args: &PlanArgs) -> Result<(ProjectCli
     let project = manifest.project(&invocation.target)?;
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
-    let mut plan = Plan::make(&project, &layout, &manifest, args.comparison).await?;
+    let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.allow).await?;
     plan.find_secrets(&project, true).await;
     Ok((project, plan))
 }

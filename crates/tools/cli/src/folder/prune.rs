@@ -24,6 +24,9 @@ pub struct PruneArgs {
     /// With --prune: also delete a config if its whole folder is missing or empty, or if its file is skipped
     #[arg(long, requires = "prune")]
     pub allow_missing: bool,
+    /// With --prune: rename a flag although its percentages then select other users
+    #[arg(long, requires = "prune")]
+    pub allow_new_buckets: bool,
 }
 
 /// Fails if one of the changes deletes a config without evidence that the user wants that.

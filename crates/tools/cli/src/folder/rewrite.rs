@@ -7,10 +7,10 @@ use super::layout::DocumentFolder;
 use super::scan::{canonical, is_present};
 use super::texts::declaration;
 use crate::output::{compact, counted, inert, note, pretty};
-use crate::text_file::text_of;
+use crate::text_file::{self, text_of};
 use clap::ValueEnum;
 use guardian_client::api::{Document, LayerModeBody};
-use guardian_toolkit::document::{Syntax, file};
+use guardian_toolkit::document::{Syntax, convert_file};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::replacement::replace;
 use guardian_toolkit::writer::yaml;
@@ -28,6 +28,8 @@ pub enum FileFormat {
 /// The files to write and to remove.
 #[derive(Debug, Default)]
 pub struct FolderRewrite {
+    /// The documents of the existing files that `apply` could read.
+    present: BTreeMap<PathBuf, Document>,
     writes: Vec<FileWrite>,
     removals: Vec<PathBuf>,
     /// What each existing file must contain afterwards, by its real path: a path that leads to it, and the compact
@@ -47,6 +49,29 @@ struct FileWrite {
 }
 
 impl FolderRewrite {
+    pub fn new(present: BTreeMap<PathBuf, Document>) -> Self {
+        Self { present, ..Self::default() }
+    }
+
+    /// The existing files whose content would be gone afterwards.
+    pub fn replaced(&self) -> BTreeSet<&PathBuf> {
+        let overwritten = self.writes.iter().filter(|write| !write.is_new).map(|write| &write.path);
+        overwritten.chain(self.removals.iter().filter(|path| !path.is_symlink())).collect()
+    }
+
+    /// What a file may have been stored as. Empty if it cannot be read.
+    pub fn readings(&self, path: &Path, is_text: bool) -> Vec<Document> {
+        if is_text {
+            return text_file::document(path).into_iter().collect();
+        }
+        // An earlier release has stored each value whose type is open as a string.
+        let untyped = convert_file(path).ok().map(|file| Document::from_checked(file.untyped().into()));
+        let mut readings: Vec<Document> =
+            self.present.get(path).cloned().into_iter().chain(untyped).collect();
+        readings.dedup();
+        readings
+    }
+
     /// Plans that a folder has this document. A file that has it in another spelling stays unchanged.
     pub fn put(
         &mut self,
@@ -73,7 +98,7 @@ impl FolderRewrite {
         };
 
         let wanted = compact(document.as_str());
-        let is_same = file(path).is_ok_and(|old| compact(old.as_str()) == wanted);
+        let is_same = self.present.get(path).is_some_and(|old| compact(old.as_str()) == wanted);
         if !is_same && Syntax::of(path) == Some(Syntax::Yaml) && !yaml::is_exact(document) {
             self.remove(path)?;
             return self.create(folder, name, ".json", document);

@@ -116,7 +116,11 @@ async fn outdated(
             break;
         }
         if let Some(earlier) = exposure::layer(environment, key, version).await {
-            found.extend(plain.extract_if(.., |pointer| value(&earlier, pointer) == value(file, pointer)));
+            // Plaintext that the caller may no longer see is most likely that of the file.
+            found.extend(plain.extract_if(.., |pointer| {
+                let old = value(&earlier, pointer);
+                old == value(file, pointer) || old.as_deref() == Some(exposure::WITHHELD)
+            }));
         }
     }
     found

@@ -5,12 +5,13 @@
 
 use super::batch::{body, check_call};
 use super::change::PlannedChange;
+use super::files::DocumentFile;
 use super::plan::Plan;
 use super::server::{self, KeyTrace, ServerConfigs};
 use crate::batches::add_impact;
 use crate::invocation::Invocation;
 use crate::output::{note, unpermitted_line};
-use crate::secret::{SuspectReport, mask};
+use crate::secret::{SuspectReport, mask, suspect};
 use guardian_client::api::{
     BindingField, DryRunAnswer, FolderFileBody, ImpactBody, TransactionAnswer, TransactionBody,
 };
@@ -19,8 +20,17 @@ use guardian_toolkit::warnings;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The advice for suspects in a folder.
-pub const FOLDER_ADVICE: &str = "to keep a password out of Git and of the history, enter it with `guardian set KEY \
-    --secret POINTER`, and fetch its ciphertext with `guardian pull`";
+pub const FOLDER_ADVICE: &str = "--seal stores these values as secrets, and `guardian pull` then puts their ciphertext \
+    into the files. To keep a password out of Git, enter it with `guardian set KEY --secret POINTER`";
+
+/// The file with its suspects named as secrets; `None` if it has none.
+pub(super) fn with_suspects_sealed(key: &str, file: &DocumentFile) -> Option<DocumentFile> {
+    let chosen = suspect::sealable(&suspect::find(key, &file.content));
+    (!chosen.is_empty()).then(|| DocumentFile {
+        content: file.content.clone().with_secrets([file.content.secrets(), &chosen].concat()),
+        ..file.clone()
+    })
+}
 
 /// What the dry runs of a plan have shown. Configs are named `ENVIRONMENT/KEY`.
 #[derive(Debug, Default)]
@@ -34,12 +44,18 @@ pub struct PlanDryRuns {
 }
 
 impl PlanDryRuns {
-    async fn add(&mut self, project: &ProjectClient, transaction: &TransactionBody) -> Option<()> {
+    async fn add(
+        &mut self,
+        allowed: &[String],
+        project: &ProjectClient,
+        transaction: &TransactionBody,
+    ) -> Option<()> {
         if transaction.operations.is_empty() {
             return Some(());
         }
         let call = project.call(Method::POST, &["transactions"]).body(transaction).query("dry_run", true);
-        let response = check_call(call).await.ok()?;
+        let call = call.query_if("allow", (!allowed.is_empty()).then(|| allowed.join(",")));
+        let response = check_call(call.query("prune", true)).await.ok()?;
         let DryRunAnswer::<TransactionAnswer> { body, dry_run } = response.json().ok()?;
         add_impact(&mut self.impact, response.impact().ok()?);
         let unchanged = body.results.iter().filter(|result| result.unchanged == Some(true));
@@ -64,7 +80,6 @@ impl Plan {
     /// Finds the values that will be sealed, and drops the changes that only repeat a secret. A plan has no diffs of
     /// configs before this. One that is not printed and has no sign of a secret needs no request.
     pub async fn find_secrets(&mut self, project: &ProjectClient, is_printed: bool) {
-        SuspectReport::replace_warnings();
         if !is_printed && !self.configs.iter().any(PlannedChange::concerns_secrets) {
             return;
         }
@@ -131,7 +146,7 @@ impl Plan {
                 self.environments.iter().any(|environment| environment.is_new && environment.name == name)
             };
             transaction.operations.retain(|operation| !is_new(&operation.environment));
-            let is_refused = dry_runs.add(project, &transaction).await.is_none();
+            let is_refused = dry_runs.add(&self.allowed, project, &transaction).await.is_none();
             if is_refused || has_new_bases {
                 dry_runs.untried.extend(batch.iter().map(PlannedChange::name));
             }
@@ -141,7 +156,8 @@ impl Plan {
                 for operation in &mut transaction.operations {
                     operation.schema = BindingField::Null;
                 }
-                warnings::silently(Box::pin(dry_runs.add(project, &transaction))).await;
+                let allowed = [&self.allowed[..], &["plaintext".to_owned()]].concat();
+                warnings::silently(Box::pin(dry_runs.add(&allowed, project, &transaction))).await;
             }
         }
         dry_runs
@@ -161,7 +177,7 @@ impl Plan {
         let mut dry_runs = PlanDryRuns::default();
         for pin in batch.iter().flat_map(|config| trace(config).schemas).collect::<BTreeSet<_>>() {
             if super::schemas::may_mark_secrets(project, &self.schemas, &pin).await {
-                warnings::silently(Box::pin(dry_runs.add(project, &body(batch, None)))).await;
+                warnings::silently(Box::pin(dry_runs.add(&self.allowed, project, &body(batch, None)))).await;
                 break;
             }
         }

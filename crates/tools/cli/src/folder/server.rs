@@ -1,5 +1,6 @@
 //! The state of a project on the server: configs with their documents and bindings.
 
+use crate::built_in::{is_flag, is_segment};
 use crate::flag::has_kill;
 use guardian_client::api::{
     BoundConfigBody, Code, ConfigItem, ConfigMeta, Document, EnvironmentBody, LayerModeBody, SchemaItem,
@@ -33,6 +34,8 @@ pub struct ServerConfigs {
     pub has_base: bool,
     /// The effective documents of the killed flags, by key.
     pub killed: BTreeMap<String, Document>,
+    /// The schema of each flag and segment, by key, including the inherited ones.
+    pub built_in: BTreeMap<String, String>,
     /// By key, including the inherited configs.
     pub traces: BTreeMap<String, KeyTrace>,
 }
@@ -84,6 +87,9 @@ pub async fn configs(
         Some((item.meta.key.clone(), item.content.as_ref().filter(|flag| has_kill(flag))?.clone()))
     });
     let killed = killed.collect();
+    let built_in = configs.iter().map(|item| &item.meta).filter(|meta| is_flag(meta) || is_segment(meta));
+    let built_in = built_in.filter_map(|meta| Some((meta.key.clone(), meta.schema.as_ref()?.name.clone())));
+    let built_in = built_in.collect();
     let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
     for item in items {
@@ -94,7 +100,7 @@ pub async fn configs(
         let binding = bindings.remove(&key).flatten();
         own.insert(key, ServerConfig { version, content, mode, binding });
     }
-    Ok(Some(ServerConfigs { own, has_base, killed, traces }))
+    Ok(Some(ServerConfigs { own, has_base, killed, built_in, traces }))
 }
 
 /// The keys of the configs that were deleted in an environment.

@@ -6,8 +6,7 @@ use super::options::MigrationOptions;
 use super::walk::{self, FoundFile};
 use crate::folder::texts::{declaration, require_key};
 use crate::text_file;
-use guardian_client::api::Document;
-use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::document::{self, Conversion, ScalarType, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::fs;
@@ -35,11 +34,18 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
                 findings.skip(shown, "its name has the prefix only together with the extension");
             }
             Some(syntax) => {
+                if findings.skip_blank(&file.path, syntax)? {
+                    continue;
+                }
                 if let Some(other) = paths.insert(file.stem(), &file.path) {
                     let both = format!("{} and {shown} are the same document", other.display());
                     return Err(Failure::usage(both).advise("remove one of them"));
                 }
-                findings.add(file.stem().to_owned(), content(&file.path, syntax, options)?);
+                let content = content(&file.path, syntax, options)?;
+                findings.add(file.stem().to_owned(), document::typed(&content, |_| Some(ScalarType::Text))?);
+                if !content.is_settled() {
+                    findings.unsettled.insert(file.stem().to_owned(), content);
+                }
             }
             None if options.text => add_text(file, options, &mut findings)?,
             None => findings.skip(shown, "its type is unknown; add --text to import it as a string"),
@@ -58,16 +64,21 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
 }
 
 /// The document in a file. Properties are sorted, so that a file with another order changes no config.
-fn content(path: &Path, syntax: Syntax, options: &MigrationOptions) -> Result<Document> {
+fn content(path: &Path, syntax: Syntax, options: &MigrationOptions) -> Result<Conversion> {
     if let (Syntax::Env(_), Some(references)) = (syntax, options.variables) {
-        return document::parse(&document::read(path)?, Syntax::Env(references), &path.display().to_string());
+        return Ok(document::convert(
+            &document::read(path)?,
+            Syntax::Env(references),
+            &path.display().to_string(),
+        )?);
     }
-    let content = document::file(path)?;
+    let content = document::convert_file(path)?;
     if syntax != Syntax::Properties {
         return Ok(content);
     }
-    let sorted = content.parse::<BTreeMap<String, String>>().and_then(|values| Document::from_value(&values));
-    sorted.map_err(|error| Failure::usage(format!("{}: {error}", path.display())))
+    let values = serde_json::from_str::<BTreeMap<String, String>>(content.untyped());
+    let sorted = values.and_then(|values| serde_json::to_string(&values));
+    sorted.map(Conversion::from).map_err(|error| Failure::usage(format!("{}: {error}", path.display())))
 }
 
 /// Adds a file as a string. Its config keeps the extension.

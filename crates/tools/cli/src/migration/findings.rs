@@ -5,10 +5,12 @@ use crate::output::{counted, inert, note};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use guardian_client::api::Document;
+use guardian_toolkit::document::{Conversion, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::path::Path;
 
 /// A config of another system.
 #[derive(Debug)]
@@ -33,6 +35,8 @@ pub struct Findings {
     pub unread_links: Vec<String>,
     /// The names of the files that are declared as texts.
     pub texts: BTreeSet<String>,
+    /// By name, the files whose documents depend on their configs.
+    pub unsettled: BTreeMap<String, Conversion>,
     remarks: BTreeSet<String>,
     /// The names of the binary values for which the user has given no handling.
     binary: Vec<String>,
@@ -59,6 +63,16 @@ impl Findings {
                 self.add_text(name, &BASE64_STANDARD.encode(bytes));
             }
         }
+    }
+
+    /// Skips a file that has nothing but comments, and says whether it did. An import deletes nothing, so even a failed
+    /// download does no harm.
+    pub fn skip_blank(&mut self, path: &Path, syntax: Syntax) -> Result<bool> {
+        let is_blank = syntax.is_blank(&user_files::read_source(path, syntax)?);
+        if is_blank {
+            self.skip(path.display(), "the file is empty, or has only comments");
+        }
+        Ok(is_blank)
     }
 
     pub fn skip(&mut self, what: impl Display, why: impl Display) {

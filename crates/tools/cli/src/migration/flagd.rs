@@ -6,6 +6,7 @@ use crate::output::counted;
 use exact_json::{JsonNode, NESTING_MAX, parse};
 use flag_rules::{Flag, doubts};
 use guardian_client::api::Document;
+use guardian_toolkit::document::{self, AmbiguousValue, ScalarType};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::path::Path;
@@ -13,9 +14,26 @@ use std::path::Path;
 /// Maximum size of the evaluators that are copied into one rule, in bytes. References can double it at each level.
 const COPIED_BYTES_MAX: usize = 1024 * 1024;
 
+/// The hazard of a flag whose key changes.
+pub const NEW_BUCKETS: &str = "new_buckets";
+
+/// Refuses another key for a flag whose rule depends on its key. The server cannot tell, as it never sees the old one.
+pub fn require_same_users(name: &str, key: &str, flag: &Document) -> Result {
+    if !parse(flag.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(flag_rules::uses_flag_key))
+    {
+        return Ok(());
+    }
+    let cause = format!("under the key {key}, the percentages of {name} would select other users");
+    Err(Failure::new(exit::CONFLICT, cause).advise(guardian_toolkit::advice::of_hazard(NEW_BUCKETS)))
+}
+
 /// Reads the flags with the prefix. Fails with the faults of all flags.
 pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
-    let file = TextObject::of(&guardian_toolkit::document::argument(&format!("@{}", path.display()))?)?;
+    let source = document::convert_argument(&format!("@{}", path.display()), None, false)?;
+    // For flagd, `on` and `off` are text.
+    let meant =
+        |value: &AmbiguousValue| (value.other_type == ScalarType::Boolean).then_some(ScalarType::Text);
+    let file = TextObject::of(&document::typed(&source, meant)?)?;
     let mut faults = Vec::new();
     let flags = flags(&file, &mut faults).ok_or_else(|| {
         Failure::usage(format!("{} is no file of flagd", path.display())).advise(

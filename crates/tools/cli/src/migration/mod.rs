@@ -18,12 +18,15 @@ mod walk;
 
 use crate::built_in;
 use crate::change::ReviewArgs;
+use crate::config_reader::ConfigReader;
+use crate::folder::server::KeyTrace;
 use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
 use crate::prompt::confirm;
 use crate::secret::{SuspectReport, suspect};
 use findings::ForeignConfig;
+use flagd::NEW_BUCKETS;
 use guardian_client::api::LayerModeBody;
 use guardian_toolkit::failure::{Failure, Result};
 use names::Names;
@@ -75,6 +78,7 @@ impl Migration {
         for environment in findings.environments {
             layers.profiles.entry(environment).or_default();
         }
+        let mut reader = ConfigReader::new(&project);
         for ForeignConfig { name, environment, content, empty_file } in findings.configs {
             let place = environment.as_deref().unwrap_or(base);
             let is_word = |character: Option<char>| character.is_some_and(char::is_alphanumeric);
@@ -82,15 +86,25 @@ impl Migration {
                 note(&format!("warning: the prefix {prefix:?} ends inside a word of {}", inert(&name)));
             }
             let key = names.key(place, &name, &name[prefix.len()..])?;
-            if self.system == System::Flagd && key != name && content.as_str().contains(r#""fractional""#) {
-                let name = inert(&name);
-                note(&format!(
-                    "warning: under the key {key}, the percentages of {name} may select other users"
-                ));
+            if self.system == System::Flagd
+                && key != name
+                && !review.allow.iter().any(|hazard| hazard == NEW_BUCKETS)
+            {
+                flagd::require_same_users(&name, &key, &content)?;
             }
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
             let suspects = if self.seal { suspect::find(&key, &content) } else { Vec::new() };
-            let content = content.with_secrets(suspect::sealable(&suspects));
+            let mut secrets = suspect::sealable(&suspects);
+            let content = match findings.unsettled.get(&name) {
+                Some(file) => {
+                    let mut config = KeyTrace::for_file(file, &project.environment(place), &key).await?;
+                    config.secrets.extend(secrets.iter().cloned());
+                    reader.document(file, &config).await?
+                }
+                None => content,
+            };
+            secrets.extend_from_slice(content.secrets());
+            let content = content.with_secrets(secrets);
             let is_text = findings.texts.contains(&name);
             let file =
                 DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace, is_text };
@@ -101,6 +115,7 @@ impl Migration {
             documents.insert(key, file);
         }
         let mut plan = layers.plan(&project, base).await?;
+        plan.allowed.clone_from(&review.allow);
         let yes = self.yes || review.only_proposes();
         plan.find_secrets(&project, self.dry_run || !yes).await;
         plan.check(&project).await?;

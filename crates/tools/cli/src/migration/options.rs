@@ -49,7 +49,7 @@ pub struct MigrationOptions {
     /// With --from dir: also import .env files
     #[arg(long, requires = "from")]
     pub dotenv: bool,
-    /// With --dotenv: expand or keep ${NAME}. An expanded copy of a secret is not sealed with it
+    /// With --dotenv: expand or keep ${NAME}. A copy of a secret is sealed with it
     #[arg(long, requires = "dotenv", value_name = "HOW")]
     pub variables: Option<EnvReferences>,
     /// With --from dir: import files of other types as strings

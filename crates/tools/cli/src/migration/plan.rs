@@ -39,6 +39,7 @@ impl Layers {
         keep_entered(base, &mut common, &below)?;
         keep_kills(base, &mut common, &below);
         plan.configs.extend(changes(base, &common, &below, &schema));
+        let has_only_imports = !below.has_base && below.own.keys().all(|key| common.contains_key(key));
         for (profile, mut files) in profiles {
             for (key, file) in &mut files {
                 let stored = below.own.get(key).map(|config| &config.content);
@@ -47,7 +48,7 @@ impl Layers {
                     file.mode = LayerModeBody::Merge;
                 }
             }
-            let present = add_environment(&mut plan, project, &profile, base).await?;
+            let present = add_environment(&mut plan, project, &profile, base, has_only_imports).await?;
             plan.trace(&present);
             refuse_emptying(&empty_files, &profile, &present)?;
             for key in present.own.keys().filter(|key| common.contains_key(*key) && !files.contains_key(*key))
@@ -64,29 +65,33 @@ impl Layers {
     }
 }
 
-/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment already exists and
-/// does not inherit from `base`. The import does not change the base itself, because that would also affect configs
-/// that are not imported.
+/// Adds the environment of a profile to the plan, and returns its configs. An existing one gets its first base only if
+/// that has nothing but imported configs. Any other change of its base would affect configs that are not imported.
 async fn add_environment(
     plan: &mut Plan,
     project: &ProjectClient,
     profile: &str,
     base: &str,
+    has_only_imports: bool,
 ) -> Result<ServerConfigs> {
-    let settings = EnvironmentSettings { base: BaseField::Named(base.to_owned()), is_abstract: false };
+    let settings =
+        EnvironmentSettings { base: BaseField::Named(base.to_owned()), ..EnvironmentSettings::default() };
     let Some(present) = server::configs(project, profile, true).await? else {
         plan.environments.push(EnvironmentDifference::new(profile, &settings));
         return Ok(ServerConfigs { has_base: true, ..ServerConfigs::default() });
     };
     let before = server::environment(project, profile).await?;
-    if before.base.as_deref() != Some(base) {
+    if before.base.as_deref().map_or(!has_only_imports, |present| present != base) {
         let reason = format!("the environment {profile} exists, and its base is not {base}");
-        let advice = format!("to inherit all configs of {base}: guardian env update {profile} --base {base}");
+        let advice = match &before.base {
+            Some(present) => format!("to import into its base, add --env {present}"),
+            None => format!("to inherit all configs of {base}: guardian env update {profile} --base {base}"),
+        };
         return Err(Failure::new(exit::CONFLICT, reason).advise(advice));
     }
     // An interrupted import may have left the environment abstract. If so, plan to clear that flag.
     plan.environments.extend(EnvironmentDifference::between(&before, &settings));
-    Ok(present)
+    Ok(ServerConfigs { has_base: true, ..present })
 }
 
 /// Fails if an empty file would replace a document: the file may be empty by accident.

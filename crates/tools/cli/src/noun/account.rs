@@ -117,7 +117,7 @@ pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
         }
         AccountCommand::SecurityKey(command) => security_key(invocation, command).await,
         AccountCommand::SignInCode => {
-            scope::warn_of_ignored_target(invocation, "the code gives all the access that you have");
+            scope::refuse_target(invocation, "the code gives all the access that you have")?;
             let made: SignInCodeBody = invocation.call(Method::POST, &["auth", "codes"])?.json().await?;
             if invocation.out.format() == Some(crate::output::Format::Raw) {
                 return invocation.out.text(made.code.expose());

@@ -64,7 +64,7 @@ pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
     match String::from_utf8(answer.body) {
         Ok(text) if text.is_empty() => Ok(()),
         Ok(text) if is_json => invocation.out.document(&Document::from_checked(text.into())),
-        Ok(text) => invocation.out.data(&text),
+        Ok(text) => invocation.out.exact(&text),
         Err(error) => invocation.out.bytes(error.as_bytes()),
     }
 }

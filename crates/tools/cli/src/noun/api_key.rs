@@ -8,7 +8,8 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago, note};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, Code, CreatedApiKeyBody, NoBody, PERMISSIONS,
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, Code, CreatedApiKeyBody, KeyLeftoversBody, NoBody,
+    PERMISSIONS,
 };
 use guardian_client::{Call, Method};
 use guardian_toolkit::failure::{Failure, Result};
@@ -18,7 +19,8 @@ use guardian_toolkit::given_time::{GivenTime, seconds};
 const ALL: &str = "all";
 const ALL_PROJECTS: &str =
     "this gives access to all projects; for an API key of one project, leave out --platform";
-/// What an instance needs to take part in rollouts.
+const WITHOUT_REPORTS: &str = "if you lack fleet:instance:report, add --permission config:document:read, for a key whose readers test no rollout";
+/// What an instance needs to take part in rollouts. A key has these unless others are named.
 const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];
 
 /// `guardian api-key`.
@@ -97,15 +99,15 @@ pub struct CreateArgs {
     #[arg(long, requires = "permissions")]
     platform: bool,
     /// Permission to grant. May be repeated. With --platform, `all` grants every permission
-    #[arg(long = "permission", value_name = "PERMISSION", default_value = "config:document:read", add = complete::permissions())]
+    #[arg(long = "permission", value_name = "PERMISSION", default_values = INSTANCE_PERMISSIONS, add = complete::permissions())]
     permissions: Vec<String>,
-    /// Also grant fleet:instance:report, so that an agent or a service with this API key takes part in rollouts
+    /// Grant the default permissions beside those of --permission, and print the variables for the application
     #[arg(long)]
     for_instance: bool,
     /// Create a key that only reads and proposes, for at most 30 days. A person must confirm what it proposes
     #[arg(long, conflicts_with_all = ["platform", "permissions", "for_instance"])]
     for_assistant: bool,
-    /// Limit the API key to this environment. May be repeated
+    /// Limit the API key to this environment, as --env does. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     environments: Vec<String>,
     /// Limit the API key to configs with this key prefix. May be repeated
@@ -142,7 +144,8 @@ pub struct RotateArgs {
     id: String,
     #[command(flatten)]
     owner: KeyOwnerArg,
-    /// How long the old secret stays valid: seconds, or a duration such as 2h. Default: a day
+    /// How long the old secret stays valid: seconds, or a duration such as 2h. Default: a day. After a leak, 0 also
+    /// ends the key's change requests, invitations and assistants
     #[arg(long, value_name = "SECONDS", value_parser = seconds::<u64>)]
     overlap: Option<u64>,
     #[command(flatten)]
@@ -199,9 +202,9 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
         ApiKeyCommand::Create(args) => create(invocation, args).await,
         ApiKeyCommand::Grant(KeyGrantArgs { id, owner, permissions, change }) => {
             let reach = "the permissions apply wherever the API key does";
-            scope::warn_of_ignored_environment(invocation, reach);
+            scope::refuse_environment(invocation, reach)?;
             if owner.platform {
-                scope::warn_of_ignored_project(invocation, None, ALL_PROJECTS);
+                scope::refuse_project(invocation, None, ALL_PROJECTS)?;
             }
 
             let text = format!("Granted {} to the API key {id}.", permissions.join(", "));
@@ -212,7 +215,10 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
         ApiKeyCommand::Rotate(args) => rotate(invocation, args).await,
         ApiKeyCommand::Revoke(RevokeArgs { id, owner, change }) => {
             let call = owner.call(invocation, Method::DELETE, &["api-keys", &id])?;
-            let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
+            let done = |leftovers: &KeyLeftoversBody| {
+                let lines = [vec![format!("Revoked the API key {id}.")], leftover_lines(leftovers)].concat();
+                Confirmation::new(&id, lines.join("\n"))
+            };
             invocation.change(call, &change.into(), done).await
         }
     }
@@ -239,9 +245,9 @@ pub fn with_limits(table: ListTable<ApiKeyBody>, keys: &[ApiKeyBody]) -> ListTab
 
 async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
     let owner = KeyOwnerArg { platform: args.platform };
-    scope::offer_limit(invocation, &mut args.environments)?;
+    scope::limit_to_environment(invocation, &mut args.environments)?;
     if owner.platform {
-        scope::warn_of_ignored_project(invocation, None, ALL_PROJECTS);
+        scope::refuse_project(invocation, None, ALL_PROJECTS)?;
     } else {
         scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
     }
@@ -254,6 +260,7 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
             args.permissions.push((*needed).to_owned());
         }
     }
+    let has_defaults = !args.for_assistant && args.permissions == INSTANCE_PERMISSIONS;
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
     let permissions = if args.for_assistant { Vec::new() } else { args.permissions };
     let mut body = ApiKeyRequestBody::new(args.name, permissions);
@@ -274,8 +281,10 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
              --overlap 0"
         )
     };
-    let made =
-        invocation.make(call, &args.change.into()).await.map_err(|failure| if_lost(failure, advice))?;
+    let made = invocation.make(call, &args.change.into()).await.map_err(|failure| match failure.code {
+        Some(Code::GrantExceedsOwn) if has_defaults => with_advice(failure, WITHOUT_REPORTS),
+        _ => if_lost(failure, advice),
+    })?;
     let Some(answer) = made else { return Ok(()) };
     let key: CreatedApiKeyBody = answer.json()?;
     ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
@@ -296,10 +305,33 @@ async fn rotate(invocation: &Invocation, args: RotateArgs) -> Result {
     let key: CreatedApiKeyBody = answer.json()?;
     ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
         .print_replacement(&invocation.out, &key)?;
+    // The secret stays the last line of the output.
+    for line in leftover_lines(&key.leftovers) {
+        note(&line);
+    }
     if owner.platform && overlap.is_none() {
         note("The old secret stays valid for a day. If it has leaked, rotate again with --overlap 0.");
     }
     Ok(())
+}
+
+/// What has ended with the secret of a key, and what stays.
+fn leftover_lines(leftovers: &KeyLeftoversBody) -> Vec<String> {
+    let mut lines = Vec::new();
+    if !leftovers.withdrawn.is_empty() {
+        lines.push(
+            "Its change requests have ended. `guardian change retry` repeats one that you want:".to_owned(),
+        );
+        lines.extend(leftovers.withdrawn.iter().map(|path| format!("  {path}")));
+    }
+    if !leftovers.remaining.is_empty() || leftovers.unlisted.is_some() {
+        lines.push("What it has created stays valid. After a leak, end what you do not know:".to_owned());
+        lines.extend(
+            leftovers.remaining.iter().map(|item| format!("  {} {}", item.kind.replace('_', " "), item.id)),
+        );
+        lines.extend(leftovers.unlisted.map(|count| format!("  {count} not listed")));
+    }
+    lines
 }
 
 /// The advice after a rotation whose response was lost.

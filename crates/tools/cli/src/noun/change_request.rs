@@ -5,6 +5,8 @@ use super::rollout::{self, FollowArgs, SteeringVerb, wait};
 use super::state_advice::advised;
 use super::undo::{self, ConfirmArgs, RetryArgs, UndoArgs};
 use crate::change::ReviewArgs;
+use crate::config_reader::ConfigReader;
+use crate::folder::server::KeyTrace;
 use crate::invocation::Invocation;
 use crate::output::{
     ListTable, actor_name, ago, guard_state, inert, needs_confirmation, note, request_page, request_status,
@@ -18,7 +20,7 @@ use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use guardian_client::{Call, Error, Method};
 use guardian_toolkit::advice;
-use guardian_toolkit::document;
+use guardian_toolkit::document::{self, ScalarType};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 use std::path::Path;
@@ -131,6 +133,9 @@ pub struct SubmitArgs {
     /// Wait for the approvals, apply the request, and follow its rollout
     #[arg(long)]
     wait: bool,
+    /// Submit the change in spite of this hazard, which its refusal has named; repeatable
+    #[arg(long, value_name = "HAZARD", value_delimiter = ',')]
+    allow: Vec<String>,
     #[command(flatten)]
     staging: StagingArgs,
 }
@@ -309,11 +314,39 @@ pub fn print_status(invocation: &Invocation, request: &ChangeRequestBody, prefix
     invocation.out.value(request, &id, || format!("{prefix}Change request {id} {}.", request_status(request)))
 }
 
+/// Reads the argument of `submit`. The schema of each config gives the types that YAML leaves open in its content.
+async fn transaction(invocation: &Invocation, argument: &str) -> Result<NewChangeRequestBody> {
+    let parse = |json: &str| -> Result<NewChangeRequestBody> {
+        typed_document::parse(json, argument.strip_prefix('@').map(Path::new))
+            .map_err(|error| Failure::usage(format!("the transaction is not valid: {error}")))
+    };
+    let file = document::convert_argument(argument, None, false)?;
+    let untyped = parse(file.untyped())?;
+    if file.is_settled() {
+        return Ok(untyped);
+    }
+
+    let project = invocation.project()?;
+    let mut reader = ConfigReader::new(&project);
+    let mut configs = Vec::new();
+    for operation in &untyped.operations {
+        let config =
+            KeyTrace::for_file(&file, &project.environment(&operation.environment), &operation.key).await?;
+        let config = config.bound(&operation.schema);
+        reader.load(&config).await?;
+        configs.push(config);
+    }
+    let content = document::typed(&file, |value| {
+        let in_content =
+            value.pointer.strip_prefix("/operations/").and_then(|rest| rest.split_once("/content"));
+        let Some((at, pointer)) = in_content else { return Some(ScalarType::Text) };
+        reader.meant(configs.get(at.parse::<usize>().ok()?)?, pointer, value)
+    })?;
+    parse(content.as_str())
+}
+
 async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
-    let invalid = |error| Failure::usage(format!("the transaction is not valid: {error}"));
-    let file = args.transaction.strip_prefix('@').map(Path::new);
-    let mut body: NewChangeRequestBody =
-        typed_document::parse(document::argument(&args.transaction)?.as_str(), file).map_err(invalid)?;
+    let mut body = Box::pin(transaction(invocation, &args.transaction)).await?;
     let timestamp = |time: Option<GivenTime>| time.map(|time| time.timestamp().to_owned());
     body.message = args.message.or(body.message);
     body.not_before = timestamp(args.at).or(body.not_before);
@@ -324,18 +357,16 @@ async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     invocation.target.refuse_environment("the operations")?;
 
     let project = invocation.project()?;
+    let review = ReviewArgs { propose: true, wait: args.wait, allow: args.allow, ..ReviewArgs::default() };
+    let submission = review.attach_allowed(project.call(Method::POST, &["changes"]));
     if rollout.lacks_stages() {
-        let tried =
-            project.call(Method::POST, &["changes"]).body(&body).query("dry_run", true).send().await?;
+        let tried = submission.another().body(&body).query("dry_run", true).send().await?;
         rollout.build_on(tried.impact()?.as_ref()).map_err(Failure::usage)?;
     }
     body.plan = rollout.plan.clone();
 
-    let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
-    let call = project
-        .call(Method::POST, &["changes"])
-        .body(&body)
-        .query_if("for_seconds", review.rollout.for_seconds);
+    let review = ReviewArgs { rollout, ..review };
+    let call = submission.body(&body).query_if("for_seconds", review.rollout.for_seconds);
     let call = call.query_if("apply", (args.wait && body.not_before.is_none()).then_some("when_ready"));
     invocation.proposed(call.json().await?, &review).await
 }

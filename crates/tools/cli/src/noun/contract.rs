@@ -55,9 +55,12 @@ pub struct SetArgs {
     /// Syntax of the schema: json, yaml or toml
     #[arg(long)]
     syntax: Option<Syntax>,
-    /// Keep the contract without a live instance. Default: it is retired after 24 hours without one
+    /// Keep the contract until it is deleted, and let it hold in inheriting environments too. This is the default
     #[arg(long)]
     permanent: bool,
+    /// Retire the contract after 24 hours without a live instance. It holds only in this environment
+    #[arg(long, conflicts_with = "permanent")]
+    while_used: bool,
     #[command(flatten)]
     change: DirectChangeArgs,
 }
@@ -82,6 +85,9 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
     match command {
         ContractVerb::List { key } => {
             let call = invocation.environment()?.call(Method::GET, &["contracts"]).query_if("key", key);
+            let contracts: Vec<ContractBody> = call.pages().all().await?;
+            let own = invocation.target.environment_name();
+            let inherits = contracts.iter().any(|contract| contract.environment != own);
             let table =
                 ListTable::new("contracts", "CONSUMER", |contract: &ContractBody| inert(&contract.consumer))
                     .column("KEY", |contract| inert(&contract.key))
@@ -92,7 +98,9 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
                         if contract.permanent { "always" } else { "while in use" }.to_owned()
                     })
                     .column("CHANGED", |contract| ago(&contract.updated_at));
-            out.list(&call.pages().all().await?, &table)
+            let set_in = |contract: &ContractBody| contract.environment.clone();
+            let table = if inherits { table.column("SET IN", set_in) } else { table };
+            out.list(&contracts, &table)
         }
         ContractVerb::Get(name) => {
             let contract: ContractBody = name.call(invocation, Method::GET)?.json().await?;
@@ -118,10 +126,10 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
 }
 
 async fn set(invocation: &Invocation, args: SetArgs) -> Result {
-    let SetArgs { contract, schema, syntax, permanent, change } = args;
+    let SetArgs { contract, schema, syntax, permanent, while_used, change } = args;
     let ContractArg { key, consumer } = &contract;
     let mut body = ContractPut::new(document::argument_in(&schema, syntax)?);
-    body.permanent = permanent.then_some(true);
+    body.permanent = Some(permanent || !while_used);
     let call = contract.call(invocation, Method::PUT)?.body(&body).query_if("message", change.message);
     let answer = call.query_if("dry_run", change.dry_run.then_some(true)).send().await;
     let answer = answer.map_err(Failure::from).map_err(|failure| match failure.code {

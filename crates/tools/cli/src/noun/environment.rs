@@ -22,12 +22,15 @@ pub enum EnvironmentCommand {
     #[command(after_help = "Example: guardian env get prod")]
     Get(super::NameArg),
     /// Create an environment
+    ///
+    /// One with the name of production, such as prod, prod-eu or live, is protected: a change that instances read rolls out
+    /// in stages.
     #[command(after_help = "Example: guardian env create staging --base common")]
     Create(CreateArgs),
     /// Let every change to an environment's configs roll out in stages
     ///
     /// The policy is automatic, and demands no approval. A change goes to 5% of the instances and then to all, for a
-    /// minute each, and has a guard of five minutes. If the environment has a policy, the command only shows it.
+    /// minute each, and has a guard of five minutes. If somebody has set a policy, the command only shows it.
     #[command(after_help = "Example: guardian env protect prod")]
     Protect(ProtectArgs),
     /// Change the base of an environment
@@ -56,6 +59,9 @@ pub struct CreateArgs {
     /// Make the environment only a base, whose documents may be incomplete
     #[arg(long = "abstract")]
     is_abstract: bool,
+    /// Do not protect the environment, although it has the name of production
+    #[arg(long)]
+    unprotected: bool,
     #[command(flatten)]
     environment: EnvironmentArgs,
 }
@@ -110,14 +116,17 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let call = project.call(Method::GET, &["environments", &name]);
             invocation.out.details(&call.json::<EnvironmentDetail>().await?, &name)
         }
-        EnvironmentCommand::Create(CreateArgs { base, is_abstract, environment }) => {
+        EnvironmentCommand::Create(CreateArgs { base, is_abstract, unprotected, environment }) => {
             let EnvironmentArgs { name, change } = environment;
             let is_abstract = is_abstract.then_some(true);
-            let new = NewEnvironment { name: name.clone(), base, is_abstract, description: None };
+            let unprotected = unprotected.then_some(true);
+            let new =
+                NewEnvironment { name: name.clone(), base, is_abstract, description: None, unprotected };
             let call = project.call(Method::POST, &["environments"]).body(&new);
             let done =
                 |_: &EnvironmentBody| Confirmation::new(&name, format!("Created the environment {name}."));
-            invocation.change(call, &change, done).await
+            invocation.change(call, &change, done).await?;
+            protection::announce(invocation, &name).await
         }
         EnvironmentCommand::Protect(args) => protection::protect(invocation, args).await,
         EnvironmentCommand::Update(UpdateArgs { base, no_base, is_abstract, environment }) => {
@@ -131,16 +140,27 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
                 Confirmation::new(&name, format!("Changed the environment {name}.{effect}"))
             };
             let changed = invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await;
-            changed.map_err(|failure| explain_needed_base(failure, &name))
+            changed.map_err(|failure| with_approval_advice(explain_needed_base(failure, &name)))
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;
             let call = project.call(Method::DELETE, &["environments", &name]);
             let call = call.query_if("inherited", inherited.then_some(true));
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the environment {name}."));
-            invocation.change(call, &change, done).await
+            invocation.change(call, &change, done).await.map_err(with_approval_advice)
         }
     }
+}
+
+/// Such a change cannot have stages, so even a policy without approvals demands one, which a single user cannot get.
+fn with_approval_advice(failure: Failure) -> Failure {
+    if failure.code != Some(Code::ApprovalRequired) {
+        return failure;
+    }
+    failure.advise(
+        "to ask for approval, repeat the command with --propose; add --wait to wait for it. If nobody else can approve, \
+         use --emergency REASON",
+    )
 }
 
 /// The server describes the state after the removal of a base, as if it were gone already.

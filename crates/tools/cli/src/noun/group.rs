@@ -75,10 +75,10 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
         }
         GroupCommand::Set(SetArgs { name, display_name, parent, no_parent, create }) => {
             if parent.is_some() {
-                scope::warn_of_ignored_target(
+                scope::refuse_target(
                     invocation,
                     "the users get all roles of the parent, wherever they apply",
-                );
+                )?;
             }
             let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
@@ -102,10 +102,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
             out.list(&whole(call(Method::GET, &[&name, USERS])).pages().all().await?, &table)
         }
         GroupCommand::Add(UserArgs { group, user }) => {
-            scope::warn_of_ignored_target(
-                invocation,
-                "the user gets all roles of the group, wherever they apply",
-            );
+            scope::refuse_target(invocation, "the user gets all roles of the group, wherever they apply")?;
             let id = super::user::id(invocation, &user).await?;
             call(Method::PUT, &[&group, USERS, &id]).send().await?;
             out.text(&format!("{user} is in the group {group}."))

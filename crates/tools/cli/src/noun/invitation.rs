@@ -33,7 +33,7 @@ pub enum InvitationCommand {
 pub struct CreateArgs {
     /// E-mail address
     email: String,
-    /// Role that the user gets. It applies to the whole platform, unless --in-project or --in-org is given
+    /// Role that the user gets. It applies to the whole platform, unless --project, --in-project or --in-org is given
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
     /// Project in which the role applies
@@ -63,9 +63,7 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
         }
         InvitationCommand::Create(CreateArgs { email, role, in_project, in_org }) => {
             let role = role.map(|role| InvitationRole { role, project: in_project, organisation: in_org });
-            if let Some(role) = &role {
-                warn_of_ignored_options(invocation, role);
-            }
+            let role = role.map(|role| limited(invocation, role)).transpose()?;
 
             let call = client.call(Method::POST, &["invitations"]).body(&NewInvitationBody { email, role });
             let advice =
@@ -85,15 +83,20 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
     }
 }
 
-fn warn_of_ignored_options(invocation: &Invocation, role: &InvitationRole) {
+/// Lets `--project` limit a role that has no other place.
+fn limited(invocation: &Invocation, mut role: InvitationRole) -> Result<InvitationRole> {
+    if role.project.is_none() && role.organisation.is_none() {
+        role.project = invocation.hints.project().map(str::to_owned);
+    }
+
     let project = role.project.as_deref();
-    let place = place(project, role.organisation.as_deref());
-    let reach = format!("this gives the role in {place}; only --in-project limits it to a project");
-    scope::warn_of_ignored_project(invocation, project, &reach);
-    scope::warn_of_ignored_environment(
+    let reach = format!("this gives the role in {}", place(project, role.organisation.as_deref()));
+    scope::refuse_project(invocation, project, &reach)?;
+    scope::refuse_environment(
         invocation,
         "this gives access to all environments; invite without --role, and then use `guardian member grant` with --only-env",
-    );
+    )?;
+    Ok(role)
 }
 
 /// Where a role applies.

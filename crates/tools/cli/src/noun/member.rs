@@ -2,7 +2,7 @@
 
 use super::{scope, whole};
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago, note};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{MemberPut, RoleMemberBody};
 use guardian_client::{Call, Method};
@@ -17,7 +17,7 @@ pub enum MemberCommand {
     /// Show the role of a user or group
     #[command(after_help = "Example: guardian member get group:payments")]
     Get(SubjectArgs),
-    /// Give a role to a user or group. It replaces the current role
+    /// Give a role to a user or group. It replaces the current role, and keeps its limits
     #[command(after_help = "Example: guardian member grant group:payments editor --only-env staging")]
     Grant(GrantArgs),
     /// Revoke the role of a user or group
@@ -53,12 +53,18 @@ pub struct GrantArgs {
     subject: SubjectArgs,
     /// Role: viewer, editor, admin, platform-admin, or one of your own
     role: String,
-    /// Limit the role to this environment. May be repeated
+    /// Limit the role to this environment, as --env does. May be repeated
     #[arg(long = "only-env", value_name = "NAME")]
     environments: Vec<String>,
     /// Limit the role to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
+    /// Remove the current role's limit to environments
+    #[arg(long, conflicts_with = "environments")]
+    all_envs: bool,
+    /// Remove the current role's limit to key prefixes
+    #[arg(long, conflicts_with = "key_prefixes")]
+    all_keys: bool,
 }
 
 pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
@@ -82,6 +88,10 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
         }
         MemberCommand::Grant(args) => grant(invocation, args).await,
         MemberCommand::Revoke(SubjectArgs { subject, scope }) => {
+            scope::refuse_environment(invocation, "this ends the role in all environments")?;
+            if scope.org.is_some() || scope.platform {
+                scope::refuse_project(invocation, None, "this ends a role that is not of one project")?;
+            }
             let id = super::user::id(invocation, &subject).await?;
             call(invocation, Method::DELETE, &scope, &[&id])?.send().await?;
             invocation.out.text(&format!("{subject} no longer has a role there."))
@@ -90,45 +100,52 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
 }
 
 async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
-    let GrantArgs { subject: SubjectArgs { subject, scope }, role, mut environments, key_prefixes } = args;
-    scope::offer_limit(invocation, &mut environments)?;
+    let GrantArgs {
+        subject: SubjectArgs { subject, scope },
+        role,
+        mut environments,
+        key_prefixes,
+        all_envs,
+        all_keys,
+    } = args;
+    if all_envs {
+        scope::refuse_environment(invocation, "--all-envs gives access to all environments")?;
+    }
+    scope::limit_to_environment(invocation, &mut environments)?;
     if let Some(organisation) = &scope.org {
         let reach =
             format!("this gives access to all projects of {organisation}; for one project, leave out --org");
-        scope::warn_of_ignored_project(invocation, None, &reach);
+        scope::refuse_project(invocation, None, &reach)?;
     } else if scope.platform {
         let reach = "this gives access to all projects; for one project, leave out --platform";
-        scope::warn_of_ignored_project(invocation, None, reach);
+        scope::refuse_project(invocation, None, reach)?;
     } else {
         scope::warn_of_unknown(&invocation.project()?, &environments).await;
     }
 
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
-    let body = MemberPut { role, environments: some(environments), key_prefixes: some(key_prefixes) };
+    let body = MemberPut {
+        role,
+        environments: some(environments),
+        all_environments: all_envs,
+        key_prefixes: some(key_prefixes),
+        all_key_prefixes: all_keys,
+    };
     let id = super::user::id(invocation, &subject).await?;
-    // A caller who may grant roles may lack the permission to read them.
-    let before = call(invocation, Method::GET, &scope, &[&id])?.json::<RoleMemberBody>().await.ok();
     let member: RoleMemberBody = call(invocation, Method::PUT, &scope, &[&id])?.body(&body).json().await?;
-    if let Some(before) = before {
-        warn_of_lost_limits(&before, &member);
-    }
-    invocation.out.value(&member, &subject, || format!("{subject} has the role {}.", member.role))
-}
-
-/// A grant replaces the limits together with the role.
-fn warn_of_lost_limits(before: &RoleMemberBody, after: &RoleMemberBody) {
-    for (option, old, new) in [
-        ("--only-env", &before.environments, &after.environments),
-        ("--only-prefix", &before.key_prefixes, &after.key_prefixes),
-    ] {
-        if let (Some(values), None) = (old, new) {
-            note(&format!(
-                "warning: the earlier role was limited to {}, and this one is not; to keep the limit, repeat the command \
-                 with {option}",
-                values.join(", ")
-            ));
+    invocation.out.value(&member, &subject, || {
+        let mut lines = vec![format!("{subject} has the role {}.", member.role)];
+        for (what, option, given, limit) in [
+            ("environments", "--all-envs", &body.environments, &member.environments),
+            ("key prefixes", "--all-keys", &body.key_prefixes, &member.key_prefixes),
+        ] {
+            if given.is_none() && limit.is_some() {
+                let names = scope::environments(limit.as_deref());
+                lines.push(format!("It keeps its limit to {what} ({names}). {option} removes it."));
+            }
         }
-    }
+        lines.join("\n")
+    })
 }
 
 fn call(invocation: &Invocation, method: Method, scope: &ScopeArgs, rest: &[&str]) -> Result<Call> {

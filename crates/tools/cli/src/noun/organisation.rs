@@ -98,8 +98,8 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
         }
         OrganisationCommand::AddProject(ProjectArgs { organisation, project }) => {
             let reach = "the roles in the organisation apply to the whole project that you add";
-            scope::warn_of_ignored_project(invocation, Some(&project), reach);
-            scope::warn_of_ignored_environment(invocation, reach);
+            scope::refuse_project(invocation, Some(&project), reach)?;
+            scope::refuse_environment(invocation, reach)?;
             call(Method::PUT, &[&organisation, "projects", &project]).send().await?;
             out.text(&format!("{project} belongs to {organisation}."))
         }

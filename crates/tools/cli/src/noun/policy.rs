@@ -14,7 +14,7 @@ use crate::prompt;
 use crate::staging::MinPlanArgs;
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody, WarningBody,
+    Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody,
 };
 use guardian_client::{Call, CallPrecondition, Method};
 use guardian_toolkit::exit;
@@ -159,24 +159,30 @@ impl ProtectedArg {
         approvals: Option<u32>,
         edit: impl FnOnce(&mut PolicyPut) -> Result,
     ) -> Result {
-        self.draft(invocation, change, approvals, edit).await?.submit(invocation, change).await
+        self.draft(invocation, change, approvals, |policy, _| edit(policy))
+            .await?
+            .submit(invocation, change)
+            .await
     }
 
-    /// The first half of [`Self::rewrite`]: it prints the warnings, and changes nothing.
+    /// The first half of [`Self::rewrite`]: it says if too few users may approve, and changes nothing. `edit` also
+    /// learns whether the environment has the policy only for its name.
     pub(super) async fn draft(
         &self,
         invocation: &Invocation,
         change: &ChangeArgs,
         approvals: Option<u32>,
-        edit: impl FnOnce(&mut PolicyPut) -> Result,
+        edit: impl FnOnce(&mut PolicyPut, bool) -> Result,
     ) -> Result<PolicyDraft> {
         let mut body = PolicyPut::new(approvals.unwrap_or_default());
         let mut version = 0;
+        let mut is_by_name = false;
         match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
             Ok(policy) => {
                 body.approvals = policy.approvals;
                 body.approvers = policy.approvers;
                 version = policy.version;
+                is_by_name = policy.by_name;
                 body.freezes = policy.freezes;
                 body.min_plan = policy.min_plan;
                 body.automatic = Some(policy.automatic);
@@ -186,17 +192,16 @@ impl ProtectedArg {
             Err(error) if error.code() == Some(Code::PolicyNotFound) && approvals.is_some() => {}
             Err(error) => return Err(error.into()),
         }
-        edit(&mut body)?;
+        edit(&mut body, is_by_name)?;
         let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
         let call = call.body(&body);
 
         // The change itself gets any refusal.
-        let mut warnings = Vec::new();
-        if let Ok(tried) = change.review.attach(call.another()).query("dry_run", true).send().await {
+        let trial = change.review.attach(call.another()).query("dry_run", true);
+        if let Ok(tried) = guardian_toolkit::warnings::silently(trial.send()).await {
             print_warnings(&tried.json()?);
-            warnings = tried.impact()?.map(|impact| impact.warning_details).unwrap_or_default();
         }
-        Ok(PolicyDraft { call, body, is_new: version == 0, warnings })
+        Ok(PolicyDraft { call, body, is_new: version == 0 })
     }
 }
 
@@ -206,16 +211,9 @@ pub(super) struct PolicyDraft {
     body: PolicyPut,
     /// Whether the environment has no policy yet.
     is_new: bool,
-    /// Those of its dry run.
-    warnings: Vec<WarningBody>,
 }
 
 impl PolicyDraft {
-    /// Whether it got a warning with this code.
-    pub(super) fn has_warning(&self, code: &str) -> bool {
-        self.warnings.iter().any(|warning| warning.code == code)
-    }
-
     pub(super) async fn submit(self, invocation: &Invocation, change: &ChangeArgs) -> Result {
         let done = |policy: &PolicyBody| Confirmation::new(&policy.environment, describe(policy));
         invocation.change(self.call, change, done).await.map_err(|failure| match failure.code {
@@ -283,8 +281,12 @@ fn with_review_advice(failure: Failure) -> Failure {
 async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     let ids = user_ids(invocation, &args.approvers).await?;
     let names_approvals = args.approvals.is_some() || args.any_approver || !ids.is_empty();
-    let edit = |policy: &mut PolicyPut| {
-        policy.approvals = args.approvals.unwrap_or(policy.approvals);
+    let only_adjusts_stages =
+        !names_approvals && (args.plan.is_given() || args.automatic || args.no_automatic);
+    let edit = |policy: &mut PolicyPut, is_by_name: bool| {
+        // The first policy that somebody sets demands an approval, unless it only adjusts the stages that are there.
+        let default = if is_by_name && !only_adjusts_stages { 1 } else { policy.approvals };
+        policy.approvals = args.approvals.unwrap_or(default);
         if args.any_approver || !ids.is_empty() {
             policy.approvers = (!ids.is_empty()).then_some(ids);
         }
@@ -454,17 +456,18 @@ pub(super) fn describe(policy: &PolicyBody) -> String {
     });
     let rule = format!("A change to {} needs {approvals}{from}.", policy.environment);
     let facts = policy.min_plan.iter().flat_map(plan_lines);
-    let exceptions =
-        policy.exceptions.iter().map(|exception| policy_exception::describe(exception, policy.approvals));
+    let exceptions = policy.exceptions.iter().map(|exception| policy_exception::describe(exception, policy));
     let plan =
         policy.min_plan.as_ref().map(|_| "Documents need a rollout, at least as careful as this:".to_owned());
     let automatic = "The policy is automatic: a change that needs no approval rolls out without --propose, and a kill \
                      or the rollback of the last change needs no stages.";
+    let by_name = "The environment has this policy for its name, so a direct change that no instance reads is simply made.";
     [rule]
         .into_iter()
         .chain(plan)
         .chain(facts)
         .chain((policy.automatic && policy.min_plan.is_some()).then(|| automatic.to_owned()))
+        .chain(policy.by_name.then(|| by_name.to_owned()))
         .chain(exceptions)
         .chain(freezes)
         .chain(policy_weekly::describe(policy))

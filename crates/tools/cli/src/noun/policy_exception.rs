@@ -4,11 +4,11 @@ use super::policy::{ProtectedArg, approvals_text, plan_lines};
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{inert, note};
+use crate::output::inert;
 use crate::staging::MinPlanArgs;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
-use guardian_client::api::{PolicyExceptionBody, PolicyPut};
+use guardian_client::api::{PolicyBody, PolicyExceptionBody, PolicyPut, RolloutPlanBody};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
@@ -18,8 +18,9 @@ use std::collections::BTreeSet;
 pub enum ExceptionVerb {
     /// Add an exception, or change the one with the same keys, prefixes and schema
     ///
-    /// Omitted settings are unchanged. A new exception comes last, and demands no rollout. For each config, the first
-    /// exception that matches counts. The change must itself pass the policy.
+    /// Omitted settings are unchanged. A new exception comes last, and keeps the policy's minimum plan; with
+    /// --no-min-plan it demands no rollout. For each config, the first exception that matches counts. The change must
+    /// itself pass the policy.
     #[command(
         after_help = "Example: guardian policy exception set prod --schema guardian.flag --approvals 0 --propose"
     )]
@@ -105,18 +106,37 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
         });
         let exception = &mut exceptions[at];
         exception.approvals = args.approvals.or(exception.approvals);
-        args.plan.edit(&mut exception.min_plan)?;
+        edit_plan(exception, &args.plan, policy.min_plan.as_ref())?;
         if args.first {
             exceptions[..=at].rotate_right(1);
         }
         Ok(())
     };
 
-    let draft = protected.draft(invocation, change, None, edit).await?;
-    let is_unreachable = draft.has_warning("unreachable_exception");
-    draft.submit(invocation, change).await?;
-    if is_unreachable {
-        note("note: to put an exception before the others, set it again with --first");
+    protected.rewrite(invocation, change, None, edit).await.map_err(|failure| {
+        if failure.problem.as_ref().is_some_and(|problem| problem.detail.contains("never applies")) {
+            failure.advise(
+                "--first puts an exception before the others; set the narrower one last, with that option",
+            )
+        } else {
+            failure
+        }
+    })
+}
+
+/// The options change the plan that applies to the exception so far: its own, or else that of the policy.
+fn edit_plan(
+    exception: &mut PolicyExceptionBody,
+    args: &MinPlanArgs,
+    of_policy: Option<&RolloutPlanBody>,
+) -> Result {
+    let kept = of_policy.filter(|_| exception.rollout != Some(false));
+    let before = exception.min_plan.as_ref().or(kept).cloned();
+    let mut plan = before.clone();
+    args.edit(&mut plan)?;
+    if plan != before || args.removes_plan() {
+        exception.rollout = Some(plan.is_some());
+        exception.min_plan = plan;
     }
     Ok(())
 }
@@ -130,11 +150,14 @@ fn options_text(exception: &PolicyExceptionBody) -> String {
     inert(&shell_words::join(options.into_iter().flatten()))
 }
 
-/// An exception of a policy that demands `approvals`.
-pub fn describe(exception: &PolicyExceptionBody, approvals: u32) -> String {
-    let approvals = approvals_text(exception.approvals.unwrap_or(approvals));
+/// An exception of the policy.
+pub fn describe(exception: &PolicyExceptionBody, policy: &PolicyBody) -> String {
+    let approvals = approvals_text(exception.approvals.unwrap_or(policy.approvals));
     let rollout = match &exception.min_plan {
         Some(plan) => format!("a rollout at least as careful as this:\n{}", plan_lines(plan).join("\n")),
+        None if exception.rollout != Some(false) && policy.min_plan.is_some() => {
+            "the policy's rollout.".to_owned()
+        }
         None => "no rollout.".to_owned(),
     };
     format!("Exception for {}: {approvals}, and {rollout}", options_text(exception))

@@ -10,6 +10,11 @@ use guardian_client::api::{Code, PolicyBody, PolicyPut, WeeklyFreezeBody};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
+const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+const WEEK_HOURS: usize = 7 * 24;
+/// A weekly freeze of more hours than this likely has a wrong day.
+const LONG_FREEZE_HOURS: usize = 120;
+
 /// `guardian policy weekly-freeze`.
 #[derive(Debug, Subcommand)]
 pub enum WeeklyFreezeVerb {
@@ -54,7 +59,7 @@ pub enum WeeklyFreezeVerb {
 pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> Result {
     match command {
         WeeklyFreezeVerb::Add { protected, from, until, time_zone, reason, yes, change } => {
-            let edit = |policy: &mut PolicyPut| {
+            let edit = |policy: &mut PolicyPut, _| {
                 let new = WeeklyFreezeBody::new(from, until, time_zone, reason);
                 let all = policy.weekly_freezes.get_or_insert_default();
                 if !all.contains(&new) {
@@ -63,8 +68,8 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
                 Ok(())
             };
             let draft = protected.draft(invocation, change, Some(0), edit).await?;
-            if draft.has_warning("long_freeze") && is_terminal() && !change.dry_run {
-                confirm("Add this weekly freeze?", *yes)?;
+            if let Some(length) = long_length(from, until).filter(|_| is_terminal() && !change.dry_run) {
+                confirm(&format!("{length} Add this weekly freeze?"), *yes)?;
             }
             draft.submit(invocation, change).await
         }
@@ -90,10 +95,26 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
     }
 }
 
+/// The sentence about a freeze that covers most of the week; `None` for any other.
+fn long_length(from: &str, until: &str) -> Option<String> {
+    let minutes = |text: &str| {
+        let (day, time) = text.split_once(' ')?;
+        let day = DAYS.iter().position(|name| day.to_ascii_lowercase().starts_with(name))?;
+        let (hour, minute) = time.split_once(':')?;
+        Some(
+            (day * 24 + usize::from(hour.parse::<u8>().ok()?)) * 60 + usize::from(minute.parse::<u8>().ok()?),
+        )
+    };
+    let week = WEEK_HOURS * 60;
+    let hours = (minutes(until)? + week - minutes(from)? % week) % week / 60;
+    (hours > LONG_FREEZE_HOURS).then(|| format!("It lasts {hours} of the week's {WEEK_HOURS} hours."))
+}
+
 pub(super) fn describe(policy: &PolicyBody) -> impl Iterator<Item = String> {
     let rules = policy.weekly_freezes.iter().zip(1..).map(|(freeze, number)| {
         let WeeklyFreezeBody { from, until, time_zone, reason, .. } = freeze;
-        format!("Weekly freeze {number}, from {from} until {until} in {time_zone}: {}", inert(reason))
+        let length = long_length(from, until).map(|length| format!("\n  {length}")).unwrap_or_default();
+        format!("Weekly freeze {number}, from {from} until {until} in {time_zone}: {}{length}", inert(reason))
     });
     let next = policy.next_weekly_freeze.iter();
     rules.chain(

@@ -165,12 +165,14 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::PurgePolicy(args) => purge::policy(invocation, args).await,
         ProjectCommand::SecretPolicy(args) => secret_policy::run(invocation, args).await,
         ProjectCommand::Suspend { name, reason, change } => {
+            super::scope::refuse_environment(invocation, "this suspends the whole project")?;
             let call = invocation.call(Method::PUT, &["projects", &name, "suspension"])?;
             let done =
                 |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is suspended."));
             invocation.change(call.body(&SuspensionPut::new(reason)), &change.into(), done).await
         }
         ProjectCommand::Resume { name, change } => {
+            super::scope::refuse_environment(invocation, "this resumes the whole project")?;
             let call = invocation.call(Method::DELETE, &["projects", &name, "suspension"])?;
             let done = |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is active."));
             invocation.change(call, &change.into(), done).await

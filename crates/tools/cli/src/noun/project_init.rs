@@ -66,8 +66,11 @@ pub async fn run(invocation: &Invocation, args: CreateArgs) -> Result {
 
     // Printing waits until the end, because a closed output would end the command with success.
     for step in &steps {
-        let call = step.call(&client, &args).query_if("message", args.change.message.as_ref());
-        call.send().await.map_err(|error| step.failure(error.into(), &args.name))?;
+        // The server protects a new `prod` with its creation.
+        if *step != InitStep::ProtectProd || !steps.contains(&InitStep::CreateEnvironment(PROD)) {
+            let call = step.call(&client, &args).query_if("message", args.change.message.as_ref());
+            call.send().await.map_err(|error| step.failure(error.into(), &args.name))?;
+        }
         lines.push(step.confirmation(&args.name));
     }
     if steps.is_empty() {
@@ -101,9 +104,7 @@ impl InitStep {
                 client.call(Method::POST, &["projects"]).body(&new)
             }
             Self::CreateEnvironment(name) => {
-                let name = name.to_owned();
-                let new = NewEnvironment { name, base: None, is_abstract: None, description: None };
-                project.call(Method::POST, &["environments"]).body(&new)
+                project.call(Method::POST, &["environments"]).body(&NewEnvironment::new(name))
             }
             Self::ProtectProd => protection::creation(&project.environment(PROD)),
             Self::DeleteDefault => project.call(Method::DELETE, &["environments", DEFAULT_ENVIRONMENT]),

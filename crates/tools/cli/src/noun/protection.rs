@@ -1,4 +1,4 @@
-//! The automatic policy that `guardian project init` and `guardian env protect` give an environment.
+//! The automatic policy that `guardian env protect` gives an environment, and that production has from its creation.
 
 use super::policy::{advise_automatic, describe};
 use crate::change::DirectChangeArgs;
@@ -23,10 +23,11 @@ pub struct ProtectArgs {
     change: DirectChangeArgs,
 }
 
-/// Protects an environment that has no policy. An existing policy is only shown.
+/// Protects an environment that has no policy, or only the one for its name. Any other policy is only shown.
 pub async fn protect(invocation: &Invocation, ProtectArgs { name, change }: ProtectArgs) -> Result {
     let environment = invocation.project()?.environment(&name);
     match environment.call(Method::GET, &["policy"]).json::<PolicyBody>().await {
+        Ok(policy) if policy.by_name => {}
         Ok(policy) => return show_existing(invocation, &policy),
         Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
         Err(error) => return Err(error.into()),
@@ -40,6 +41,16 @@ pub async fn protect(invocation: &Invocation, ProtectArgs { name, change }: Prot
             _ => failure,
         }
     })
+}
+
+/// Says so if the server has protected a new environment.
+pub(super) async fn announce(invocation: &Invocation, name: &str) -> Result {
+    let policy =
+        invocation.project()?.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await;
+    if invocation.out.is_text() && policy.is_ok_and(|policy| policy.by_name) {
+        invocation.out.remark(&confirmation(name))?;
+    }
+    Ok(())
 }
 
 fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
@@ -59,7 +70,7 @@ fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
     Ok(())
 }
 
-/// The call that stores the policy, on the condition that the environment has none.
+/// The call that stores the policy, on the condition that nobody has set one.
 pub(super) fn creation(environment: &EnvironmentClient) -> Call {
     let stage = |percent| {
         let mut stage = StageBody::new(BAKE_SECONDS);

@@ -59,10 +59,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
             invocation.out.details(&role, &name)
         }
         RoleCommand::Set(SetArgs { name, description, permissions, create }) => {
-            scope::warn_of_ignored_target(
-                invocation,
-                "the role has these permissions wherever it is granted",
-            );
+            scope::refuse_target(invocation, "the role has these permissions wherever it is granted")?;
             let call = keeping(
                 client.call(Method::PUT, &["roles", &name]),
                 [("description", description.is_none())],

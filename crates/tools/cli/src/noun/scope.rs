@@ -1,55 +1,43 @@
-//! How far an access reaches: the warnings about options that seem to limit it, and the cells that show its limits.
+//! How far an access reaches: `--env` and `--project` limit it or are refused. Also the cells that show its limits.
 
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
-use crate::prompt;
 use guardian_client::api::Code;
 use guardian_client::{Method, ProjectClient};
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::failure::{Failure, Result};
 
-/// Handles an `--env` that seems to limit an access to which `--only-env` gives other `environments`. At a terminal, the
-/// user may choose that limit. Otherwise this only warns, because scripts may pass `--env` to every command.
-pub fn offer_limit(invocation: &Invocation, environments: &mut Vec<String>) -> Result {
+/// Lets `--env` limit an access for which `--only-env` names no `environments`. Fails if that names only others.
+pub fn limit_to_environment(invocation: &Invocation, environments: &mut Vec<String>) -> Result {
     let Some(name) = invocation.target.explicit_environment() else { return Ok(()) };
-    if environments.is_empty()
-        && prompt::is_terminal()
-        && prompt::ask(&format!(
-            "This gives access to all environments. Limit it to {name}, as --only-env does?"
-        ))?
-    {
+    if environments.is_empty() {
         environments.push(name.to_owned());
     }
-
-    if *environments != [name] {
-        let reached =
-            if environments.is_empty() { "all environments".to_owned() } else { environments.join(", ") };
-        note(&format!(
-            "warning: --env {} is ignored, and this gives access to {}; only --only-env limits the access",
-            inert(name),
-            inert(&reached)
-        ));
+    if environments.iter().any(|named| named == name) {
+        return Ok(());
     }
-    Ok(())
+    refuse_environment(invocation, &format!("--only-env names {}", environments.join(", ")))
 }
 
-/// Warns if `--env` is given to a command that cannot limit its access to environments. `reach` says what applies.
-pub fn warn_of_ignored_environment(invocation: &Invocation, reach: &str) {
-    if let Some(name) = invocation.target.explicit_environment() {
-        note(&format!("warning: --env {} is ignored, and {reach}", inert(name)));
-    }
+/// Refuses `--env`, for a command that it cannot limit. `reach` says what applies.
+pub fn refuse_environment(invocation: &Invocation, reach: &str) -> Result {
+    invocation.target.explicit_environment().map_or(Ok(()), |name| Err(idle_limit("--env", name, reach)))
 }
 
-/// Warns if `--project` is given, unless it names the only `project` that the access reaches.
-pub fn warn_of_ignored_project(invocation: &Invocation, project: Option<&str>, reach: &str) {
-    if let Some(name) = invocation.hints.project().filter(|name| Some(*name) != project) {
-        note(&format!("warning: --project {} is ignored, and {}", inert(name), inert(reach)));
-    }
+/// Refuses `--project`, unless it names the only `project` that the access reaches.
+pub fn refuse_project(invocation: &Invocation, project: Option<&str>, reach: &str) -> Result {
+    let other = invocation.hints.project().filter(|name| Some(*name) != project);
+    other.map_or(Ok(()), |name| Err(idle_limit("--project", name, reach)))
 }
 
-/// Warns of `--project` and of `--env`, for a command whose access neither of them limits.
-pub fn warn_of_ignored_target(invocation: &Invocation, reach: &str) {
-    warn_of_ignored_project(invocation, None, reach);
-    warn_of_ignored_environment(invocation, reach);
+/// Refuses `--project` and `--env`, for a command that neither of them can limit.
+pub fn refuse_target(invocation: &Invocation, reach: &str) -> Result {
+    refuse_project(invocation, None, reach)?;
+    refuse_environment(invocation, reach)
+}
+
+fn idle_limit(option: &str, name: &str, reach: &str) -> Failure {
+    Failure::usage(format!("{option} {} cannot limit this command: {}", inert(name), inert(reach)))
+        .advise(format!("if that is intended, omit {option}"))
 }
 
 /// Warns of each environment that does not exist. The server accepts any name, because a pipeline may create it later.

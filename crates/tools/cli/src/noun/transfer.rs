@@ -161,7 +161,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     });
     if secrets.has_new && answer.configs.updated > 0 {
         note(
-            "warning: if an updated config had such a value before, its plaintext stays in the history and in backups: rotate it",
+            "warning: if an updated config had such a value before, every reader could see it, and it stays in backups: rotate it",
         );
     }
     withheld::check(invocation, &project, &secrets.environments.iter().map(String::as_str).collect()).await;

@@ -224,7 +224,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
 }
 
 async fn reset_password(invocation: &Invocation, user: &str) -> Result {
-    scope::warn_of_ignored_target(invocation, "the token gives all the access that the user has");
+    scope::refuse_target(invocation, "the token gives all the access that the user has")?;
     let call = invocation.call(Method::POST, &["users", &id(invocation, user).await?, "password-reset"])?;
     let advice = |_: &str| "repeat the command to get another token".to_owned();
     let reset: PasswordResetTokenBody = call.json().await.map_err(|error| if_lost(error, advice))?;

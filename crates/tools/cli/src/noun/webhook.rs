@@ -1,7 +1,7 @@
 //! `guardian webhook`.
 
-use super::first;
 use super::shown_once::{ShownOnce, if_lost};
+use super::{first, scope};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -197,8 +197,8 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
         }
         WebhookVerb::Show(webhook) => out
             .details(&call(Method::GET, webhook, &[]).json::<WebhookBody>().await?, &webhook.id.to_string()),
-        WebhookVerb::Create(CreateArgs { url, messages, change }) => {
-            invocation.target.refuse_environment("--only-env")?;
+        WebhookVerb::Create(CreateArgs { url, mut messages, change }) => {
+            scope::limit_to_environment(invocation, &mut messages.environments)?;
             let mut body = NewWebhookBody::new(url);
             body.events = messages.events;
             body.environments = messages.environments;
@@ -249,11 +249,13 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
 }
 
 fn changes(args: UpdateArgs) -> WebhookChangeBody {
-    let list = |items: Vec<String>, all: bool| (all || !items.is_empty()).then_some(items);
+    let list = |items: Vec<String>| (!items.is_empty()).then_some(items);
     let mut body = WebhookChangeBody::new();
     body.url = args.url;
-    body.events = list(args.messages.events, args.all_events);
-    body.environments = list(args.messages.environments, args.all_envs);
+    body.events = list(args.messages.events);
+    body.all_events = args.all_events;
+    body.environments = list(args.messages.environments);
+    body.all_environments = args.all_envs;
     body.format = args.messages.format.map(Into::into);
     body.enabled = (args.enable || args.disable).then_some(args.enable);
     body

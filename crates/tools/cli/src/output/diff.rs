@@ -3,7 +3,7 @@
 use super::long_lines::shortened;
 use super::text_diff::with_open_texts;
 use super::{compact, inert};
-use crate::secret::mask::DiffMask;
+use crate::secret::mask::{DiffMask, passwords};
 use console::style;
 use exact_json::{DiffSide, JsonNode, parse};
 use guardian_client::api::Document;
@@ -15,6 +15,11 @@ pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
     unified_with(before, after, &DiffMask::default())
 }
 
+/// As [`unified`], for the documents of a config, whose passwords it hides.
+pub fn config_diff(key: &str, before: Option<&Document>, after: Option<&Document>) -> String {
+    unified_with(before, after, &DiffMask { key: Some(key.to_owned()), ..DiffMask::default() })
+}
+
 /// As [`unified`], which shows no ciphertext, and also without the values of the mask.
 pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &DiffMask) -> String {
     let text = |document: Option<&Document>| document.map(|document| compact(document.as_str()));
@@ -23,6 +28,16 @@ pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &
     let mut before = before.as_deref().and_then(parse);
     let mut after = after.as_deref().and_then(parse);
     mask.apply(before.as_mut(), after.as_mut());
+    let shown = mask.key.as_deref().map(passwords).map(|mask| {
+        (
+            before.as_ref().map(|old| mask.document(old)),
+            after.as_ref().map(|new| mask.after(before.as_ref(), new)),
+        )
+    });
+    let (before, after) = match &shown {
+        Some((before, after)) => (before.as_deref().and_then(parse), after.as_deref().and_then(parse)),
+        None => (before, after),
+    };
     let side = |document| DiffSide { title: String::new(), document };
     let (text, is_cut) = exact_json::unified(&side(before.as_ref()), &side(after.as_ref()));
     if is_cut && let Some(diff) = of_scalars(before.as_ref(), after.as_ref()) {
@@ -36,9 +51,9 @@ pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &
 }
 
 /// The whole diff of two texts, which the server cuts off if they are large; `None` for other documents.
-pub fn uncut_texts(before: Option<&Document>, after: Option<&Document>) -> Option<String> {
+pub fn uncut_texts(key: &str, before: Option<&Document>, after: Option<&Document>) -> Option<String> {
     let are_texts = before.iter().chain(&after).all(|document| document.as_str().starts_with('"'));
-    are_texts.then(|| unified(before, after))
+    are_texts.then(|| config_diff(key, before, after))
 }
 
 /// The diff of documents that are one line each, whatever their size.

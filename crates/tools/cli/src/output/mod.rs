@@ -26,7 +26,7 @@ use serde::Serialize;
 use std::io::{self, Write as _};
 
 pub use amount::{INSTANCES_SHOWN_MAX, counted, named, span, tally};
-pub use diff::{coloured, inert_with_tabs, readable, uncut_texts, unified, unified_with};
+pub use diff::{coloured, config_diff, inert_with_tabs, readable, uncut_texts, unified, unified_with};
 pub use guardian_toolkit::output::{Format, ago, inert, inert_output, note, parse_time};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
@@ -97,6 +97,11 @@ impl Output {
     /// Prints data for programs. It is escaped only on a terminal, and never with `-o raw`.
     pub fn data(&self, text: &str) -> Result {
         if self.is_terminal() && self.format != Some(Format::Raw) { self.text(text) } else { self.line(text) }
+    }
+
+    /// Prints a text that is data itself. A pipe or a file gets exactly its bytes.
+    pub fn exact(&self, text: &str) -> Result {
+        if self.is_terminal() { self.data(text) } else { self.bytes(text.as_bytes()) }
     }
 
     /// Prints text, and ends it with exactly one line break.
@@ -192,11 +197,11 @@ fn effect(effect: &EffectBody) -> String {
 
 /// The diff of an effect for users, with a warning if it is incomplete; `None` if the server has sent neither.
 fn effect_diff(effect: &EffectBody) -> Option<String> {
-    let EffectBody { action, before, after, .. } = effect;
+    let EffectBody { action, name, before, after, .. } = effect;
     let has_documents = (before.is_some() || action == "create") && (after.is_some() || action == "delete");
     if effect.truncated == Some(true)
         && has_documents
-        && let Some(diff) = uncut_texts(before.as_ref(), after.as_ref())
+        && let Some(diff) = uncut_texts(name, before.as_ref(), after.as_ref())
     {
         return Some(coloured(&diff));
     }

@@ -2,7 +2,7 @@
 
 use super::plan::{plan_facts, reader_lines, stages_text, unstaged_lines};
 use super::rollout::{RolloutView, stage_text};
-use super::{ago, inert, span};
+use super::{ago, inert, parse_time, span};
 use crate::hints::HintOptions;
 use guardian_client::api::{
     ChangeRequestBody, CommentBody, EffectBody, GuardBody, ImpactBody, PolicyDemandBody,
@@ -132,6 +132,11 @@ fn guard_text(guard: &GuardBody) -> String {
     match (guard.state.as_str(), guard.undone_revision) {
         (_, Some(revision)) => format!(", and undone at revision {revision}{reason}"),
         _ if guard.untested => format!(", but its guard could not test it{reason}"),
+        ("watching", _)
+            if parse_time(&guard.ends_at).is_some_and(|end| end < time::OffsetDateTime::now_utc()) =>
+        {
+            format!(", and its guard still watches, although its time ended at {}", guard.ends_at)
+        }
         ("watching", _) => format!(", and its guard watches until {}", guard.ends_at),
         ("failed", _) => format!(", and its guard could not undo it{reason}"),
         ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),

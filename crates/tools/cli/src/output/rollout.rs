@@ -277,7 +277,10 @@ impl<'a> RolloutView<'a> {
 
         let timed = if phase == "baking" {
             let end = guard.map(|guard| &guard.ends_at).or(bake_ends_at.as_ref());
-            until(end).map(|left| format!("{name}, {} left", span(left)))
+            until(end).map(|left| match left {
+                0 if guard.is_some() => format!("{name} beyond its time"),
+                _ => format!("{name}, {} left", span(left)),
+            })
         } else {
             until(deadline_at.as_ref()).map(|left| format!("{name}, times out in {}", span(left)))
         };

@@ -28,7 +28,7 @@ const UNCHECKED_START_TIME: Duration = Duration::from_mins(1);
 #[derive(Debug)]
 pub struct FollowedValues {
     replica: watch::Receiver<Replica>,
-    /// Present with `--instance`.
+    /// Present if the command reports.
     pub participant: Option<Participant>,
     /// The copy that was on disk at the start.
     earlier: Option<Arc<ReplicaState>>,
@@ -42,7 +42,7 @@ impl FollowedValues {
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
-        let instance = args.instance()?;
+        let instance = args.instance(&invocation.target)?;
         let work = args.work_source()?.map(ProgramWork::new);
         let environment = invocation.environment()?;
         let name = environment.name().to_owned();

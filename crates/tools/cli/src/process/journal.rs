@@ -1,5 +1,5 @@
 //! The journal of `guardian watch`: the versions that its command has handled. After a restart, the command misses no
-//! change. It repeats only a change that was interrupted.
+//! change. It repeats only a change that has failed or was interrupted.
 
 use guardian_client::Selection;
 use guardian_client::api::WatchMeta;
@@ -51,6 +51,12 @@ impl Journal {
     /// Returns the configs that were deleted since the previous run. Must be called after the first snapshot.
     pub fn missing(&mut self) -> Vec<String> {
         std::mem::take(&mut self.unseen).into_iter().collect()
+    }
+
+    /// Stores that the command may have left a config in any state, so that the next start passes it on again.
+    pub fn doubt(&mut self, key: &str) -> Result {
+        // No config has this revision.
+        self.note(key, Some((0, String::new())))
     }
 
     /// Stores a handled version, or a handled deletion.

@@ -1,6 +1,7 @@
 //! Child processes. `guardian run` runs a command with values from configs. `guardian watch` starts a command for each
 //! change.
 
+mod backlog;
 mod child;
 mod closed_output;
 mod followed_values;
@@ -15,6 +16,7 @@ mod spawn;
 mod terminal;
 mod tree;
 mod watch;
+mod watch_command;
 mod watched_change;
 
 pub use run::run;

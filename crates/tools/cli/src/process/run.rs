@@ -1,6 +1,7 @@
 //! `guardian run`: runs a command with values from configs, and restarts or signals it when they change.
 
 use super::child::{Child, SHUTDOWN};
+use super::closed_output;
 use super::followed_values::FollowedValues;
 use super::run_args::RunArgs;
 use super::running_values::{RunStep, RunningValues};
@@ -90,8 +91,9 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
     Ok(status)
 }
 
-/// Whether the command has exited because of a signal to this process.
+/// Whether the command has exited because of a signal to this process, or because its reader has gone.
 fn was_asked_to_end(child: &Child, status: u8) -> bool {
     let is_cause = |signal: Signal| status == exit_status(signal) && child.received(&[signal]).is_some();
-    child.received(&SHUTDOWN).is_some() || is_cause(Signal::HUP) || is_cause(Signal::QUIT)
+    let has_lost_reader = status == exit_status(Signal::PIPE) && closed_output::is_closed();
+    child.received(&SHUTDOWN).is_some() || is_cause(Signal::HUP) || is_cause(Signal::QUIT) || has_lost_reader
 }

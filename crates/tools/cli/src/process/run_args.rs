@@ -5,6 +5,7 @@ use super::options::CommandOptions;
 use crate::complete;
 use clap::{ArgGroup, Args};
 use guardian_client::InstanceOptions;
+use guardian_toolkit::context::Target;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, first_withheld, has_secrets, not_stored};
@@ -21,7 +22,7 @@ const HOST_NAME: &str = "%H";
 
 /// `guardian run`.
 #[derive(Args, Clone, Debug)]
-#[command(group = ArgGroup::new("fleet").args(["instance", "service", "health", "access_log", "metrics"]).multiple(true))]
+#[command(group = ArgGroup::new("fleet").args(["restart", "instance", "service", "health", "access_log", "metrics"]).multiple(true))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct RunArgs {
     /// Config whose values become environment variables. May be repeated
@@ -33,26 +34,26 @@ pub struct RunArgs {
     /// Omit the config key from variable names: `PORT` instead of `WEB_PORT`
     #[arg(long)]
     no_key: bool,
-    /// Restart the command when a value changes
+    /// Restart the command when a value changes, and take part in rollouts
     #[arg(long)]
     restart: bool,
     /// Send this signal to the command when a value changes
     #[arg(long, value_name = "SIGNAL", value_parser = parse, conflicts_with = "restart")]
     pub(super) signal: Option<Signal>,
-    /// Report to the fleet and take part in rollouts, by default under the host name. Implies --restart
+    /// Id under which the command reports. Default: the host name, with a number if that is taken. Implies --restart
     #[arg(long, value_name = "ID", num_args = 0..=1, require_equals = true, default_missing_value = HOST_NAME,
         conflicts_with = "signal")]
     instance: Option<String>,
-    /// Service of the instance. Each stage of a rollout takes its share of each service. Implies --instance
+    /// Service of the instance. Each stage of a rollout takes its share of each service. Implies --restart
     #[arg(long, value_name = "NAME", conflicts_with = "signal")]
     service: Option<String>,
-    /// URL or shell command that says whether the command is ready. It is checked every second. Implies --instance
+    /// URL or shell command that says whether the command is ready. It is checked every second. Implies --restart
     #[arg(long, value_name = "URL|COMMAND", value_parser = RunHealth::parse, conflicts_with = "signal")]
     pub(super) health: Option<RunHealth>,
-    /// Access log from which the command's requests are counted for rollouts. Implies --instance
+    /// Access log from which the command's requests are counted for rollouts. Implies --restart
     #[arg(long, value_name = "PATH", conflicts_with_all = ["signal", "metrics"])]
     access_log: Option<PathBuf>,
-    /// URL of the command's metrics, from which its requests are counted instead. Implies --instance
+    /// URL of the command's metrics, from which its requests are counted instead. Implies --restart
     #[arg(long, value_name = "URL", conflicts_with = "signal")]
     metrics: Option<String>,
     /// Run the command once, on stable configs. It takes no part in rollouts, even with --instance
@@ -90,14 +91,11 @@ impl RunArgs {
         self.restarts() || self.signal.is_some()
     }
 
+    /// Whether the command is restarted after a change. Only then can it try a candidate, so only then does it report.
     pub(super) fn restarts(&self) -> bool {
-        self.restart || self.is_instance()
-    }
-
-    fn is_instance(&self) -> bool {
-        let counts_work = self.access_log.is_some() || self.metrics.is_some();
-        !self.job
-            && (self.instance.is_some() || self.service.is_some() || self.health.is_some() || counts_work)
+        let is_named = self.instance.is_some() || self.service.is_some();
+        let is_judged = self.health.is_some() || self.access_log.is_some() || self.metrics.is_some();
+        !self.job && (self.restart || is_named || is_judged)
     }
 
     /// Where the requests of the command are counted.
@@ -113,8 +111,8 @@ impl RunArgs {
         metrics.transpose().map_err(|reason| Failure::usage(format!("--metrics: {reason}")))
     }
 
-    pub(super) fn instance(&self) -> Result<Option<InstanceOptions>> {
-        if !self.is_instance() {
+    pub(super) fn instance(&self, target: &Target) -> Result<Option<InstanceOptions>> {
+        if !self.restarts() {
             return Ok(None);
         }
         let mut labels: BTreeMap<_, _> =
@@ -124,7 +122,7 @@ impl RunArgs {
                 return Err(Failure::usage(format!("the label {name:?} is given twice")));
             }
         }
-        instance_options(self.instance.as_deref().filter(|id| *id != HOST_NAME), labels).map(Some)
+        instance_options(target, self.instance.as_deref().filter(|id| *id != HOST_NAME), labels)
     }
 
     /// The environment variables of the command. Fails if a config is missing, or if two names are the same.

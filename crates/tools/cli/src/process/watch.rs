@@ -1,31 +1,30 @@
 //! `guardian watch`: prints the changes in an environment, or runs a command for each.
 
-use super::child::Child;
 use super::closed_output;
 use super::journal::Journal;
 use super::options::CommandOptions;
 use super::signals::ProcessSignals;
-use super::spawn::Launch;
+use super::watch_command::WatchCommand;
 use super::watched_change::WatchedChange;
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::note;
 use clap::Args;
 use futures_util::{FutureExt as _, Stream, StreamExt as _, stream};
-use guardian_client::{EnvironmentClient, Error, Selection, Watch, WatchUpdate};
+use guardian_client::{
+    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, Watch,
+    WatchUpdate,
+};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::follow::{OutageLog, next_event, obstacle};
-use guardian_toolkit::process::signals::exit_status;
-use rustix::process::{Signal, getpid};
+use guardian_toolkit::follow::{OutageLog, instance_options, next_event, obstacle};
+use rustix::process::getpid;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::io;
 use std::path::PathBuf;
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::io::AsyncWriteExt as _;
-use tokio::net::unix::pipe;
 use tokio::time::{Instant, sleep, timeout_at};
 
 /// The pause before the next attempt to open a watch.
@@ -43,18 +42,18 @@ pub struct WatchArgs {
     /// Key of a config to watch. May be repeated
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
     keys: Vec<String>,
-    /// Only new changes, without the current state
+    /// Only new changes, without the current state. The command then takes no part in rollouts
     #[arg(long, conflicts_with_all = ["once", "state_dir"])]
     changes: bool,
-    /// Exit after the current state has been processed
+    /// Exit after the current state has been processed, with the status of a command that has failed
     #[arg(long)]
-    once: bool,
+    pub(super) once: bool,
     /// Print secret values instead of their ciphertext. A command always gets them. Both need config:secret:read
     #[arg(long)]
     reveal: bool,
-    /// If the command fails, exit with its status. With --state-dir, the next start repeats the change
+    /// If the command fails with a stable change, exit with its status instead of repeating the change
     #[arg(long, requires = "command")]
-    fail: bool,
+    pub(super) fail: bool,
     /// Shortest time between two runs, in milliseconds. The command then runs once for each config that changed
     /// meanwhile
     #[arg(long, value_name = "MS", default_value_t = 0, requires = "command")]
@@ -64,11 +63,12 @@ pub struct WatchArgs {
     #[arg(long, value_name = "DIR", requires = "command")]
     state_dir: Option<PathBuf>,
     #[command(flatten)]
-    options: CommandOptions,
+    pub(super) options: CommandOptions,
     /// Command to run for each event, with its arguments. It gets the document on standard input, and the environment
-    /// variables `GUARDIAN_EVENT`, `GUARDIAN_KEY`, `GUARDIAN_VERSION` and `GUARDIAN_REVISION`
+    /// variables `GUARDIAN_EVENT`, `GUARDIAN_KEY`, `GUARDIAN_VERSION` and `GUARDIAN_REVISION`. For the candidate of a
+    /// rollout, `GUARDIAN_CHANGE_REQUEST` has its id
     #[arg(last = true, value_name = "COMMAND")]
-    command: Vec<String>,
+    pub(super) command: Vec<String>,
 }
 
 /// Runs the watch until a signal arrives, its output is closed, or an error occurs. With `--once`, stops after the
@@ -77,15 +77,6 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     // Without a command, the default effects of signals are right. PID 1 does not have them.
     let listens = !args.command.is_empty() || getpid().is_init();
     let mut signals = listens.then(ProcessSignals::listen).transpose()?;
-    let status = follow(invocation, &args, &mut signals).await?;
-    Ok(signals.map_or(status, |signals| signals.conclude(status)))
-}
-
-async fn follow(
-    invocation: &Invocation,
-    args: &WatchArgs,
-    signals: &mut Option<ProcessSignals>,
-) -> Result<u8> {
     let selection =
         Selection { keys: args.keys.clone(), prefixes: args.prefix.clone().into_iter().collect() };
     let environment = match invocation.environment()? {
@@ -94,63 +85,108 @@ async fn follow(
         environment => environment,
     };
     let journal = |path| Journal::open(path, environment.project(), environment.name(), &selection);
-    let mut journal = args.state_dir.as_deref().map(journal).transpose()?;
+    let journal = args.state_dir.as_deref().map(journal).transpose()?;
+
+    // Only a command that has the whole state, and stays, can try a candidate and return from it.
+    let is_lasting = !args.command.is_empty() && !args.once && !args.changes;
+    let instance = if is_lasting { instance_options(&invocation.target, None, [])? } else { None };
+    let own = environment.clone();
+    let start = |options| InstanceReporter::start(options, &selection, move || own.clone());
+    let mut command = WatchCommand::new(&args, journal, instance.as_ref().map(start).transpose()?);
+
+    let source = WatchSource { environment, selection, instance };
+    let status = follow(invocation, &args, &source, &mut command, &mut signals).await;
+    let Some(mut signals) = signals else { return status };
+    command.leave(&mut signals).await;
+    Ok(signals.conclude(status?))
+}
+
+/// What a watch follows, and as which instance.
+struct WatchSource {
+    environment: EnvironmentClient,
+    selection: Selection,
+    instance: Option<InstanceOptions>,
+}
+
+async fn follow(
+    invocation: &Invocation,
+    args: &WatchArgs,
+    source: &WatchSource,
+    command: &mut WatchCommand<'_>,
+    signals: &mut Option<ProcessSignals>,
+) -> Result<u8> {
+    let environment = &source.environment;
     let mut closed = pin!(closed_output::closed());
     let events = tokio::select! {
-        events = open(&environment, &selection, journal.is_some()) => events?,
+        events = open(source, command.journal.is_some()) => events?,
         status = end(signals) => return Ok(status),
         () = &mut closed, if !args.once => return Ok(exit::DONE),
     };
     let log = RefCell::new(OutageLog { environment: environment.name().to_owned(), reason: None });
-    let mut events = pin!(with_outage_log(events, &environment, &log));
+    let candidates = RefCell::default();
+    let mut events = pin!(with_outage_log(events, environment, &log, &candidates).peekable());
     let mut present = true;
-    let mut earliest = Instant::now();
     loop {
+        let debounce = Duration::from_millis(args.debounce);
+        let earliest = command.ended_at.map_or_else(Instant::now, |at| at + debounce);
+        let repeat_at = command.repeat_at;
+        let next = async {
+            match repeat_at {
+                Some(at) if timeout_at(at, events.as_mut().peek()).await.is_err() => None,
+                _ => Some(batch(&mut events, earliest, args.once).await),
+            }
+        };
         let batch = tokio::select! {
-            batch = batch(&mut events, earliest, args.once) => batch,
+            batch = next => batch,
             status = end(signals) => return Ok(status),
             () = &mut closed, if !args.once => return Ok(exit::DONE),
         };
-        if batch.is_empty() {
-            return Ok(0);
+        if batch.as_ref().is_some_and(Vec::is_empty) {
+            return Ok(exit::DONE);
         }
-        for event in newest(batch, &mut journal) {
-            let event = event?;
-            let is_end = matches!(event, WatchUpdate::Synced { .. });
-            for change in WatchedChange::of(event, &mut journal) {
-                if present && !is_end && args.changes {
+
+        // The changes before an error are still delivered.
+        let mut error = None;
+        let mut completed = None;
+        for event in newest(batch.unwrap_or_default(), &mut command.journal) {
+            let event = match event {
+                Ok(event) => event,
+                Err(last) => {
+                    error = Some(last);
+                    break;
+                }
+            };
+            completed = if let WatchUpdate::Synced { revision, .. } = event { Some(revision) } else { None };
+            present &= completed.is_none();
+            command.remember(&event);
+            for change in WatchedChange::of(event, &mut command.journal) {
+                if present && args.changes {
                     continue;
                 }
-                let Some(signals) = signals.as_mut().filter(|_| !args.command.is_empty()) else {
+                if args.command.is_empty() {
                     let out = &invocation.out;
                     let line = change.line(out.format())?;
                     if out.is_text() { out.text(&line) } else { out.data(&line) }?;
-                    continue;
-                };
-                let status = match execute(args, &change, signals).await? {
-                    CommandEnd::Signalled(status) => return Ok(status),
-                    // The command could not print its result, so the change does not count as handled.
-                    CommandEnd::Exited(status) if status != 0 && closed_output::is_closed() => {
-                        let is_failure = args.fail && status != exit_status(Signal::PIPE);
-                        return Ok(if is_failure { status } else { exit::DONE });
-                    }
-                    CommandEnd::Exited(status) => status,
-                };
-                earliest = Instant::now() + Duration::from_millis(args.debounce);
-                if status != 0 && args.fail {
-                    return Ok(status);
-                }
-                if status != 0 {
-                    note(&format!("the command for {} exited with status {status}", change.key));
-                }
-                if let Some(journal) = &mut journal {
-                    journal.note(&change.key, change.at.map(|at| (change.revision, at)))?;
+                } else {
+                    command.backlog.push(change);
                 }
             }
-            present &= !is_end;
-            if is_end && args.once {
-                return Ok(0);
-            }
+        }
+
+        // The candidates belong to the end of a revision, so they wait if the batch ends inside one.
+        if let Some(revision) = completed {
+            command.offer(revision, candidates.borrow().clone());
+        }
+        if let Some(signals) = signals.as_mut()
+            && let Some(status) = command.catch_up(signals).await?
+        {
+            return Ok(status);
+        }
+        if let Some(error) = error {
+            return Err(error.into());
+        }
+        if args.once && !present {
+            return Ok(command.backlog.failure().unwrap_or(exit::DONE));
         }
     }
 }
@@ -198,9 +234,14 @@ fn newest(
 }
 
 /// Opens the watch. With `is_patient`, waits while no node can be reached.
-async fn open(environment: &EnvironmentClient, selection: &Selection, is_patient: bool) -> Result<Watch> {
+async fn open(source: &WatchSource, is_patient: bool) -> Result<Watch> {
+    let WatchSource { environment, selection, instance } = source;
     loop {
-        match environment.watch(selection.clone()).await {
+        let opened = match instance {
+            Some(options) => environment.watch_as(options, selection.clone()).await,
+            None => environment.watch(selection.clone()).await,
+        };
+        match opened {
             Err(error) if is_patient && error.is_temporary() => {
                 note(&format!("{}; trying again", Failure::from(error).message()));
                 sleep(RETRY_PAUSE).await;
@@ -210,17 +251,22 @@ async fn open(environment: &EnvironmentClient, selection: &Selection, is_patient
     }
 }
 
-/// The events of a watch. While no node can be reached, the reason is logged.
+/// The events of a watch. While no node can be reached, the reason is logged. `candidates` gets those of the last
+/// complete revision.
 fn with_outage_log(
     events: Watch,
     environment: &EnvironmentClient,
     log: &RefCell<OutageLog>,
+    candidates: &RefCell<Arc<OfferedCandidates>>,
 ) -> impl Stream<Item = std::result::Result<WatchUpdate, Error>> {
     stream::unfold(events, move |mut events| async move {
         let diagnose = || obstacle(environment).map(|trouble| log.borrow_mut().update(trouble.as_ref()));
         let event = next_event(&mut events, |events| events.idle_time().is_some(), diagnose).await?;
         if event.is_ok() {
             log.borrow_mut().update(None);
+        }
+        if matches!(event, Ok(WatchUpdate::Synced { .. })) {
+            candidates.replace(events.candidates());
         }
         Some((event, events))
     })
@@ -234,57 +280,10 @@ async fn end(signals: &mut Option<ProcessSignals>) -> u8 {
     }
 }
 
-/// The end of one run of the command, with an exit status.
-enum CommandEnd {
-    Exited(u8),
-    /// A signal has ended the watch.
-    Signalled(u8),
-}
-
-/// Runs the command for one change, and passes signals on to it. A termination signal also ends the watch and the
-/// command's process tree. Otherwise, processes that the command leaves in the background keep running.
-async fn execute(
-    args: &WatchArgs,
-    change: &WatchedChange,
-    signals: &mut ProcessSignals,
-) -> Result<CommandEnd> {
-    if let Some(status) = signals.end().now_or_never() {
-        return Ok(CommandEnd::Signalled(status));
-    }
-    let failed = |error| Failure::io("cannot create a pipe", &error);
-    let (input, writer) = io::pipe().map_err(failed)?;
-    let mut writer = pipe::Sender::from_owned_fd(writer.into()).map_err(failed)?;
-    let revision = change.revision.to_string();
-    let version = change.version.map(|version| version.to_string()).unwrap_or_default();
-    let variables = vec![
-        ("GUARDIAN_EVENT", change.event),
-        ("GUARDIAN_KEY", change.key.as_str()),
-        ("GUARDIAN_REVISION", revision.as_str()),
-        ("GUARDIAN_VERSION", version.as_str()),
-    ];
-    let launch =
-        Launch { words: &args.command, variables, input: Some(input), output: None, options: args.options };
-    let mut child = Child::start(launch)?;
-    let content = change.content.clone();
-    // Write in a separate task, so that a command that never reads its input does not block the watch.
-    tokio::spawn(async move {
-        if let Some(content) = content {
-            let _ = writer.write_all(content.as_str().as_bytes()).await;
-        }
-    });
-    let status = child.wait(signals).await;
-    let Some(signal) = child.received(&[Signal::INT, Signal::TERM, Signal::QUIT, Signal::HUP]) else {
-        return Ok(CommandEnd::Exited(status));
-    };
-    child.stop(signals).await?;
-    Ok(CommandEnd::Signalled(if status == 0 { exit_status(signal) } else { status }))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use guardian_client::api::WatchPut;
-    use std::sync::Arc;
 
     /// The config `web` with the revision as its document.
     fn config(revision: u64) -> WatchPut {

@@ -3,56 +3,59 @@
 use super::journal::Journal;
 use crate::output::{Format, compact, json_text};
 use guardian_client::WatchUpdate;
-use guardian_client::api::Document;
+use guardian_client::api::{Document, WatchPut};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
 
 /// A change, as passed to a command or printed.
-#[derive(Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub struct WatchedChange {
     pub event: &'static str,
     pub key: String,
     pub version: Option<u64>,
     pub revision: u64,
-    by: Option<String>,
+    pub by: Option<String>,
     pub content: Option<Document>,
     /// The time of the change; `None` for a deletion.
     #[serde(skip)]
     pub at: Option<String>,
+    /// The change request, if this is its candidate.
+    #[serde(skip)]
+    pub request: Option<u64>,
 }
 
 impl WatchedChange {
+    pub fn put(put: WatchPut) -> Self {
+        Self {
+            event: "put",
+            key: put.meta.key,
+            version: Some(put.meta.version),
+            revision: put.meta.revision,
+            by: Some(put.meta.updated_by),
+            content: Some(put.content),
+            at: Some(put.meta.updated_at),
+            request: None,
+        }
+    }
+
+    pub fn deletion(key: String, revision: u64, by: Option<String>) -> Self {
+        Self { event: "delete", key, version: None, revision, by, content: None, at: None, request: None }
+    }
+
     /// The changes in an event that the command has not handled yet. The end of the first snapshot reveals the configs
     /// that were deleted since the previous run.
     pub fn of(event: WatchUpdate, journal: &mut Option<Journal>) -> Vec<Self> {
-        let deletion = |key, revision, by| Self {
-            event: "delete",
-            key,
-            version: None,
-            revision,
-            by,
-            content: None,
-            at: None,
-        };
         match event {
             WatchUpdate::Put(put) if journal.as_ref().is_some_and(|journal| journal.has(&put.meta)) => {
                 Vec::new()
             }
-            WatchUpdate::Put(put) => vec![Self {
-                event: "put",
-                key: put.meta.key,
-                version: Some(put.meta.version),
-                revision: put.meta.revision,
-                by: Some(put.meta.updated_by),
-                content: Some(put.content),
-                at: Some(put.meta.updated_at),
-            }],
+            WatchUpdate::Put(put) => vec![Self::put(*put)],
             WatchUpdate::Deleted(deleted) => {
-                vec![deletion(deleted.key, deleted.revision, deleted.deleted_by)]
+                vec![Self::deletion(deleted.key, deleted.revision, deleted.deleted_by)]
             }
             WatchUpdate::Synced { revision, .. } => {
                 let missing = journal.as_mut().map(Journal::missing).unwrap_or_default();
-                missing.into_iter().map(|key| deletion(key, revision, None)).collect()
+                missing.into_iter().map(|key| Self::deletion(key, revision, None)).collect()
             }
         }
     }

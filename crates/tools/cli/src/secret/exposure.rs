@@ -1,4 +1,4 @@
-//! Warns when a value is sealed at a place where the history has plaintext. Sealing rewrites no history.
+//! Warns when a value is sealed at a place where readers have seen plaintext. Backups keep that too.
 
 use super::{is_within, mask, places};
 use crate::output::note;
@@ -9,6 +9,8 @@ use guardian_toolkit::document::{self, leaves};
 
 /// Maximum number of earlier versions that are read.
 pub const VERSIONS_MAX: usize = 20;
+/// What an earlier version shows for its plaintext to a caller who may not read secrets.
+pub const WITHHELD: &str = r#""guardian:secret:v1:withheld""#;
 
 /// Checks the pointers that this version has sealed.
 pub async fn check_written(environment: &EnvironmentClient, key: &str, version: u64) {
@@ -37,8 +39,8 @@ pub async fn check_restored(environment: &EnvironmentClient, key: &str, version:
         let exposed = places(secrets.iter().filter(|pointer| has_plaintext(&layer, pointer)));
         if !exposed.is_empty() {
             note(&format!(
-                "warning: {key}: version {version} has {exposed} in plaintext, so every reader can find this value \
-                 in the history. Rotate it."
+                "warning: {key}: version {version} has {exposed} in plaintext, so every reader could see this \
+                 value. Rotate it."
             ));
         }
     }
@@ -52,8 +54,8 @@ async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut poin
             break;
         }
         let Some(layer) = layer(environment, key, version).await else { continue };
-        pointers.retain(|pointer| !layer.secrets().iter().any(|sealed| is_within(pointer, sealed)));
         exposed.extend(pointers.extract_if(.., |pointer| has_plaintext(&layer, pointer)));
+        pointers.retain(|pointer| !layer.secrets().iter().any(|sealed| is_within(pointer, sealed)));
     }
     warn(key, &exposed);
 }
@@ -68,7 +70,10 @@ pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> 
 pub fn has_plaintext(document: &Document, pointer: &str) -> bool {
     let found = document::at(document, pointer).map(|value| leaves(&value, true)).unwrap_or_default();
     found.iter().any(|leaf| {
-        !leaf.is_null() && !mask::is_ciphertext(&leaf.json) && !exact_json::is_placeholder(&leaf.plain())
+        leaf.json == WITHHELD
+            || !leaf.is_null()
+                && !mask::is_ciphertext(&leaf.json)
+                && !exact_json::is_placeholder(&leaf.plain())
     })
 }
 
@@ -76,8 +81,8 @@ pub fn has_plaintext(document: &Document, pointer: &str) -> bool {
 pub fn warn(config: &str, pointers: &[String]) {
     if !pointers.is_empty() {
         note(&format!(
-            "warning: {config}: the earlier plaintext of {} stays in the history and in backups. If it is still \
-             valid, rotate it.",
+            "warning: {config}: the earlier plaintext of {} stays in backups, and every reader could see it. If \
+             it is still valid, rotate it.",
             places(pointers)
         ));
     }

@@ -64,9 +64,9 @@ pub fn read(key: &str, pointer: &str, is_string: bool) -> Result<Document> {
 fn is_document(text: &str, pointer: &str) -> bool {
     // Many passwords are an object in the other syntaxes.
     let others = [Syntax::Yaml, Syntax::Toml].into_iter().filter(|_| !pointer.is_empty());
-    let parsed = others.chain([Syntax::Json]).filter_map(|syntax| user_files::parse(text, syntax).ok());
-    let mut objects = parsed.filter(|json| json.trim_start().starts_with('{'));
-    objects.any(|json| document::at(&Document::from_checked(json.into()), pointer).is_some())
+    let parsed = others.chain([Syntax::Json]).filter_map(|syntax| user_files::convert(text, syntax).ok());
+    let mut objects = parsed.filter(|parsed| parsed.untyped().trim_start().starts_with('{'));
+    objects.any(|object| document::at(&Document::from_checked(object.untyped().into()), pointer).is_some())
 }
 
 /// One line from the terminal. A part of a pasted text is never taken for the whole.

@@ -7,7 +7,6 @@ use crate::output::note;
 use clap::Args;
 use guardian_client::api::Document;
 use guardian_client::{Call, EnvironmentClient};
-use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The values that a write seals and unseals.
@@ -28,14 +27,6 @@ impl SecretArgs {
     pub fn check(&self) -> Result {
         self.secret.iter().try_for_each(|pointer| check_pointer("--secret", pointer))?;
         self.unseal.iter().try_for_each(|pointer| check_pointer("--unseal", pointer))
-    }
-
-    /// Reads the document of an argument. If it has secrets, an error quotes nothing of it.
-    pub fn argument(&self, value: &str, syntax: Option<Syntax>) -> Result<Document> {
-        if self.secret.is_empty() {
-            return document::argument_in(value, syntax);
-        }
-        document::secret_argument(value, syntax)
     }
 
     /// The content of a `PUT` with these marks.

@@ -1,6 +1,7 @@
 //! Replaces secrets in text for users.
 
-use exact_json::JsonNode;
+use crate::output::compact;
+use exact_json::{JsonNode, PasswordMask};
 use guardian_client::api::{CIPHERTEXT_PREFIX, Document};
 use guardian_toolkit::document::{Leaf, leaves};
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,41 +13,27 @@ pub struct DiffMask {
     pub sealed: BTreeSet<String>,
     /// Pointers of values that stay plaintext on the server, but do not belong in a log.
     pub hidden: BTreeSet<String>,
-    /// Texts of which only some lines are hidden.
-    pub texts: MaskedTexts,
-}
-
-/// What a diff shows in place of the texts with passwords: JSON strings, by pointer.
-#[derive(Clone, Debug, Default)]
-pub struct MaskedTexts {
-    pub before: BTreeMap<String, String>,
-    pub after: BTreeMap<String, String>,
+    /// The key, if the documents are those of a config. The values that look like its passwords are hidden too.
+    pub key: Option<String>,
 }
 
 impl DiffMask {
     /// Replaces the values in both sides of a diff. A changed value still differs afterwards.
-    pub fn apply<'a>(&'a self, before: Option<&mut JsonNode<'a>>, after: Option<&mut JsonNode<'a>>) {
+    pub fn apply<'a>(&self, before: Option<&mut JsonNode<'a>>, after: Option<&mut JsonNode<'a>>) {
         self.apply_at("", before, after);
     }
 
     fn apply_at<'a>(
-        &'a self,
+        &self,
         pointer: &str,
-        mut before: Option<&mut JsonNode<'a>>,
-        mut after: Option<&mut JsonNode<'a>>,
+        before: Option<&mut JsonNode<'a>>,
+        after: Option<&mut JsonNode<'a>>,
     ) {
         let is_sealed =
             |node: Option<&JsonNode<'_>>| matches!(node, Some(JsonNode::Scalar(json)) if is_ciphertext(json));
         let was_secret = is_sealed(before.as_deref());
         let is_secret = is_sealed(after.as_deref()) || self.sealed.contains(pointer);
         if !was_secret && !is_secret && !self.hidden.contains(pointer) {
-            if let (Some(node), Some(text)) = (before.as_deref_mut(), self.texts.before.get(pointer)) {
-                *node = JsonNode::Scalar(text);
-            }
-            if let (Some(node), Some(text)) = (after.as_deref_mut(), self.texts.after.get(pointer)) {
-                *node = JsonNode::Scalar(text);
-            }
-
             let mut old = parts(before);
             for (token, new) in parts(after) {
                 self.apply_at(&format!("{pointer}/{token}"), old.remove(&token), Some(new));
@@ -104,6 +91,16 @@ pub fn sealed_pointers(document: &Document) -> Vec<String> {
         return Vec::new();
     }
     leaves(document, false).iter().filter(|leaf| is_ciphertext(&leaf.json)).map(Leaf::pointer).collect()
+}
+
+/// Hides what looks like a password in a config, or in a member with this name.
+pub fn passwords(key: &str) -> PasswordMask<'_> {
+    PasswordMask { key, ciphertext_prefix: CIPHERTEXT_PREFIX }
+}
+
+/// A JSON text without its passwords.
+pub fn without_passwords(key: &str, json: &str) -> String {
+    exact_json::parse(&compact(json)).map(|document| passwords(key).document(&document)).unwrap_or_default()
 }
 
 /// A JSON text, which may be cut off, with `(secret)` in place of each ciphertext.

@@ -8,7 +8,6 @@ pub mod mask;
 mod overrides;
 mod report;
 pub mod suspect;
-pub mod text_mask;
 pub mod withheld;
 
 pub use marks::{SecretArgs, check_pointer};

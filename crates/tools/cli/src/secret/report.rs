@@ -5,7 +5,6 @@ use super::{place, places};
 use crate::invocation::Invocation;
 use crate::output::{counted, inert, note};
 use guardian_client::ProjectClient;
-use guardian_toolkit::warnings;
 
 /// Maximum number of configs whose suspects are listed.
 const LISTED_MAX: usize = 100;
@@ -22,15 +21,9 @@ pub struct SuspectReport<'a> {
 impl<'a> SuspectReport<'a> {
     /// The advice for an import.
     pub const IMPORT: &'static str = "an import with --seal stores these values as secrets. Without it, every reader \
-        sees them, and they stay in the history and in backups";
-
-    /// Leaves out the server's warnings about plaintext. This report has the commands, and knows about `--seal`.
-    pub fn replace_warnings() {
-        warnings::omit("plaintext_secret");
-    }
+        sees them";
 
     pub fn new(invocation: &'a Invocation, project: &'a ProjectClient) -> Self {
-        Self::replace_warnings();
         Self { invocation, project, configs: 0, has_plaintext: false }
     }
 

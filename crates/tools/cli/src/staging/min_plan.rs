@@ -47,6 +47,20 @@ pub struct MinPlanArgs {
 }
 
 impl MinPlanArgs {
+    /// Whether the command has any of these options.
+    pub fn is_given(&self) -> bool {
+        self.min_stages.is_some()
+            || self.min_bake.or(self.min_guard).is_some()
+            || self.max_unavailable.is_some()
+            || self.min_plan.is_some()
+            || !(self.ignore.is_empty() && self.ignore_route.is_empty())
+            || [self.allow_untested, self.no_allow_untested, self.no_ignore, self.no_min_plan].contains(&true)
+    }
+
+    pub fn removes_plan(&self) -> bool {
+        self.no_min_plan
+    }
+
     /// Changes only the parts of the plan that the options name.
     pub fn edit(&self, plan: &mut Option<RolloutPlanBody>) -> Result {
         // The server keeps a list of either kind that is left out, so only an empty one removes it.

@@ -3,7 +3,7 @@
 use crate::output::inert;
 use crate::typed_document;
 use guardian_client::api::{RolloutPlanBody, StageBody, UntestedBody};
-use guardian_toolkit::document;
+use guardian_toolkit::document::{self, ScalarType};
 use guardian_toolkit::given_time::seconds;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -94,7 +94,10 @@ pub fn percent(text: &str) -> Result<u8, String> {
 /// Reads a plan in the form of the API. The stages may be missing.
 pub fn plan_file(path: &str) -> Result<RolloutPlanBody, String> {
     let path = Path::new(path.strip_prefix('@').unwrap_or(path));
-    let document = document::file(path).map_err(|failure| inert(failure.message()))?;
+    // A label such as `canary: yes` is text. Any other field refuses a string with its line.
+    let document =
+        document::convert_file(path).and_then(|file| document::typed(&file, |_| Some(ScalarType::Text)));
+    let document = document.map_err(|failure| inert(failure.message()))?;
     let Ok(Value::Object(mut plan)) = serde_json::from_str(document.as_str()) else {
         return Err("a plan is an object with `stages` and `checks`".to_owned());
     };

@@ -47,7 +47,7 @@ fn empty_cohort(request: &ChangeRequestBody, readers: &ReadersBody) -> Option<St
         None => format!("start one, or run {end} and repeat the change with --allow-untested"),
         Some(policy) => format!(
             "start one, or run {end} and let the policy allow the change: `guardian policy set {0} --allow-untested \
-             --propose --wait`, or `guardian policy exception set {0} --key {1} --propose --wait`",
+             --propose --wait`, or `guardian policy exception set {0} --key {1} --no-min-plan --propose --wait`",
             policy.environment,
             readers.untested.first().map_or("KEY", |config| &config.key)
         ),

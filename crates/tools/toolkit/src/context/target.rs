@@ -35,9 +35,12 @@ pub struct Target {
     context: Context,
     /// The source of short-lived tokens, which all clients of the command share.
     short_lived: OnceLock<ShortLivedCredential>,
+    /// The first client of the servers. All later ones fail over with it, so a failed node costs only one timeout.
+    first_client: OnceLock<Client>,
     has_assumed_environment: AtomicBool,
     /// Whether the command hands configs to a program, so that its reads keep them in use.
     serves_program: bool,
+    is_urgent: bool,
 }
 
 impl Target {
@@ -61,8 +64,10 @@ impl Target {
             name,
             context,
             short_lived: OnceLock::new(),
+            first_client: OnceLock::new(),
             has_assumed_environment: AtomicBool::new(false),
             serves_program: false,
+            is_urgent: false,
         }
     }
 
@@ -74,6 +79,11 @@ impl Target {
     /// Makes the reads of the command count as uses of configs. Otherwise it only manages them.
     pub fn serve_program(&mut self) {
         self.serves_program = true;
+    }
+
+    /// For a command that stops harm: its requests go to the next node too if one has not responded within a second.
+    pub fn hurry(&mut self) {
+        self.is_urgent = true;
     }
 
     pub fn context_name(&self) -> Option<&str> {
@@ -167,7 +177,9 @@ impl Target {
 
     /// A client with another credential.
     pub fn client_as(&self, credential: Credential) -> Result<Client> {
-        self.client_of(self.servers()?, credential, self.options.timeout)
+        let client = self.client_of(self.servers()?, credential, self.options.timeout)?;
+        self.first_client.get_or_init(|| client.clone());
+        Ok(client)
     }
 
     /// A client for the single node at `url`, instead of the command's servers. It has a short default timeout.
@@ -192,6 +204,12 @@ impl Target {
             .user_agent(concat!("guardian-cli/", env!("CARGO_PKG_VERSION")));
         if !self.serves_program {
             builder = builder.for_management();
+        }
+        if self.is_urgent {
+            builder = builder.urgent();
+        }
+        if let Some(first) = self.first_client.get() {
+            builder = builder.failing_over_with(first);
         }
         if let Some(seconds) = seconds {
             builder = builder.timeout(Duration::from_secs(seconds.into()));
@@ -250,6 +268,13 @@ impl Target {
                 file.map_or(Credential::None, |path| key_file(self.file.resolve(path)))
             }
         })
+    }
+
+    /// The id under which the host is enrolled, if the command uses that enrolment. It can report under no other.
+    pub fn enrolled_id(&self) -> Result<Option<String>> {
+        let Credential::ShortLived(source) = self.credential()? else { return Ok(None) };
+        let Some(folder) = source.enrolment_folder() else { return Ok(None) };
+        Ok(folder.enrolment()?.map(|enrolled| enrolled.id))
     }
 
     /// The session file of the context. The file may not exist.

@@ -12,7 +12,7 @@ use user_files::ReadError;
 
 pub use leaves::{Leaf, PathStep, leaves};
 pub use pointer::at;
-pub use user_files::Syntax;
+pub use user_files::{AmbiguousValue, Conversion, ScalarType, Syntax};
 
 const STANDARD_INPUT: &str = "standard input";
 
@@ -29,17 +29,18 @@ pub fn argument(value: &str) -> Result<Document> {
 
 /// Like [`argument`], for the commands that have `--syntax`. The default is the syntax of the extension, or JSON.
 pub fn argument_in(value: &str, syntax: Option<Syntax>) -> Result<Document> {
-    read_argument(value, syntax, |error| error)
+    typed(&convert_argument(value, syntax, false)?, |_| None)
 }
 
-/// Like [`argument_in`], for a document with secrets. A syntax error has its place, but not its cause.
-pub fn secret_argument(value: &str, syntax: Option<Syntax>) -> Result<Document> {
-    read_argument(value, syntax, |error| {
-        error.with_cause("cannot be read; the cause is not shown, as it may quote a secret")
-    })
-}
-
-fn read_argument(value: &str, syntax: Option<Syntax>, shown: fn(ReadError) -> ReadError) -> Result<Document> {
+/// Like [`argument_in`], for a caller that knows the config. With `has_secrets`, a syntax error has its place, but not
+/// its cause.
+pub fn convert_argument(value: &str, syntax: Option<Syntax>, has_secrets: bool) -> Result<Conversion> {
+    let shown = |error: ReadError| {
+        if has_secrets {
+            return error.with_cause("cannot be read; the cause is not shown, as it may quote a secret");
+        }
+        error
+    };
     let path = value.strip_prefix('@').map(Path::new);
     let known = syntax.or_else(|| path.and_then(Syntax::of));
     let syntax = known.unwrap_or(Syntax::Json);
@@ -50,10 +51,10 @@ fn read_argument(value: &str, syntax: Option<Syntax>, shown: fn(ReadError) -> Re
         None => {
             let advice = "put quotes around a string, as in '\"blue\"', or use --string; a file is @FILE";
             let refused = |error: ReadError| Failure::from(shown(error).in_file("the value")).advise(advice);
-            return checked(user_files::json::strict(value).map_err(refused)?);
+            return user_files::json::strict(value).map(Conversion::from).map_err(refused);
         }
     };
-    checked(to_json(&text, syntax, &name).map_err(|error| {
+    convert(&text, syntax, &name).map_err(|error| {
         let may_be_another_syntax = known.is_none() && error.is_malformed();
         let failure = Failure::from(shown(error));
         if may_be_another_syntax {
@@ -61,7 +62,7 @@ fn read_argument(value: &str, syntax: Option<Syntax>, shown: fn(ReadError) -> Re
                 .advise("`set` takes --syntax yaml, toml, properties or env, and --string for other text");
         }
         failure
-    })?)
+    })
 }
 
 /// Like [`argument`], but for a config whose document is a string.
@@ -81,8 +82,13 @@ pub fn text_argument(value: &str) -> Result<Document> {
 
 /// The document in a file. The extension determines the syntax; the default is JSON.
 pub fn file(path: &Path) -> Result<Document> {
+    typed(&convert_file(path)?, |_| None)
+}
+
+/// Like [`file()`], for a caller that knows the types of its values.
+pub fn convert_file(path: &Path) -> Result<Conversion> {
     let syntax = Syntax::of(path).unwrap_or(Syntax::Json);
-    parse(&user_files::read_source(path, syntax)?, syntax, &path.display().to_string())
+    Ok(convert(&user_files::read_source(path, syntax)?, syntax, &path.display().to_string())?)
 }
 
 /// Reads text from a file, without a byte order mark.
@@ -100,18 +106,24 @@ pub fn standard_input() -> Result<String> {
 
 /// Parses a document. JSON stays unchanged, byte for byte.
 pub fn parse(text: &str, syntax: Syntax, name: &str) -> Result<Document> {
-    checked(to_json(text, syntax, name)?)
+    typed(&convert(text, syntax, name)?, |_| None)
 }
 
-fn to_json(text: &str, syntax: Syntax, name: &str) -> std::result::Result<String, ReadError> {
-    let json = user_files::parse(text, syntax).map_err(|error| error.in_file(name))?;
-    if syntax == Syntax::Yaml && json.starts_with('"') && user_files::yaml::is_string_by_accident(text) {
+/// Like [`parse`], for a caller that knows the types of its values.
+pub fn convert(text: &str, syntax: Syntax, name: &str) -> std::result::Result<Conversion, ReadError> {
+    let conversion = user_files::convert(text, syntax).map_err(|error| error.in_file(name))?;
+    let is_string = conversion.untyped().starts_with('"');
+    if syntax == Syntax::Yaml && is_string && user_files::yaml::is_string_by_accident(text) {
         let advice = "check that it is the right file; a member is `name: value`, with a space. Quotes end this warning";
         note(&format!("warning: {}: the whole document is one string; {advice}", inert(name)));
     }
-    Ok(json)
+    Ok(conversion.in_file(name))
 }
 
-fn checked(json: String) -> Result<Document> {
-    Document::new(json).map_err(|error| Failure::usage(error.to_string()))
+/// The document of a conversion. `meant` gives the type of an ambiguous value; a value without one is refused.
+pub fn typed(
+    conversion: &Conversion,
+    meant: impl Fn(&AmbiguousValue) -> Option<ScalarType>,
+) -> Result<Document> {
+    Document::new(conversion.typed(meant)?).map_err(|error| Failure::usage(error.to_string()))
 }

@@ -2,6 +2,7 @@
 
 mod acceptance;
 mod follower;
+mod identity;
 mod outage;
 mod participant;
 mod pattern;
@@ -12,6 +13,7 @@ mod state_folder;
 
 pub use acceptance::ClusterAcceptance;
 pub use follower::{ClusterUpstream, Events, Follower, UpdateStream, Upstream, log_outages, log_retention};
+pub use identity::{host_id, instance_options};
 pub use outage::{OutageLog, next_event, obstacle};
 pub use participant::*;
 pub use pattern::{Pattern, selection};

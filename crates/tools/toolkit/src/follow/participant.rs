@@ -2,11 +2,10 @@
 //! It does not know how configs reach the application, or how its health is checked.
 
 use super::{ConfigsByKey, Pattern, Replica};
-use crate::failure::{Failure, Result};
 use crate::output::note;
 use crate::program::{ProgramWork, SilenceWatch};
 use futures_util::future::BoxFuture;
-use guardian_client::{HealthFinding, InstanceOptions, InstanceReporter, InstanceStatus};
+use guardian_client::{HealthFinding, InstanceReporter, InstanceStatus};
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::pending;
 use std::sync::Arc;
@@ -15,7 +14,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 
 /// Success, or the reason of the failure without secret values.
-pub type HealthResult = std::result::Result<(), String>;
+pub type HealthResult = Result<(), String>;
 
 /// Reports one environment of an instance.
 pub struct Participant {
@@ -339,20 +338,4 @@ pub fn blamed_keys(wanted: &ConfigsByKey, accepted: &ConfigsByKey, reason: &str)
         );
     }
     keys.into_iter().map(|key| (key.clone(), reason.to_owned())).collect()
-}
-
-/// The checked options of an instance. Without an id, it is named after the host.
-pub fn instance_options(
-    id: Option<&str>,
-    labels: impl IntoIterator<Item = (String, String)>,
-) -> Result<InstanceOptions> {
-    let host = || {
-        let unknown =
-            |error| Failure::io("cannot read the host name", &error).advise("give the instance an id");
-        operating_system::host_name().map_err(unknown)
-    };
-    let options = InstanceOptions::new(id.map_or_else(host, |id| Ok(id.to_owned()))?).on_notice(note);
-    let options = labels.into_iter().fold(options, |options, (name, value)| options.label(name, value));
-    options.check()?;
-    Ok(options)
 }

@@ -86,8 +86,9 @@ async fn get_project_member(
 
 /// Grant a role in a project
 ///
-/// Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-/// refused, and a refresh issues a token with the new permissions.
+/// Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+/// effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+/// permissions.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/members/{subject}", tag = "users", params(ProjectMemberPath),
     request_body = MemberPut,
     responses((status = 200, description = "The role", body = RoleMemberBody), ProjectPutRefusals))]
@@ -150,8 +151,9 @@ async fn get_organisation_member(
 
 /// Grant a role in an organisation
 ///
-/// Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-/// refused, and a refresh issues a token with the new permissions.
+/// Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+/// effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+/// permissions.
 #[utoipa::path(put, path = "/api/v1/organisations/{organisation}/members/{subject}", tag = "users", params(OrganisationMemberPath),
     request_body = MemberPut,
     responses((status = 200, description = "The role", body = RoleMemberBody), PutRefusals))]
@@ -213,8 +215,9 @@ async fn get_platform_member(
 
 /// Grant a role on the platform
 ///
-/// Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
-/// refused, and a refresh issues a token with the new permissions.
+/// Replaces the subject's previous role in this scope, and keeps those of its limits that the body does not name. Takes
+/// effect immediately on every node: older access tokens are refused, and a refresh issues a token with the new
+/// permissions.
 #[utoipa::path(put, path = "/api/v1/members/{subject}", tag = "users", params(PlatformMemberPath),
     request_body = MemberPut,
     responses((status = 200, description = "The role", body = RoleMemberBody), PutRefusals))]

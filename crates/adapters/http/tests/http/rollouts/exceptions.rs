@@ -9,12 +9,12 @@ fn bound(config: &str, schema: &str) -> Value {
 #[tokio::test]
 async fn each_key_meets_its_first_exception() {
     let site = RolloutSite::new().await;
-    let exceptions = json!([{ "keys": ["ui.checkout"] }, { "prefixes": ["ui."], "approvals": 0 },
+    let exceptions = json!([{ "keys": ["ui.checkout"] }, { "prefixes": ["ui."], "approvals": 0, "rollout": false },
         { "keys": ["own"], "approvals": 1, "min_plan": guarded() }]);
     site.policy(json!({ "approvals": 2, "min_plan": quick(), "exceptions": exceptions })).await.is(200);
     site.write(&[put("prod/ui.banner", 1), put("default/ui.colour", 1)]).await.is(200);
     for (other, expected) in [
-        ("prod/ui.checkout", json!([2, null, null])),
+        ("prod/ui.checkout", json!([2, "allow", null])),
         ("prod/own", json!([1, "allow", 600])),
         ("default/shared", json!([2, "allow", null])),
     ] {
@@ -44,7 +44,12 @@ async fn an_exception_covers_only_documents() {
     site.send("POST", "/changes", waiver).await.is(201);
     for refused in [
         site.write(&[bound("default/dark", "other")]).await,
-        site.write(&[bound("default/shared", "flag")]).await,
+        site.send(
+            "POST",
+            "/transactions?allow=less_protection",
+            json!({ "operations": [bound("default/shared", "flag")] }),
+        )
+        .await,
         site.write(&[bound("prod/own", "other")]).await,
         site.send("PUT", "/schemas/flag", json!({ "schema": { "required": ["n"] } })).await,
         site.post("/changes/1/apply").await,
@@ -89,8 +94,24 @@ async fn bad_exceptions_are_refused_and_idle_ones_get_a_warning() {
     site.schema("s").await;
     site.write(&[bound("default/ui.dark", "s")]).await.is(200);
     let exceptions = json!([{ "keys": ["own"] }, { "prefixes": ["ui."] }, { "schema": "s" },
-        { "keys": ["absent"] }, { "prefixes": ["own."] }, { "schema": "s", "keys": ["own"] }]);
-    let policy = site.policy(json!({ "approvals": 1, "exceptions": exceptions })).await.is(200).json();
+        { "keys": ["absent"] }, { "prefixes": ["own."] }, { "schema": "other" }]);
+    let rules = json!({ "approvals": 1, "exceptions": exceptions });
+    let tried = site.send("PUT", &format!("{POLICY}?dry_run=true"), rules.clone()).await.is(200).json();
     let expected = [4, 5, 6].map(|number| format!("exception {number} matches no config of prod"));
-    assert_eq!(policy["warnings"], json!(expected));
+    assert_eq!(tried["impact"]["warnings"], json!(expected));
+    assert!(!site.policy(rules).await.is(200).headers.contains_key("guardian-warning"));
+}
+
+#[tokio::test]
+async fn an_exception_keeps_the_plan_of_its_policy_unless_it_declines() {
+    let site = RolloutSite::new().await;
+    let rules = |exceptions: Value| json!({ "approvals": 0, "min_plan": quick(), "exceptions": exceptions });
+    let declining = json!([{ "keys": ["own"] }, { "keys": ["shared"], "rollout": false }]);
+    site.policy(rules(declining.clone())).await.is(200);
+    site.write(&[put("prod/own", 2)]).await.is_problem(409, "approval_required");
+    site.write(&[put("default/shared", 2)]).await.is(200);
+
+    // A program that does not know the member changes no stored exception.
+    let again = site.policy(rules(json!([{ "keys": ["own"] }, { "keys": ["shared"] }]))).await.is(200);
+    assert_eq!(again.json()["exceptions"], declining);
 }

@@ -42,7 +42,7 @@ async fn a_retry_keeps_the_times_that_are_ahead() {
     site.server.test.clock.advance(10 * HOUR_MS);
     let late = site.post("/changes/2/retry").await.is(201);
     assert_eq!(late.json()["ready"], true);
-    assert_says(&warnings(&late).into(), "lacks the expiry");
+    assert!(late.json()["not_after"].is_null(), "an expiry that has passed is dropped");
 }
 
 #[tokio::test]
@@ -73,18 +73,6 @@ async fn a_replacement_keeps_the_times_and_the_plan() {
         assert!(!same.json()[term].is_null(), "{term}");
         assert_eq!(corrected.json()[term], same.json()[term], "{term}");
     }
-}
-
-#[tokio::test]
-async fn a_repeated_proposal_names_the_open_request() {
-    let site = RolloutSite::new().await;
-    let propose = async |n| warnings(&site.submit(&[put("prod/own", n)], Value::Null).await.is(201));
-    assert_eq!(propose(2).await, "");
-    assert_eq!(propose(3).await, "");
-    assert_eq!(propose(2).await, "change request 1 is open, and has the same change");
-
-    site.post("/changes/2/withdraw").await.is(200);
-    assert_eq!(propose(3).await, "");
 }
 
 #[tokio::test]
@@ -127,18 +115,7 @@ async fn weekly_freezes_without_a_free_moment_still_answer() {
 }
 
 #[tokio::test]
-async fn a_long_weekly_freeze_names_its_hours() {
-    let site = RolloutSite::new().await;
-    let tried = async |until| {
-        let rules = json!({ "approvals": 0, "weekly_freezes": [weekly("mon 22:00", until)] });
-        warnings(&site.send("PUT", &format!("{POLICY}?dry_run=true"), rules).await.is(200))
-    };
-    assert_says(&tried("mon 06:00").await.into(), "lasts 152 of");
-    assert_eq!(tried("tue 06:00").await, "");
-}
-
-#[tokio::test]
-async fn an_exception_that_never_applies_is_named() {
+async fn an_exception_that_never_applies_is_refused() {
     let site = RolloutSite::new().await;
     let ui = json!({ "prefixes": ["ui."] });
     let pay = json!({ "prefixes": ["db.", "ui.pay."] });
@@ -156,11 +133,13 @@ async fn an_exception_that_never_applies_is_named() {
         ([&ui_flags, &flags], None),
     ] {
         let rules = json!({ "approvals": 0, "exceptions": exceptions });
-        let tried = site.send("PUT", &format!("{POLICY}?dry_run=true"), rules).await.is(200);
-        let text = |scope| {
-            format!("exception 2 of prod never applies to {scope}, because exception 1 matches first")
-        };
-        assert_eq!(warnings(&tried), scope.map(text).unwrap_or_default());
+        let tried = site.send("PUT", &format!("{POLICY}?dry_run=true"), rules).await;
+        if let Some(scope) = scope {
+            let cause = format!("exception 2 never applies to {scope}, because exception 1 matches first");
+            assert_says(&tried.is_problem(422, "invalid_body")["detail"], &cause);
+        } else {
+            tried.is(200);
+        }
     }
 }
 

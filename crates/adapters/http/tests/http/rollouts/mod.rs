@@ -2,6 +2,8 @@
 //! a fake clock, and report failures as the controller would.
 
 mod automatic;
+mod by_name;
+mod contracts;
 mod exceptions;
 mod guard;
 mod held_back;
@@ -97,7 +99,8 @@ impl RolloutSite {
     }
 
     async fn environment(&self, name: &str) {
-        self.send("POST", "/environments", json!({ "name": name, "base": "default" })).await.is(201);
+        let new = json!({ "name": name, "base": "default", "unprotected": true });
+        self.send("POST", "/environments", new).await.is(201);
     }
 
     async fn schema(&self, name: &str) {

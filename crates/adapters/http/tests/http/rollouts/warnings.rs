@@ -1,4 +1,4 @@
-//! Every way to write gives the same warnings.
+//! Every way to write gives the same warnings, and is refused for the same hazards.
 
 use super::*;
 
@@ -56,16 +56,10 @@ fn codes(details: &Value) -> Vec<String> {
 fn cases() -> Vec<WarningCase> {
     let case = |code, schema, before, after| WarningCase { code, schema, before, after };
     let plain = || flag(&json!({}));
-    let pro = json!({ "==": [{ "var": "plan" }, "pro"] });
     vec![
-        case("kill_missed", FLAG, plain(), killed()),
-        case("equal_branches", FLAG, plain(), rules(&json!([pro, "on"]))),
-        case("unreachable_rule", FLAG, plain(), rules(&json!([pro, "off", pro, "on"]))),
+        case("change_missed", FLAG, plain(), killed()),
         case("unbound_flag", None, json!({ "n": 1 }), plain()),
-        case("plaintext_secret", None, json!({ "n": 1 }), json!({ "STRIPE_KEY": "hunter2" })),
-        case("emptied", None, json!({ "hosts": [1] }), json!({ "hosts": [] })),
-        case("doubled", None, json!({ "hosts": vec![1; 20] }), json!({ "hosts": vec![1; 40] })),
-        case("schedule_stopped", None, json!({ "n": 1 }), json!({ "n": 2 })),
+        case("overtaken", None, json!({ "n": 1 }), json!({ "n": 2 })),
         case("frozen", None, json!({ "n": 1 }), json!({ "n": 2 })),
     ]
 }
@@ -75,20 +69,19 @@ impl RolloutSite {
     async fn before_case(case: &WarningCase) -> (Self, Value) {
         let site = Self::new().await;
         site.send("POST", "/environments", json!({ "name": "source" })).await.is(201);
-        site.write(&["default/a", "source/a"].map(|config| document(config, &case.after, case.schema)))
-            .await
-            .is(200);
+        let operations = ["default/a", "source/a"].map(|config| document(config, &case.after, case.schema));
+        site.send("POST", "/transactions?allow=idle_rule", json!({ "operations": operations })).await.is(200);
         let revision = site.get(CONFIG).await["revision"].take();
         site.write(&[with(document("default/a", &case.before, case.schema), "expected_version", json!(1))])
             .await
             .is(200);
 
         match case.code {
-            "kill_missed" => {
+            "change_missed" => {
                 site.environment("eu").await;
                 site.write(&[replacing(document("eu/a", &case.before, FLAG))]).await.is(200);
             }
-            "schedule_stopped" => {
+            "overtaken" => {
                 let start = domain::Timestamp(EPOCH_MS + DAY_MS).to_string();
                 site.send(
                     "POST",
@@ -141,7 +134,7 @@ impl RolloutSite {
 async fn every_way_to_write_gives_every_warning() {
     use WriteWay as W;
     for case in cases() {
-        let previewed = [case.code, "inherited_change"];
+        let previewed = [case.code];
         let (site, revision) = RolloutSite::before_case(&case).await;
         let plan = site.write_by(W::Plan, &case, &revision, "").await.is(200).json();
         assert_eq!(codes(&plan["warning_details"]), previewed);
@@ -154,15 +147,15 @@ async fn every_way_to_write_gives_every_warning() {
             let reviewed = site.get(&format!("/changes/{number}")).await;
             for body in [tried, proposed, reviewed] {
                 assert_eq!(codes(&body["impact"]["warning_details"]), previewed, "{way:?}: {body}");
-                assert!(!body["impact"].to_string().contains("hunter2"));
             }
 
             site.post(&format!("/changes/{number}/withdraw")).await.is(200);
 
-            // A freeze refuses the write itself.
+            // A freeze refuses the write itself, and a guess belongs in previews only.
             if case.code != "frozen" {
                 let made = site.write_by(way, &case, &revision, "").await.is(200);
-                assert_eq!(made.header("guardian-warning-codes"), case.code, "{way:?}");
+                let expected = if case.code == "unbound_flag" { "" } else { case.code };
+                assert_eq!(made.header("guardian-warning-codes"), expected, "{way:?}");
             }
         }
     }
@@ -188,21 +181,69 @@ async fn only_a_writer_that_has_read_a_kill_ends_it() {
 }
 
 #[tokio::test]
-async fn a_rename_in_a_base_names_the_overrides_that_stay_behind() {
+async fn every_way_forward_is_refused_for_a_hazard_until_it_is_allowed() {
+    use WriteWay as W;
+    let pro = json!({ "==": [{ "var": "plan" }, "pro"] });
+    let after = rules(&json!([pro, "off", pro, "on"]));
+    let case = WarningCase { code: "idle_rule", schema: FLAG, before: flag(&json!({})), after };
+
+    for way in [W::Plan, W::Put, W::Transaction, W::Import, W::Promotion] {
+        let (site, revision) = RolloutSite::before_case(&case).await;
+        for query in ["", "dry_run=true", "propose=true", "allow=in_use"] {
+            let refused = site.write_by(way, &case, &revision, query).await.is_problem(409, "unsafe_change");
+            assert_eq!((&refused["allow"], &refused["key"]), (&json!("idle_rule"), &json!("a")), "{way:?}");
+        }
+        assert_eq!(site.get(CONFIG).await["content"], case.before, "{way:?}");
+        site.write_by(way, &case, &revision, "allow=in_use,idle_rule").await.is(200);
+    }
+
+    for way in [W::Rollback, W::EnvironmentRollback] {
+        let (site, revision) = RolloutSite::before_case(&case).await;
+        site.write_by(way, &case, &revision, "").await.is(200);
+        assert_eq!(site.get(CONFIG).await["content"], case.after, "{way:?}");
+    }
+}
+
+#[tokio::test]
+async fn no_override_loses_the_document_of_its_base() {
     let site = RolloutSite::new().await;
     let db = json!({ "host": "test", "pool": 1 });
     let live = with(document("prod/db", &json!({ "host": "live" }), None), "mode", json!("merge"));
     site.write(&[document("default/db", &db, None), live]).await.is(200);
+    site.send("POST", "/environments", json!({ "name": "empty" })).await.is(201);
 
-    let deletion = json!({ "op": "delete", "environment": "default", "key": "db", "expected_version": 1 });
-    let request =
-        site.submit(&[deletion, document("default/database", &db, None)], Value::Null).await.is(201).json();
-    let expected = json!([
-        "prod keeps only its overrides of db, and loses the values of its base",
-        "prod overrides db but not its new key database, which gets the values of the base",
-        "prod inherits this change: database is new, db changes and loses /pool",
-    ]);
-    assert_eq!(request["impact"]["warnings"], expected);
+    let deletion = |name| json!({ "op": "delete", "environment": name, "key": "db", "expected_version": 1 });
+    let (path, any) = (|rest| format!("{PROJECT}/environments/{rest}"), [("if-match", "*")]);
+    for answer in [
+        site.server.send("DELETE", &path("default/configs/db"), &any, "").await,
+        site.server.send("PATCH", &path("prod"), &any, r#"{"base":"empty"}"#).await,
+        site.submit(&[deletion("default"), document("default/database", &db, None)], Value::Null).await,
+    ] {
+        let refused = answer.is_problem(409, "unsafe_change");
+        assert_eq!((&refused["allow"], &refused["environment"]), (&json!("fragment"), &json!("prod")));
+    }
+    assert_eq!(
+        site.get("/environments/prod/configs/db").await["content"],
+        json!({ "host": "live", "pool": 1 })
+    );
+
+    site.write(&[deletion("default"), deletion("prod")]).await.is(200);
+}
+
+#[tokio::test]
+async fn a_rename_in_a_base_takes_the_overrides_along() {
+    let site = RolloutSite::new().await;
+    let (test, live) = (json!({ "host": "test" }), json!({ "host": "live" }));
+    site.write(&[document("default/db", &test, None), replacing(document("prod/db", &live, None))])
+        .await
+        .is(200);
+
+    let deletion = |name| json!({ "op": "delete", "environment": name, "key": "db", "expected_version": 1 });
+    let mut rename = vec![deletion("default"), document("default/database", &test, None)];
+    assert_eq!(site.write(&rename).await.is_problem(409, "unsafe_change")["allow"], "fragment");
+
+    rename.extend([deletion("prod"), replacing(document("prod/database", &live, None))]);
+    site.write(&rename).await.is(200);
 }
 
 #[tokio::test]
@@ -252,28 +293,12 @@ async fn a_warning_tells_nothing_that_its_reader_may_not_read() {
 }
 
 #[tokio::test]
-async fn ordinary_changes_have_no_warning() {
-    let site = RolloutSite::new().await;
-    for (before, after) in [
-        (json!(vec![1; 19]), json!(vec![1; 50])),
-        (json!(vec![1; 21]), json!(vec![1; 41])),
-        (json!([{ "tags": [1] }, { "tags": [] }]), json!([{ "tags": [] }])),
-        (json!({ "password": "hunter2", "n": 1 }), json!({ "password": "hunter2", "n": 2, "new": [] })),
-    ] {
-        site.write(&[document("default/a", &before, None)]).await.is(200);
-        let made = site.write(&[document("default/a", &after, None)]).await.is(200);
-        assert_eq!(made.header("guardian-warning"), "");
-    }
-}
-
-#[tokio::test]
 async fn a_shortened_list_of_warnings_says_so() {
     let site = RolloutSite::new().await;
-    let content = json!({ "\u{1b}ä_password": "hunter2" });
-    let operations: Vec<_> = (0..120).map(|n| document(&format!("prod/k{n}"), &content, None)).collect();
+    let operations: Vec<_> =
+        (0..120).map(|n| document(&format!("prod/k{n}"), &flag(&json!({})), None)).collect();
     let answer = site.submit(&operations, Value::Null).await.is(201);
 
-    assert!(answer.header("guardian-warning").contains(r"/\u{1b}\u{e4}_password"));
-    assert!(answer.header("guardian-warning-codes").ends_with("plaintext_secret, incomplete"));
-    assert_eq!(codes(&answer.json()["impact"]["warning_details"])[99..], ["plaintext_secret", "incomplete"]);
+    assert!(answer.header("guardian-warning-codes").ends_with("unbound_flag, incomplete"));
+    assert_eq!(codes(&answer.json()["impact"]["warning_details"])[99..], ["unbound_flag", "incomplete"]);
 }

@@ -74,6 +74,7 @@ pub(super) fn filled(dir: &Path) -> Store {
                 is_abstract: false,
                 description: domain::Description::default(),
                 inherits_secrets: false,
+                policy: None,
             })),
             layered(hide(1)),
         ],

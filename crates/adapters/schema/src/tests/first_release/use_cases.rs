@@ -112,7 +112,13 @@ async fn the_same_holds_in_a_base() {
     let test = Box::pin(imported()).await;
     let id = environment("above");
     let base = Some(environment("default").name);
-    let above = CreateEnvironment { id, base, is_abstract: false, description: Description::default() };
+    let above = CreateEnvironment {
+        id,
+        base,
+        is_abstract: false,
+        description: Description::default(),
+        is_unprotected: true,
+    };
     test.application.projects.create_environment(&test.admin, above).await.expect("the number is stored");
     check_writes(&test).await;
 }

@@ -24,7 +24,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 /// stay current while the application refuses another config. Each evaluation counts in the signal `flags`. A
 /// request or a job that evaluates a changed flag on its own task is also counted under the variant.
 ///
-/// OpenFeature for Rust gives a provider no default value. So a flag that is off is an error with the code
+/// OpenFeature for Rust gives a provider no default value. So a disabled flag is an error with the code
 /// `General("DISABLED")`, and one that lacks the default variant that it would serve has `General("DEFAULT")`. Neither
 /// is a bad event.
 ///

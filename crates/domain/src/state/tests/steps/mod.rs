@@ -266,6 +266,7 @@ impl CommandRecipe {
             is_abstract,
             description,
             inherits_secrets: false,
+            policy: None,
         })
     }
 

@@ -4,6 +4,7 @@
 //! leaves every pod enough time to load the files of each step. It never overwrites anything except certificates and
 //! their keys, so it is safe to run at any time.
 
+mod https;
 #[cfg(test)]
 mod tests;
 
@@ -33,6 +34,7 @@ const TLS: &str = "kubernetes.io/tls";
 
 /// `guardian pki kubernetes`.
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option of the command")]
 pub struct KubernetesArgs {
     /// Prefix of the names of the Secrets.
     #[arg(long, value_name = "NAME")]
@@ -40,7 +42,7 @@ pub struct KubernetesArgs {
     /// Cluster id, which is in the certificates.
     #[arg(long, value_name = "ID")]
     cluster_id: String,
-    /// Leaves the certificates to another tool, such as cert-manager.
+    /// Leaves the certificates of the members to another tool, such as cert-manager.
     #[arg(long)]
     no_certificates: bool,
     /// Runs the next of the three steps that replace the authority now, such as after a leak. Needs neither the former
@@ -51,6 +53,13 @@ pub struct KubernetesArgs {
     /// manages, which would remove the key again.
     #[arg(long, env = "GUARDIAN_ADD_ROOT_KEY")]
     add_root_key: bool,
+    /// A name or an IP address of the certificate for clients, in `NAME-http-tls`. May be repeated. Default: no such
+    /// certificate.
+    #[arg(long = "https-name", value_name = "NAME")]
+    https_names: Vec<String>,
+    /// Refuses to create the first certificate for clients while the pod `NAME-0` serves plain HTTP.
+    #[arg(long, requires = "https_names")]
+    keep_scheme: bool,
 }
 
 /// Runs the command in a pod.
@@ -77,6 +86,12 @@ pub(crate) fn run(args: &KubernetesArgs) -> anyhow::Result<()> {
         secrets.create_missing(args.add_root_key).await?;
         if !args.no_certificates {
             secrets.renew_certificates().await?;
+        }
+        if args.keep_scheme {
+            secrets.refuse_new_scheme().await?;
+        }
+        if !args.https_names.is_empty() {
+            secrets.renew_https(&args.https_names).await?;
         }
         Ok(())
     })

@@ -67,7 +67,10 @@ impl Namespace {
     async fn new() -> Self {
         let all = Secrets::default();
         let router = Router::new().route("/", post(create)).route("/{name}", get(read).patch(change));
-        let router = Router::new().nest("/api/v1/namespaces/test/secrets", router).with_state(all.clone());
+        let router = Router::new()
+            .nest("/api/v1/namespaces/test/secrets", router)
+            .route("/api/v1/namespaces/test/pods/{name}", get(read))
+            .with_state(all.clone());
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let url = format!("http://{}", listener.local_addr().expect("an address"));
         tokio::spawn(async move { axum::serve(listener, router).await });
@@ -76,14 +79,19 @@ impl Namespace {
         Self { all, api: SecretsApi(account), with_root_key: true }
     }
 
-    /// Runs the command after this number of days. Returns all Secrets.
-    async fn run(&self, day: i64) -> BTreeMap<String, Value> {
-        let secrets = ClusterSecrets {
+    /// The Secrets after this number of days.
+    fn on(&self, day: i64) -> ClusterSecrets<'_> {
+        ClusterSecrets {
             api: &self.api,
             name: "g",
             cluster_id: ClusterId::parse("test").expect("an id"),
             now: Timestamp(START.0 + day * DAY_MS),
-        };
+        }
+    }
+
+    /// Runs the command after this number of days. Returns all Secrets.
+    async fn run(&self, day: i64) -> BTreeMap<String, Value> {
+        let secrets = self.on(day);
         secrets.create_missing(self.with_root_key).await.expect("secrets");
         secrets.renew_certificates().await.expect("certificates");
         self.all.lock().clone()
@@ -146,6 +154,35 @@ async fn certificates_and_their_authority_are_renewed_before_they_expire() {
     let last = namespace.chain("g-peer-tls", "ca.crt").await;
     assert!(last != first && last.len() == 1, "the first authority was replaced");
     assert_eq!(most, 2, "both were trusted for a while");
+}
+
+#[tokio::test]
+async fn the_certificate_for_clients_follows_its_names_and_keeps_its_authority() {
+    let namespace = Namespace::new().await;
+    let names = ["g.test.svc", "*.g-peers.test.svc", "127.0.0.1"].map(str::to_owned);
+    let served = async |day: i64, names: &[String]| {
+        namespace.on(day).renew_https(names).await.expect("a certificate");
+        namespace.chain("g-http-tls", "tls.crt").await
+    };
+    let first = served(0, &names[..2]).await;
+    let trusted = namespace.chain("g-http-tls", "ca.crt").await;
+    assert_eq!(served(1, &names[..2]).await, first);
+    assert_eq!(certificate::hosts(&served(2, &names).await).expect("names"), names);
+    assert!(is_trusted(&served(500, &names).await, &trusted, Timestamp(START.0 + 1000 * DAY_MS)));
+
+    namespace.all.lock().remove("g-http-ca");
+    namespace.on(501).renew_https(&names).await.expect_err("a new authority would lock all clients out");
+}
+
+#[tokio::test]
+async fn a_cluster_without_tls_gets_no_certificate_unasked() {
+    let namespace = Namespace::new().await;
+    namespace.on(0).refuse_new_scheme().await.expect("there is no pod yet");
+    for (scheme, is_refused) in [("HTTPS", false), ("HTTP", true)] {
+        let container = json!({ "name": "guardian", "readinessProbe": { "httpGet": { "scheme": scheme } } });
+        namespace.all.lock().insert("g-0".to_owned(), json!({ "spec": { "containers": [container] } }));
+        assert_eq!(namespace.on(0).refuse_new_scheme().await.is_err(), is_refused, "{scheme}");
+    }
 }
 
 #[tokio::test]

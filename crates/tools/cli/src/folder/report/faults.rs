@@ -46,7 +46,9 @@ impl FileFault {
         }
         let message = failure.message().trim_start_matches(&format!("{}: ", named.display()));
         let lines: Vec<_> = once(message).chain(failure.details().iter().map(String::as_str)).collect();
-        vec![Self::new(named, None, "The plan failed", lines.join("; "))]
+        // The refusal of a value whose type is open.
+        let line = message.strip_prefix("line ").and_then(|rest| rest.split([',', ':']).next()?.parse().ok());
+        vec![Self::new(named, line, "The plan failed", lines.join("; "))]
     }
 
     fn new(path: &Path, line: Option<usize>, check: &str, message: String) -> Self {
@@ -85,7 +87,7 @@ impl FaultSources {
         {
             return vec![fault(manifest, error)];
         }
-        let parse = |path: &Path| user_files::parse(&read_text(path)?, syntax(path));
+        let parse = |path: &Path| user_files::convert(&read_text(path)?, syntax(path));
         let parsed = self.documents().filter(|(folder, path)| !folder.is_text(path));
         parsed.filter_map(|(_, path)| Some(fault(path, parse(path).err()?))).collect()
     }

@@ -37,7 +37,12 @@ impl SpringFile {
         let documents = match Syntax::of(&path) {
             Some(Syntax::Properties) => Some(source::properties(&path, findings)?),
             Some(Syntax::Yaml) => source::yaml(&path, findings)?,
-            Some(syntax) if syntax.is_structured() => None,
+            Some(syntax) if syntax.is_structured() => {
+                if findings.skip_blank(&path, syntax)? {
+                    return Ok(None);
+                }
+                None
+            }
             _ => {
                 findings.skip(shown, "it is no YAML or properties file");
                 return Ok(None);

@@ -128,7 +128,14 @@ fn add_unchanged(name: &str, files: &[SpringFile], layout: &SpringLayout, findin
             findings.skip(file.path.display(), "its profile has no environment");
             continue;
         }
-        let json = if file.is_empty() { "{}".into() } else { document::file(&file.path)?.as_str().into() };
+        let json = if file.is_empty() {
+            "{}".into()
+        } else {
+            // Spring reads YAML 1.1.
+            document::typed(&document::convert_file(&file.path)?, |value| Some(value.other_type))?
+                .as_str()
+                .into()
+        };
         let environment = environment.map(|environment| &environment.name);
         findings.configs.push(layers::config(name, environment, json, iter::once(file)));
     }

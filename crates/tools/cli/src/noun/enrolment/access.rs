@@ -10,7 +10,7 @@ use guardian_toolkit::given_time::GivenTime;
 /// The scope and the labels of the credentials.
 #[derive(Args, Debug)]
 pub struct EntryAccessArgs {
-    /// Limit the access to this environment. May be repeated
+    /// Limit the access to this environment, as --env does. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     pub environments: Vec<String>,
     /// Limit the access to configs with this key prefix. May be repeated

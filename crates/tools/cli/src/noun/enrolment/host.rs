@@ -113,8 +113,12 @@ async fn prove<T: DeserializeOwned>(
     folder: EnrolmentFolderArg,
     operation: &str,
 ) -> Result<T> {
-    scope::warn_of_ignored_target(invocation, "this gives all the access that this host has");
     let folder = EnrolmentFolder::new(folder.folder);
+    let reach = "this gives all the access that this host has";
+    let project = folder.enrolment()?.map(|enrolment| enrolment.access.project);
+    scope::refuse_project(invocation, project.as_deref(), reach)?;
+    scope::refuse_environment(invocation, reach)?;
+
     let body = InstanceAssertionBody::new(folder.assertion()?);
     // The credential brings the pinned certificate authority.
     let client =

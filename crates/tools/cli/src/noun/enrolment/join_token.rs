@@ -101,7 +101,7 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
 }
 
 async fn create(invocation: &Invocation, mut args: NewJoinTokenArgs) -> Result {
-    scope::offer_limit(invocation, &mut args.access.environments)?;
+    scope::limit_to_environment(invocation, &mut args.access.environments)?;
     let mut body = NewJoinTokenBody::new(args.name);
     (body.environments, body.key_prefixes) = args.access.scope();
     body.uses = args.uses;

@@ -7,10 +7,9 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::noun::scope;
 use crate::noun::{NameArg, whole};
 use crate::output::{ListTable, inert, label_terms, note};
-use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
-use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody, trust_warning};
+use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -59,9 +58,9 @@ pub struct NewTrustRuleArgs {
     /// Permission to grant. May be repeated
     #[arg(long = "permission", value_name = "PERMISSION", default_values = ["config:document:read", "fleet:instance:report"], add = complete::permissions())]
     permissions: Vec<String>,
-    /// Do not ask before creating a rule that other owners can satisfy
-    #[arg(short, long)]
-    yes: bool,
+    /// Accept claims that the jobs of other owners can have too
+    #[arg(long)]
+    any_owner: bool,
     #[command(flatten)]
     access: EntryAccessArgs,
     #[command(flatten)]
@@ -84,14 +83,12 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
                 .minor_column("ENVIRONMENTS", |rule| environments(&rule.access))
                 .column_if_used(&rules, "PREFIXES", |rule| prefixes(&rule.access))
                 .minor_column("PERMISSIONS", |rule| rule.access.permissions.join(" "));
-            for rule in &rules {
-                warn(&rule.name, &rule.issuer, &rule.claims);
-            }
+            rules.iter().for_each(warn);
             invocation.out.list(&rules, &table)
         }
         TrustRuleVerb::Get(NameArg { name }) => {
             let rule: TrustRuleBody = project.call(Method::GET, &["trust-rules", &name]).json().await?;
-            warn(&name, &rule.issuer, &rule.claims);
+            warn(&rule);
             invocation.out.details(&rule, &name)
         }
         TrustRuleVerb::Delete { rule: NameArg { name }, change } => {
@@ -103,15 +100,15 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
     }
 }
 
-/// Prints the warning of a rule, which need not exist yet. Returns whether there is one.
-fn warn(name: &str, issuer: &str, claims: &BTreeMap<String, String>) -> bool {
-    let Some(warning) = trust_warning(issuer, claims) else { return false };
-    note(&format!("warning: trust rule {}: {warning}", inert(name)));
-    true
+/// Says so if the jobs of other owners can satisfy a rule.
+fn warn(rule: &TrustRuleBody) {
+    if let Some(warning) = &rule.warning {
+        note(&format!("warning: trust rule {}: {warning}", inert(&rule.name)));
+    }
 }
 
 async fn create(invocation: &Invocation, mut args: NewTrustRuleArgs) -> Result {
-    scope::offer_limit(invocation, &mut args.access.environments)?;
+    scope::limit_to_environment(invocation, &mut args.access.environments)?;
     let mut claims = BTreeMap::new();
     for (name, value) in args.claims {
         if claims.insert(name.clone(), value).is_some() {
@@ -119,11 +116,8 @@ async fn create(invocation: &Invocation, mut args: NewTrustRuleArgs) -> Result {
                 .advise("create one rule for each value"));
         }
     }
-    // A script cannot answer, so it only gets the warning.
-    if warn(&args.name, &args.issuer, &claims) && prompt::is_terminal() && !args.change.dry_run {
-        prompt::confirm("Create the rule anyway?", args.yes)?;
-    }
     let mut body = NewTrustRuleBody::new(args.name, args.issuer, args.audience, claims, args.permissions);
+    body.any_owner = args.any_owner;
     if let Some(path) = &args.keys {
         let not_json = |error| Failure::usage(format!("{} is not JSON: {error}", path.display()));
         body.keys = Some(Document::new(user_files::read_text(path)?).map_err(not_json)?);
