@@ -10,7 +10,7 @@ async function createCompany(cluster: Cluster, user: string, roles: Record<strin
   // One after the other, because the feed folds neighbouring changes of one project.
   for (const [name, role] of Object.entries(roles)) {
     await cluster.api('POST', '/projects', { name });
-    await cluster.api('POST', `/projects/${name}/environments`, { name: 'prod', base: 'default' });
+    await cluster.api('POST', `/projects/${name}/environments`, { name: 'prod', base: 'default', unprotected: true });
     await cluster.api('PUT', `/projects/${name}/members/${id}`, { role });
   }
 }

@@ -17,7 +17,7 @@ async function createProject(cluster: Cluster, name: string) {
       mode: environment === 'prod' ? 'merge' : 'replace',
     });
   await cluster.api('POST', '/projects', { name });
-  await cluster.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await cluster.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await write('default', { items: 10, seconds: 5 }, 'First');
   const content = async () => (await cluster.api('GET', `${root}/environments/prod/configs/limits`)).content;
   return { root, write, content };

@@ -19,14 +19,12 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
   await openAs(page, demo, ADMIN, '/');
   await button(page, 'New project').click();
   await field(dialog, 'Name').fill('outlet');
-  await page.route(`**${prod}/policy`, (route) => route.abort(), { times: 1 });
-  await button(dialog, 'Create project').click();
-  await expect(dialog.getByRole('alert')).toContainText('prod is not protected');
   await button(dialog, 'Create project').click();
   await expect(page.locator('.steps .environment')).toHaveText(['dev', 'prod']);
   expect(await demo.api('GET', `${prod}/policy`)).toMatchObject({
     approvals: 0,
     automatic: true,
+    by_name: true,
     min_plan: { stages: [{ percent: 5, bake_seconds: 60 }, { bake_seconds: 60 }], guard_seconds: 300 },
   });
 
@@ -34,12 +32,22 @@ test('a new project is protected, and Save rolls its changes out', async ({ page
   await field(dialog, 'Key').fill('limits');
   await field(dialog, 'Document').fill('{"items": 10}');
   await button(dialog, 'Review').click();
-  await expect(dialog).toContainText('No instance reads the change, so it skips the bakes');
   await confirm(page, 'Save to prod');
   await expect(step).toContainText('Create an API key');
+  expect([await items(), (await demo.api('GET', `${root}/changes`)).items]).toEqual([10, []]);
+
+  // Under a policy that somebody has set, a change is a request even if no instance reads it.
+  await demo.api('PUT', `${root}/environments/dev/configs/limits?overwrite=true`, { content: { items: 1 } });
+  await page.goto(`${demo.url}/ui${root}/policies`);
+  await button(page, 'Protect dev').click();
+  await confirm(page, 'Protect dev');
+  await page.goto(`${demo.url}/ui${root}/edit?env=dev&key=limits`);
+  await reviewItems(page, 2);
+  await expect(dialog).toContainText('No instance reads the change, so it skips the bakes');
+  await confirm(page, 'Save to dev', 'Two items');
 
   await instances.start(demo, root, 2);
-  await page.reload();
+  await page.goto(`${demo.url}/ui${root}/start`);
   await expect(step).toContainText('Change a config in stages');
   await link(page, 'Change limits in prod').click();
   await reviewItems(page, 500);
@@ -99,7 +107,7 @@ test('a kill aborts the rollout of its flag, and a change waits for a place in a
   const prod = `${root}/environments/prod`;
   const open = async () => (await demo.api('GET', `${root}/changes?state=open`)).items.length;
   await demo.api('POST', '/projects', { name: 'busy' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', unprotected: true });
   await demo.api('PUT', `${prod}/configs/sale?overwrite=true`, {
     content: { state: 'DISABLED', variants: { on: true, off: false }, defaultVariant: 'on' },
     schema: { name: 'guardian.flag' },

@@ -33,7 +33,8 @@ test('benchmark', async ({ own, page }) => {
   test.setTimeout(0);
   await own.start();
   const project = '/projects/demo';
-  for (const name of ENVIRONMENTS.slice(1)) await own.api('POST', `${project}/environments`, { name, base: 'default' });
+  for (const name of ENVIRONMENTS.slice(1))
+    await own.api('POST', `${project}/environments`, { name, base: 'default', unprotected: true });
   for (const [at, environment] of ENVIRONMENTS.entries()) {
     // The base has every key, and each other environment overrides a tenth of them.
     const numbers = Array.from({ length: KEYS }, (_, n) => n).filter((n) => at === 0 || n % 10 === at);

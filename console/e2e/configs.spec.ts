@@ -1,6 +1,6 @@
 // The table of configs and the page of one: copies and moves, the filter of differences, and long values.
 import { ADMIN, createProject, expectFitsDarkPhone, group } from './kit/rollouts';
-import { accepted, button, confirm, expect, field, openAs, test } from './kit/test';
+import { button, confirm, expect, field, openAs, test } from './kit/test';
 
 test('a copy keeps layers and secrets, and moving percentages needs a tick', async ({ page, demo }) => {
   const dialog = page.getByRole('dialog');
@@ -12,7 +12,7 @@ test('a copy keeps layers and secrets, and moving percentages needs a tick', asy
     await button(dialog, 'Review').click();
   };
   await demo.api('POST', '/projects', { name: 'copied' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await put('default/db', { content: { host: 'test', pool: 1 } });
   await put('prod/db', { mode: 'merge', content: { host: 'live', password: 'hunter2' }, secrets: ['/password'] });
   const targeting = { fractional: Object.entries({ on: 10, off: 90 }) };
@@ -48,10 +48,8 @@ test('a copy keeps layers and secrets, and moving percentages needs a tick', asy
   await page.goto(`${demo.url}/ui${root}/config?env=prod&key=cart`);
   await button(page, 'Move').click();
   await reviewKey('basket');
-  await accepted(page);
-  await button(dialog, 'Move').click();
-  const tick = dialog.getByRole('checkbox', { name: 'reach other users' });
-  await expect(tick).toBeFocused();
+  const tick = field(dialog, 'Let its percentages select other users');
+  await expect(button(dialog, 'Move')).toHaveAccessibleDescription('The server refuses this change.');
   await tick.check();
   await confirm(page, 'Move');
   await expect(page.locator('h1')).toHaveText('basket');

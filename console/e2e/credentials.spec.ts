@@ -68,8 +68,13 @@ test('a rotation says that its response was lost, and names what outlives the se
   await button(page, 'Rotate').click();
   await expect(page.getByRole('dialog')).toContainText('The rotation may have happened');
   await button(page, 'Rotate').click();
-  await expect(page.getByRole('dialog')).toContainText(`which stay valid: ${id}`);
+  await expect(page.getByRole('list', { name: 'Still valid' })).toContainText(id);
   await takeSecret(page);
+
+  await button(page, 'Revoke leaked').click();
+  await button(page, 'Revoke').click();
+  const revoked = page.getByRole('dialog', { name: 'leaked is revoked' });
+  await expect(revoked.getByRole('list', { name: 'Still valid' })).toContainText(id);
 });
 
 test('an admin gives a role by address, and is offboarded with a key handed over', async ({ page, demo }) => {

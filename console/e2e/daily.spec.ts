@@ -9,7 +9,7 @@ async function createProject(demo: Cluster, name: string) {
   const root = `/projects/${name}`;
   const config = (environment: string, key: string) => `${root}/environments/${environment}/configs/${key}`;
   await demo.api('POST', '/projects', { name });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await demo.api('POST', `${root}/schemas`, { name: 'db', schema: { properties: { pool: { maximum: 100 } } } });
   await demo.api('PUT', `${config('default', 'db')}?overwrite=true`, {
     content: { pool: 5, tls: true },
@@ -65,7 +65,6 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await button(page, 'Review').click();
   await expect(page.getByRole('dialog')).toContainText('18446744073709551617');
   await expect(page.getByRole('dialog')).not.toContainText('hunter2');
-  await expect(page.getByRole('dialog').getByRole('status').filter({ hasText: '/DB_PASSWORD' })).toHaveCount(1);
   await confirm(page, 'Import into prod');
   const imported = await content('db');
   expect(imported).toBe('{"pool":1.10,"tls":true,"id":18446744073709551617,"password":"stored-one"}');
@@ -101,10 +100,12 @@ test('files are imported as one change, and an export restores them', { tag: '@f
 
   await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 1 });
   await drop(page, { 'all.ndjson': exported.replace('1.10', '2,"token":"in-the-clear"') });
-  await expect(page.getByRole('status').filter({ hasText: '/token' })).toHaveCount(1);
+  await expect(page.getByRole('alert')).toContainText('/token');
+  await page.getByRole('checkbox', { name: 'Store it as a secret' }).check();
   await expect(page.getByText('a change needs 1 approval')).toBeVisible();
   await button(page, 'Propose').click();
   await expect(page).toHaveURL(/changes\/1$/);
+  expect(await demo.text('GET', `${root}/changes/1`)).toMatch(/token.{1,8}guardian:secret:v1:/);
 });
 
 test('a project is changed, searched by author and day, suspended, and deleted', async ({ page, demo }) => {

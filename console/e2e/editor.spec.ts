@@ -237,7 +237,7 @@ test('several drafts are one change, which survives a conflict and starts again 
   const root = '/projects/together';
   const config = (name: string) => `${root}/environments/${name.replace('/', '/configs/')}`;
   await demo.api('POST', '/projects', { name: 'together' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await demo.api('PUT', `${config('default/db')}?overwrite=true`, {
     content: { host: 'a', pin: 1234, pool: 1 },
     secrets: ['/pin'],

@@ -16,7 +16,7 @@ async function createProject(demo: Cluster, name: string, policy?: object) {
   const root = `/projects/${name}`;
   const config = `${root}/environments/prod/configs/db`;
   await demo.api('POST', '/projects', { name });
-  await demo.api('POST', `${root}/environments`, { name: 'prod' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', unprotected: true });
   await demo.api('PUT', `${config}?overwrite=true`, { content: { timeout: 3000, pool: 10 } });
   if (policy) await demo.api('PUT', `${root}/environments/prod/policy`, policy);
   const open = (page: Page, path: string) => page.goto(`${demo.url}/ui${root}${path}`);

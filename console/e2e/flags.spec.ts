@@ -12,7 +12,7 @@ test(
     const config = (environment: string) => `${root}/environments/${environment}/configs/shop%2Fbanner`;
     const variants = (...contexts: object[]) => evaluate(demo, 'flags', 'shop/banner', contexts);
     await demo.api('POST', '/projects', { name: 'flags' });
-    await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+    await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
 
     await openAs(page, demo, 'admin@localhost', `${root}/flags`);
     await expect(group(page, 'Base URL')).toHaveText(`${demo.url}/compat/ofrep/flags/prod`);
@@ -118,7 +118,7 @@ test('steps are scheduled and withdrawn, a rollout cannot kill an unread flag, a
   const content = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
   await demo.api('POST', '/projects', { name: 'steps' });
   for (const name of ['dev', 'test', 'staging', 'canary', 'prod']) {
-    await demo.api('POST', `${root}/environments`, { name, base: 'default' });
+    await demo.api('POST', `${root}/environments`, { name, base: 'default', unprotected: true });
   }
   const keys = ['a/sale', 'a/search', ...Array.from({ length: 200 }, (_, at) => `b/flag-${at}`)];
   const put = { op: 'put', environment: 'default', expected_version: 0, content, schema: { name: 'guardian.flag' } };

@@ -16,7 +16,7 @@ test('steps that an edit of their flag stops return with one click, and outlast 
   const beta = { if: ['segment:beta', false, false] };
   const targeting = { if: [{ in: [{ var: 'targetingKey' }, ['ann']] }, 'on', beta, 'on'] };
   await demo.api('POST', '/projects', { name: 'renewal' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await demo.api('PUT', `${config('default', 'beta')}?overwrite=true`, {
     content: { users: ['cy'] },
     schema: { name: 'guardian.segment' },
@@ -85,7 +85,7 @@ test('a promotion over a kill and its history are sentences, and an edit keeps i
     demo.api('PUT', `${root}/environments/${environment}/configs/${key}?overwrite=true`, body);
   const flag = (targeting: object) => ({ content: { ...FLAG, targeting }, schema: { name: 'guardian.flag' } });
   await demo.api('POST', '/projects', { name: 'sentences' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', unprotected: true });
   await put('default', 'sale', flag({ fractional: Object.entries({ on: 20, off: 80 }) }));
   await put('prod', 'sale', flag({ if: ['killed', 'off', null] }));
 

@@ -27,7 +27,7 @@ test('a flag beyond the first page is found by its text, its state and its age',
   await expect(status(page)).toHaveText('More than 50 flags. The first 50 are shown.');
   await field(page, 'Filter').fill('team Payments');
   await expect(status(page)).toHaveText('Found 3 of 60 flags.');
-  await field(page, 'State').selectOption('Off');
+  await field(page, 'State').selectOption('Disabled');
   await field(page, 'Last change').selectOption('In the last 7 days');
   await page.reload();
   await expect(page.getByRole('rowheader')).toHaveText(['flag-159Number 59 · team: payments']);

@@ -36,7 +36,11 @@ test('markup in any field stays text', async ({ page, demo }) => {
   const project = '/projects/markup';
   const key = 'a/b.c';
   await demo.api('POST', '/projects', { name: 'markup', display_name: markup('project') });
-  await demo.api('POST', `${project}/environments`, { name: 'prod', description: markup('environment') });
+  await demo.api('POST', `${project}/environments`, {
+    name: 'prod',
+    description: markup('environment'),
+    unprotected: true,
+  });
   const properties = {
     [markup('member')]: { description: markup('description'), enum: [markup('value'), markup('choice')] },
   };

@@ -54,7 +54,7 @@ async function createProject(demo: Cluster, name: string, role = 'editor') {
   const root = `/projects/${name}`;
   const config = (environment: string) => `${root}/environments/${environment}/configs/limits`;
   await demo.api('POST', '/projects', { name });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await demo.api('PUT', `${config('default')}?overwrite=true`, { content: { items: 10, seconds: 5 } });
   const users: { id: string; email: string }[] = (await demo.api('GET', '/users?page_size=1000')).items;
   const id = (user: string) => users.find(({ email }) => email === `${user}@example.com`)?.id;
@@ -196,6 +196,10 @@ test('a webhook is tested, redelivers, and is changed, paused, rotated and delet
     .toEqual(['alert.*', 'config.*']);
   await button(page, 'Enable').click();
   await expect(head(page).locator('.badge')).toHaveText('enabled');
+  await button(page, 'Change').click();
+  for (const family of ['alert.*', 'config.*']) await field(page, family).uncheck();
+  await button(page, 'Save the webhook').click();
+  await expect.poll(async () => (await demo.api('GET', `${root}/webhooks/${id}`)).events).toEqual([]);
   await button(page, 'Rotate secret').click();
   await button(page, 'Rotate').click();
   await expect(page.getByRole('group', { name: 'Secret' })).toHaveText(/^whsec_/);

@@ -13,7 +13,8 @@ test('a conflict is decided for its key alone, and an undone promotion is applie
   const key = (name: string) => page.getByRole('checkbox', { name, exact: true });
   const replicas = async (name: string) => (await demo.api('GET', config(`prod/${name}`))).content.replicas;
   await demo.api('POST', '/projects', { name: 'promoted' });
-  for (const name of ['staging', 'prod']) await demo.api('POST', `${root}/environments`, { name, base: 'default' });
+  for (const name of ['staging', 'prod'])
+    await demo.api('POST', `${root}/environments`, { name, base: 'default', unprotected: true });
   const values = { 'default/a': 1, 'default/b': 1, 'staging/a': 3, 'staging/b': 4, 'prod/a': 9 };
   for (const [name, value] of Object.entries(values)) await put(name, value);
 

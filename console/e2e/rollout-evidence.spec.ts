@@ -126,6 +126,8 @@ test('an exception frees a key from its policy, and a review names an untested k
   await expect(page.getByText('This exception never applies')).toBeHidden();
   await button(page, 'Move up exception 2').click();
   await field(group(page, 'Exception 2'), 'Keys').fill('limits');
+  await expect(field(group(page, 'Exception 2'), 'Rollout instead')).toHaveValue('policy');
+  await field(group(page, 'Exception 2'), 'Rollout instead').selectOption('No rollout');
   await button(page, 'Move up exception 2').click();
   await expectFitsDarkPhone(page);
   await button(page, 'Review').click();
@@ -133,9 +135,9 @@ test('an exception frees a key from its policy, and a review names an untested k
   await confirm(page, 'Propose', 'Limits change at once');
   await choose(page, 'Apply');
   await link(page, 'Policies').click();
-  await expect(page.getByRole('row', { name: /^prod/ })).toContainText(/1\. limits .*no rollout.*2 matches no config/);
+  await expect(page.getByRole('row', { name: /^prod/ })).toContainText(/1\. limits .*no rollout/);
   const after = await demo.api('GET', policy);
-  expect(after.exceptions).toEqual([{ keys: ['limits'] }, ...before.exceptions]);
+  expect(after.exceptions).toEqual([{ keys: ['limits'], rollout: false }, ...before.exceptions]);
   expect(after.min_plan).toEqual({ ...before.min_plan, untested: undefined, ignore: undefined });
 
   await page.goto(`${demo.url}/ui${editor}`);

@@ -186,6 +186,7 @@ test('a contract refuses a change, until a request waives it or an emergency pas
   await field(page, 'Consumer').fill('proxy-2.4');
   await field(page, 'JSON Schema of what it can read').fill('{"properties": {"items": {"maximum": 50.0}}}');
   await button(page, 'Register').click();
+  await expect(page.getByRole('row').filter({ hasText: 'proxy-2.4' })).toContainText('Never');
   await button(page, 'Show the schema of proxy-2.4').click();
   await expect(group(page, 'Schema')).toContainText('"maximum": 50');
 

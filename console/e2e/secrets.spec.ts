@@ -42,7 +42,7 @@ async function createProject(demo: Cluster, name: string, beforeSecrets?: (root:
   const config = (environment: string) => `${root}/environments/${environment}/configs/db`;
   const put = (environment: string, body: object) => demo.api('PUT', `${config(environment)}?overwrite=true`, body);
   await demo.api('POST', '/projects', { name });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default', unprotected: true });
   await demo.api('POST', `${root}/schemas`, { name: 'db', schema: SCHEMA });
   await beforeSecrets?.(root);
   const content = { host: 'a', password: 'hunter2', pin: 1234 };
@@ -131,11 +131,11 @@ test('a secret is revealed for a moment, and a value is made secret and plain', 
 
   await button(page, 'Make secret: /host').click();
   await expect(dialog(page)).toContainText(
-    'The old plaintext of /host stays in the history and in backups. Revoke the old value',
+    'The old plaintext of /host stays in backups, and in the history for those who may read secrets. Revoke the old value',
   );
   await expect(field(page, 'Command')).toContainText('guardian set db --seal /host');
   await button(dialog(page), 'Make secret').click();
-  await expect(dialog(page)).toContainText('still finds it in History');
+  await expect(dialog(page)).toContainText('could see it, and backups have it');
   await field(page, 'New value').press('x');
   await page.keyboard.insertText('\r\ny\n');
   await page.keyboard.type('z');
@@ -145,8 +145,11 @@ test('a secret is revealed for a moment, and a value is made secret and plain', 
   await button(page, 'Make plain: /password').click();
   await button(page, 'Review').click();
   await confirm(page, 'Make plain', 'It is public');
-  await expect(link(page, '"hunter2"')).toBeVisible();
+  // The table hides what looks like a password, and the document has it.
+  await expect(link(row(page, '/password'), '"(hidden)"')).toBeVisible();
   expect(await revealed('default')).toMatchObject({ secrets: ['/host', '/pin'], content: { host: 'x\r\ny\nz' } });
+  await link(page, 'Document').click();
+  await expect(page.getByRole('main')).toContainText('"password": "hunter2"');
 });
 
 test('an editor replaces a secret unseen, through a change request', async ({ page, otherPage: ana, demo }) => {

@@ -13,7 +13,7 @@ test('a beta reaches only its segment, follows its edits, and is turned on with 
   const dialog = page.getByRole('dialog');
   const rule = (number: number) => group(page, `Rule ${number}`);
   await demo.api('POST', '/projects', { name: 'beta' });
-  for (const name of ['staging', 'prod']) await demo.api('POST', `${root}/environments`, { name });
+  for (const name of ['staging', 'prod']) await demo.api('POST', `${root}/environments`, { name, unprotected: true });
 
   await openAs(page, demo, 'admin@localhost', `${root}/segments`);
   await button(page, 'New segment').click();
@@ -39,7 +39,7 @@ test('a beta reaches only its segment, follows its edits, and is turned on with 
   // The table does not show the draft, so its switch refuses.
   await link(page, 'All flags').click();
   const toggle = page.getByRole('switch', { name: 'checkout in prod' });
-  await expect(page.getByRole('cell')).toContainText(['No such flag', 'Off', 'draft']);
+  await expect(page.getByRole('cell')).toContainText(['No such flag', 'Disabled', 'draft']);
   await expect(page.getByRole('rowheader')).toHaveText(['checkout']);
   await expect(toggle).toHaveAccessibleDescription(/unsaved changes/);
   await link(page, 'checkout').click();

@@ -18,7 +18,7 @@ test('a text is edited as a file, and compared line by line wherever it differs'
   const dialog = page.getByRole('dialog');
   const main = page.getByRole('main');
   await demo.api('POST', '/projects', { name: 'texts' });
-  for (const name of ['staging', 'prod']) await demo.api('POST', `${ROOT}/environments`, { name });
+  for (const name of ['staging', 'prod']) await demo.api('POST', `${ROOT}/environments`, { name, unprotected: true });
 
   // A new config keeps the endings of what is pasted, and later gives them to new lines.
   await openAs(page, demo, ADMIN, `${ROOT}/edit?env=staging&key=app.conf`);

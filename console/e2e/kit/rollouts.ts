@@ -39,7 +39,7 @@ export async function createProject(cluster: Cluster, name: string) {
   const root = `/projects/${name}`;
   const config = `${root}/environments/prod/configs/limits`;
   await cluster.api('POST', '/projects', { name });
-  await cluster.api('POST', `${root}/environments`, { name: 'prod' });
+  await cluster.api('POST', `${root}/environments`, { name: 'prod', unprotected: true });
   await cluster.api('PUT', `${config}?overwrite=true`, { content: { items: 10 } });
   const items = async () => (await cluster.api('GET', config)).content.items;
   return { root, config, items, editor: `${root}/edit?env=prod&key=limits` };

@@ -5,19 +5,16 @@ import type { Schemas } from '../api/request';
 import { followRotation, send, useActor } from '../api/session';
 import { ApiError, hasCode } from '../api/transport';
 import { Badge, Button, Select, When } from '../ui/controls';
-import { ask } from '../ui/dialogs';
+import { ask, conclude, tell } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty } from '../ui/states';
 import { apiKeyCalls } from './apiKeyCalls';
 import { useMayPropose } from './assistantKeys';
-import { Confirmed } from './confirm';
 import { createApiKey, showApiKey } from './createApiKey';
 import { scopeText } from './fields';
+import { Leftovers } from './Leftovers';
 import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
 import { KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
-
-/** The browser joins the headers with commas. Each warning of a rotation begins with the same words. */
-const warningsOf = (headers: Headers): string[] => headers.get('guardian-warning')?.split(/, (?=this API key )/) ?? [];
 
 /** Without a response of a node, the old secret may have ended all the same. */
 function explainLoss(error: unknown): never {
@@ -37,6 +34,7 @@ function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): v
       <Select
         label="The present secret stops working"
         name="overlap"
+        hint="Now also ends the change requests, invitations and assistants of the key."
         options={[
           ['86400', 'In a day'],
           ['3600', 'In an hour'],
@@ -46,9 +44,23 @@ function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): v
     ),
     action: async ({ text }) => {
       const call = apiKeyCalls(project).rotate(id, { overlap_seconds: Number(text('overlap')) });
-      const { body, headers } = await send(call).catch(explainLoss);
+      const { body } = await send(call).catch(explainLoss);
       followRotation(body);
-      showApiKey(project, body, warningsOf(headers));
+      showApiKey(project, body);
+    },
+  });
+}
+
+function revoke(project: string | undefined, { id, name }: Schemas['ApiKey']): void {
+  ask({
+    title: `Revoke ${name}?`,
+    submit: 'Revoke',
+    tone: 'danger',
+    content: <p>Every program that uses this key is refused at once.</p>,
+    action: async () => {
+      const { body } = await send(apiKeyCalls(project).revoke(id));
+      if (body) tell(`${name} is revoked`, <Leftovers {...body} />);
+      else await conclude('Done.');
     },
   });
 }
@@ -177,13 +189,14 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
                 >
                   Rotate
                 </Button>
-                <Confirmed
-                  verb="Revoke"
-                  what={key.name}
-                  consequence="Every program that uses this key is refused at once."
+                <Button
+                  tone="danger"
+                  aria-label={`Revoke ${key.name}`}
                   refusal={!(key.assistant && key.created_by === actor) && refusals('project:key:write')}
-                  call={calls.revoke(key.id)}
-                />
+                  onClick={() => revoke(project, key)}
+                >
+                  Revoke
+                </Button>
               </>
             ),
           }}

@@ -186,7 +186,7 @@ function createRule(project: string): void {
         issuer: text('issuer').trim(),
         audience: text('audience').trim(),
         claims: claimsOf(text('claims')),
-        require_owner: !text('open'),
+        any_owner: !!text('open'),
         keys: keys ? (new RawJson(compact(keys)) as never) : undefined,
       };
       await send(request('post', RULES, { path: { project }, body }));

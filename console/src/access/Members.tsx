@@ -63,7 +63,7 @@ export function Members({ scope }: { scope: Scope }): ReactElement {
           {!member && (
             <UserField
               label="User or group"
-              hint="An e-mail address, the id of a user, or group:NAME. The role replaces any that they have here."
+              hint="An e-mail address, the id of a user, or group:NAME. The role replaces any that they have here, and keeps its limits unless you choose others."
             />
           )}
           <RoleField role={member?.role} isPlatform={!project && !organisation} />
@@ -73,7 +73,10 @@ export function Members({ scope }: { scope: Scope }): ReactElement {
       action: async (values) => {
         const limits = project ? scopeOf(values) : {};
         const subject = member?.subject ?? (await memberOf(values.text('subject'), project));
-        await send(calls.put(subject, { role: values.text('role'), ...limits }));
+        // Only a form that has shown the present limits may remove them.
+        const widened = project &&
+          member && { all_environments: !limits.environments, all_key_prefixes: !limits.key_prefixes };
+        await send(calls.put(subject, { role: values.text('role'), ...limits, ...widened }));
       },
     });
   const actions = (

@@ -6,7 +6,8 @@ interface ApiKeyCalls {
   create: (body: Schemas['NewApiKey']) => ApiRequest<Schemas['CreatedApiKey']>;
   grant: (id: string, body: Schemas['ApiKeyGrant']) => ApiRequest;
   rotate: (id: string, query: { overlap_seconds: number }) => ApiRequest<Schemas['CreatedApiKey']>;
-  revoke: (id: string) => ApiRequest;
+  /** Its response has a body only if something remains. */
+  revoke: (id: string) => ApiRequest<Schemas['KeyLeftovers'] | undefined>;
 }
 
 export function apiKeyCalls(project?: string): ApiKeyCalls {

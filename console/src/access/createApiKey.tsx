@@ -6,10 +6,11 @@ import { send } from '../api/session';
 import { Connect } from '../start/Connect';
 import { Checkbox, Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
-import { Notice, WarningNotices } from '../ui/states';
+import { Notice } from '../ui/states';
 import { apiKeyCalls } from './apiKeyCalls';
 import { AssistantExpiry, AssistantLimits } from './assistantKeys';
 import { NetworksField, networksOf } from './fields';
+import { Leftovers } from './Leftovers';
 import { PermissionChoice, PermissionFields, somePermissionsOf } from './PermissionFields';
 import { FOR_PIPELINES, FOR_SERVICES, KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 import { ScopeFields, scopeOf } from './ScopeFields';
@@ -26,11 +27,7 @@ const PRESETS = {
 
 type Preset = keyof typeof PRESETS;
 
-export function showApiKey(
-  project: string | undefined,
-  { key, ...apiKey }: Schemas['CreatedApiKey'],
-  warnings: string[] = [],
-): void {
+export function showApiKey(project: string | undefined, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
   showOnce({
     title: `The secret of ${apiKey.name}`,
     label: 'Secret',
@@ -38,7 +35,7 @@ export function showApiKey(
     kind: project && !apiKey.assistant ? 'wide' : undefined,
     below: (
       <>
-        <WarningNotices texts={warnings} />
+        <Leftovers {...apiKey} />
         {apiKey.assistant ? (
           <p>
             Give it to <code>guardian mcp</code> as <code>GUARDIAN_TOKEN</code>. Its proposals appear in the Inbox of

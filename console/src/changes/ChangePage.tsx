@@ -113,7 +113,7 @@ function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement 
   return (
     <Section title="Differences" summary={summary}>
       <Gaps gaps={gaps} />
-      <Warnings of={impact} except={['inherited_change']} remedy={resumableKeys(effects).length > 0 && RESUMABLE} />
+      <Warnings of={impact} remedy={resumableKeys(effects).length > 0 && RESUMABLE} />
       {!change.rollout && <Readers readers={impact.readers} />}
       {isLive && <SecretWarnings effects={effects} />}
       <Bindings effects={effects} />

@@ -24,7 +24,7 @@ import { EndNow, askToEnd } from './Temporary';
 function UndoWarnings({ call }: { call: ApiRequest }): ReactElement {
   const { data, error } = useQuery({ queryKey: ['dry run', call], queryFn: () => dryRun(call), gcTime: 0 });
   if (error) return <Notice tone="warn">The check of this undo failed. {sentence(error.message)}</Notice>;
-  return data ? <Warnings of={data.result.impact} except={['inherited_change']} /> : <Loading />;
+  return data ? <Warnings of={data.result.impact} /> : <Loading />;
 }
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */

@@ -31,7 +31,12 @@ function register(place: ConfigPlace, document?: string): void {
           hint="With its release, such as proxy-2.4. It replaces a contract of that name."
         />
         <TextArea label="JSON Schema of what it can read" name="schema" required rows={12} defaultValue={first} />
-        <Checkbox name="permanent" label="Keep it after 24 hours without a live instance" />
+        <Checkbox
+          name="permanent"
+          defaultChecked
+          label="Keep it until it is deleted, and apply it to the environments that inherit from this one"
+        />
+        <small>Otherwise it holds only here, and is retired after 24 hours without a live instance.</small>
       </>
     ),
     action: async ({ text }) => {
@@ -83,7 +88,12 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
               </Empty>
             }
             columns={{
-              Consumer: ({ consumer }) => <code>{consumer}</code>,
+              Consumer: ({ consumer, environment: owner }) => (
+                <>
+                  <code>{consumer}</code>
+                  {owner !== environment && <small>Inherited from {owner}</small>}
+                </>
+              ),
               State: ({ suspended }) => (
                 <>
                   <Badge tone={suspended ? 'warn' : 'good'}>{suspended ? 'suspended' : 'in force'}</Badge>
@@ -97,7 +107,7 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
                   <small>{actorName(updated_by, {})}</small>
                 </>
               ),
-              Actions: ({ consumer }) => (
+              Actions: ({ consumer, environment: owner }) => (
                 <>
                   <Button
                     aria-label={`Show the schema of ${consumer}`}
@@ -111,7 +121,11 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
                     verb="Delete"
                     what={`the contract of ${consumer}`}
                     consequence="Changes that this consumer cannot read are accepted from then on."
-                    refusal={refusals('config:contract:write', 'change')}
+                    refusal={
+                      owner === environment
+                        ? refusals('config:contract:write', 'change')
+                        : `The contract is inherited. Delete it in ${owner}.`
+                    }
                     call={request('delete', CONTRACT, { path: { ...place, consumer } })}
                   />
                 </>

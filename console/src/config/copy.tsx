@@ -3,21 +3,15 @@ import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { useReviewRefusals, useWriteRefusal } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
-import type { DryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { configHref } from '../shell/links';
-import { Button, Checkbox, Field } from '../ui/controls';
+import { Button, Field } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { checkUnused } from './source';
-
-const changesBuckets = (result?: DryRun): boolean =>
-  !!result?.impact?.warning_details?.some(({ code }) => code === 'buckets_changed');
 
 function askForKey(place: ConfigPlace, verb: 'Copy' | 'Move', onDone: (key: string) => void): void {
   const { project, key: from } = place;
   const move = verb === 'Move';
-  // The review cannot be submitted without the tick.
-  const needsTick = (result?: DryRun): boolean => move && changesBuckets(result);
   ask({
     title: `${verb} ${from}`,
     submit: 'Review',
@@ -41,15 +35,10 @@ function askForKey(place: ConfigPlace, verb: 'Copy' | 'Move', onDone: (key: stri
         submit: verb,
         done: `${from} is ${move ? 'moved' : 'copied'} to ${to}.`,
         message: title,
-        describe: (result) => ({
-          note: needsTick(result) && (
-            <Checkbox required label="Move the flag, although its percentages then reach other users" />
-          ),
-        }),
-        call: (expected_revision, result) =>
+        call: (expected_revision) =>
           request('post', '/projects/{project}/copies', {
             path: { project },
-            body: { from, to, move, expected_revision, allow_new_buckets: needsTick(result) || undefined },
+            body: { from, to, move, expected_revision },
           }),
         onDone: () => onDone(to),
       });

@@ -8,12 +8,13 @@ import { draftId } from '../editor/configDraft';
 import { useDraft } from '../editor/draft';
 import { Unbinding } from '../editor/notices';
 import { dryRun, waitsAsRequest } from '../review/dryRun';
+import { DraftFailure } from '../review/Hazards';
 import { review } from '../review/Review';
 import { Badge, Button, Checkbox, EnvironmentBadge } from '../ui/controls';
 import { announce, ask } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { PageHead, Section } from '../ui/layout';
-import { Empty, Failure, Notice, Violations } from '../ui/states';
+import { Empty, Notice, Violations } from '../ui/states';
 import { AddConfig, togetherHref } from './AddConfig';
 import { transactionCommands } from './commands';
 import './drafts.css';
@@ -166,7 +167,7 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
         </ul>
       )}
       {verdict.error && culprit && <p className="refused">The server refuses the draft of {nameOf(culprit)}.</p>}
-      {verdict.error && <Failure error={verdict.error} />}
+      {verdict.error && <DraftFailure error={verdict.error} />}
       <Section
         title="Add a config"
         summary="A key that does not exist becomes a new config. Drafts of flags and schemas are saved on their own pages."

@@ -10,6 +10,7 @@ import { hasLines, stringOf } from '../json/lines';
 import { ANY } from '../json/shape';
 import { parse, pretty, rangeFault } from '../json/text';
 import { dryRun, waitsAsRequest, type Verdict } from '../review/dryRun';
+import { DraftFailure } from '../review/Hazards';
 import { review } from '../review/Review';
 import { writeCommands } from '../secrets/commands';
 import { sealedBy } from '../secrets/secrecy';
@@ -298,7 +299,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         />
       )}
       {fault && <Notice tone="warn">{fault.message}</Notice>}
-      {verdict.error && !hasCode(verdict.error, 'version_conflict') && <Failure error={verdict.error} />}
+      {verdict.error && !hasCode(verdict.error, 'version_conflict') && <DraftFailure error={verdict.error} />}
       {!isTogether && !replaces && (
         <div className="row">
           <Button icon="plus" to={drafts} refusal={refusal ?? flaw}>

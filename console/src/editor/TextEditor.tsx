@@ -89,7 +89,7 @@ export default function TextEditor(props: Props): ReactElement {
           if (!docChanged || transactions.some((one) => one.annotation(OUTSIDE))) return;
           const text = state.doc.toString();
           typed.current.add(text);
-          const read = isYaml ? fromYaml(text) : undefined;
+          const read = isYaml ? fromYaml(text, latest.current.shape) : undefined;
           if (read) latest.current.onChange(read.json && pretty(read.json), { text, fault: read.fault });
           else latest.current.onChange(text);
         }),

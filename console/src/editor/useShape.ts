@@ -1,5 +1,5 @@
 // Reads a schema version with those that it refers to.
-import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { useQuery, type UseQueryOptions, type UseQueryResult } from '@tanstack/react-query';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { ANY, shapeOf, type SchemaSource, type Shape } from '../json/shape';
@@ -26,10 +26,14 @@ async function readSchema(
   return { text: reply.raw('schema') ?? 'true', uses };
 }
 
-export function useShape(project: string, schema: Schemas['SchemaRef'] | undefined): UseQueryResult<Shape> {
-  return useQuery({
+export function shapeQuery(project: string, schema: Schemas['SchemaRef'] | undefined): UseQueryOptions<Shape> {
+  return {
     queryKey: ['shape', project, schema],
     queryFn: async () => (schema ? shapeOf(await readSchema(project, schema, new Map())) : ANY),
     staleTime: Infinity,
-  });
+  };
+}
+
+export function useShape(project: string, schema: Schemas['SchemaRef'] | undefined): UseQueryResult<Shape> {
+  return useQuery(shapeQuery(project, schema));
 }

@@ -100,8 +100,12 @@ function ValueFields({ condition, onChange }: PartProps): ReactElement {
       )}
       {condition.isLenient && (
         <div className="row whole">
-          <small>In this condition, an empty text and false count as 0, and true as 1.</small>
-          <Button onClick={() => onChange({})}>Match only numbers</Button>
+          <small>
+            {isList
+              ? 'In this condition, the number 0 matches any text, and 7 matches 007.'
+              : 'In this condition, an empty text and false count as 0, and true as 1.'}
+          </small>
+          <Button onClick={() => onChange({})}>{isList ? 'Compare as text' : 'Match only numbers'}</Button>
         </div>
       )}
       {holdsWithout(condition) && <small className="whole">A context without this attribute also matches.</small>}

@@ -11,7 +11,7 @@ import { Facts, Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
 import { providerPath } from './Connect';
 import { killOf } from './kill';
-import { OFF_MEANS } from './words';
+import { DISABLED_MEANS } from './words';
 
 interface Answer {
   reason: string;
@@ -26,8 +26,8 @@ const REASONS = new Map([
 
 function Result({ reply, document }: { reply: Reply<Answer>; document: string }): ReactElement {
   const { reason, variant } = reply.body;
-  if (reason === 'DISABLED') return <Notice>This flag is off. {OFF_MEANS}</Notice>;
-  if (!variant) return <Notice>This flag has no default variant. {OFF_MEANS}</Notice>;
+  if (reason === 'DISABLED') return <Notice>This flag is disabled. {DISABLED_MEANS}</Notice>;
+  if (!variant) return <Notice>This flag has no default variant. {DISABLED_MEANS}</Notice>;
   const isKilled = reason === 'TARGETING_MATCH' && killOf(document)?.variant === variant;
   const facts = {
     Variant: <code>{variant}</code>,

@@ -25,7 +25,7 @@ function firstSchedule(document: string): Schedule {
   const rest = offVariantOf(document) ?? nameOf(variants, undecided) ?? variants[0]?.name ?? '';
   const variant = variants.find(({ name }) => name !== rest)?.name ?? rest;
   const steps = ['10', '50', '100'].map((percent) => ({ time: '', percent }));
-  return { variant, rest, keyless: rest, turnsOn: stateOf(document) === 'Off', steps };
+  return { variant, rest, keyless: rest, turnsOn: stateOf(document) === 'Disabled', steps };
 }
 
 interface FieldsProps {

@@ -29,8 +29,6 @@ export function StepNotices({ steps }: { steps: PlannedStep[] }): ReactNode {
       )}
       <Warnings
         of={{ warning_details: impacts.flatMap(warningsOf) }}
-        // The dry runs have no message yet.
-        except={['inherited_change', 'terms_dropped']}
         remedy="To keep them, choose a time after the last one."
       />
     </>

@@ -64,18 +64,17 @@ export async function reviewEdits(
     ));
   if (isForbidden) misses.push(...writes.map(({ environment }) => `${environment} has its own rules.`));
   const call = whole && !isForbidden ? whole : putOf(place, own);
+  // In the review of a kill, the server names the environments that it misses.
+  const isKill = isOn(before) && !!killOf(after);
+  const missed = misses.length > 0 ? `This does not reach every environment. ${[...new Set(misses)].join(' ')}` : '';
   const describe = ({ impact }: DryRun): { note: ReactNode; done: string } => ({
     note: isOn(before) && !isOn(after) && <SlowKill impact={impact} />,
-    done: change.done,
+    done: isKill && missed ? `${change.done} ${missed}` : change.done,
   });
-  // The server warns of the environments that a kill misses.
-  const isKill = isOn(before) && !!killOf(after);
   const note = (
     <>
       {change.note || <Outcome after={after} />}
-      {misses.length > 0 && !isKill && (
-        <Notice tone="warn">This does not reach every environment. {[...new Set(misses)].join(' ')}</Notice>
-      )}
+      {missed && !isKill && <Notice tone="warn">{missed}</Notice>}
     </>
   );
   review({ ...change, note, describe, call: () => call });

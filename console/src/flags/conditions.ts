@@ -45,7 +45,10 @@ export interface Condition {
   type: ValueType | 'auto';
   /** As it was typed. A list has one value on each line. For a segment, it is the name. */
   value: string;
-  /** A saved comparison of numbers in which an empty text or a boolean may match. It keeps its text until it is edited. */
+  /**
+   * A saved comparison of numbers in which an empty text or a boolean may match, or a saved list of texts that the
+   * number 0 matches. It keeps its text until it is edited.
+   */
   isLenient?: boolean;
   /** The saved copy of the segment, as JSON text. */
   copy?: string;
@@ -129,6 +132,13 @@ function numberText({ attribute, operator, value, isLenient }: Condition): strin
   return `{"and":[${test},{"!==":[${subject},true]},{"!==":[${subject},false]},{"cat":[${subject},""]}]}`;
 }
 
+/**
+ * `in` compares a number as a number, so that 0 equals any text. `cat` makes text of it, but fails for booleans, arrays
+ * and objects, which the tests before it rule out. The server writes the same form in `exact_copy.rs`.
+ */
+const textListText = (subject: string, values: string): string =>
+  `{"and":[{"==":[${subject},${subject}]},{"!==":[${subject},true]},{"!==":[${subject},false]},{"in":[{"cat":[${subject}]},${values}]}]}`;
+
 function conditionText(condition: Condition): string {
   const { operator, attribute } = condition;
   const { takes } = OPERATORS[operator];
@@ -142,7 +152,9 @@ function conditionText(condition: Condition): string {
   const subject = JSON.stringify({ var: attribute });
   if (takes === 'version') return `{"sem_ver":[${subject},"${operator.replace('version ', '')}",${values.join()}]}`;
   if (takes !== 'list') return `{"${operator}":[${subject},${values.join()}]}`;
-  const test = `{"in":[${subject},[${values.join()}]]}`;
+  const list = `[${values.join()}]`;
+  const isExact = isText && attribute !== USER && !condition.isLenient;
+  const test = isExact ? textListText(subject, list) : `{"in":[${subject},${list}]}`;
   return operator === 'in' ? test : `{"!":${test}}`;
 }
 
@@ -159,11 +171,12 @@ function guess(text: string, node: Node): Condition | undefined {
     const copy = compact(textOf(text, reference.copy));
     return { ...BLANK, operator: negated ? 'not in segment' : 'in segment', value: reference.name, copy };
   }
-  const [operation] = jsonFields(text, negated ?? node);
+  const [operation] = jsonFields(text, nodeAt(negated, ['and', 3]) ?? negated ?? node);
   const [subject, second, third] = operation?.value.children ?? [];
   const name = negated ? 'not in' : operation?.name === 'sem_ver' ? `version ${second?.value}` : operation?.name;
   const operator = (Object.keys(OPERATORS) as Operator[]).find((known) => known === name);
-  const attribute: unknown = (nodeAt(subject, ['var', 0]) ?? nodeAt(subject, ['var']))?.value;
+  const path = nodeAt(nodeAt(subject, ['cat', 0]) ?? subject, ['var']);
+  const attribute: unknown = (path?.children?.[0] ?? path)?.value;
   const operand = third ?? second;
   if (!operator || !operand || typeof attribute !== 'string') return undefined;
   const items = operand.children ?? [operand];
@@ -173,7 +186,8 @@ function guess(text: string, node: Node): Condition | undefined {
 }
 
 function conditionOf(text: string, node: Node): Condition | undefined {
-  const found = guess(text, nodeAt(node, ['and', 0]) ?? node);
+  const textList = nodeAt(node, ['and', 3, 'in']) && nodeAt(node, ['and', 3]);
+  const found = guess(text, textList ?? nodeAt(node, ['and', 0]) ?? node);
   if (!found || attributeFault(found) || valueFault(found)) return undefined;
   const saved = compact(textOf(text, node));
   return [found, { ...found, isLenient: true }].find((one) => conditionText(one) === saved);

@@ -1,4 +1,4 @@
-// A new flag. It starts off, so creating it changes nothing for applications.
+// A new flag. It starts disabled, so creating it changes nothing for applications.
 import type { ConfigPlace } from '../api/request';
 import { FLAG_SCHEMA } from '../schemas/builtIn';
 import { Field, Select } from '../ui/controls';
@@ -29,7 +29,7 @@ export function askForFlag(to: Destinations, shown: string, onDone: (place: Conf
         <Select label="Values" name="type" options={Object.keys(TYPES)} />
         <CreateIn {...to} />
         <p className="muted">
-          The flag starts off. Each environment can then have its own rules, and be turned on by itself.
+          The flag starts disabled. Each environment can then have its own rules, and be turned on by itself.
         </p>
       </>
     ),

@@ -210,17 +210,17 @@ test('the title of a step names its percentages, also if they reach nobody', () 
   expect(documents.map(stepTitleOf)).toEqual([
     '10% on, 90% off',
     '10% on, 90% off, but the flag stays killed',
-    '10% on, 90% off, but the flag stays off',
+    '10% on, 90% off, but the flag stays disabled',
   ]);
 });
 
-test('rules are said in words, whether the flag is on, killed or off', () => {
+test('rules are said in words, whether the flag is on, killed or disabled', () => {
   const both = '{"and":[{">=":[{"var":"age"},18]},{"in":[{"var":"plan"},["pro","team"]]}]}';
   const rule = `{"if":[${both},${split(10)},${TEST},"on"]}`;
   for (const document of [flag(rule), flag(killed(rule)), edited(flag(rule), [switched(false)])]) {
     expect(outlineOf(document)).toContain('2 rules, then off.');
     expect(rulesInWords(document)).toEqual([
-      'If age is at least 18 and plan is one of “pro”, “team”, users get 10% on, 90% off.',
+      'If age is at least 18 and plan is one of “pro”, “team” (a number is compared as a number), users get 10% on, 90% off.',
       'If a hand-written condition holds, users get on.',
     ]);
   }

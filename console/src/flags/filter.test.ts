@@ -30,7 +30,7 @@ test('notes keep their numbers, and neither show nor match ciphertext', () => {
 
 test('one environment with the state is enough, and a killed flag is not on', () => {
   const configs = [config(0, { state: 'DISABLED' }), config(0, { targeting: { if: ['killed', 'off', null] } })];
-  expect(['on', 'off', 'killed'].map((state) => matches({ state }, ...configs))).toEqual([false, true, true]);
+  expect(['on', 'disabled', 'killed'].map((state) => matches({ state }, ...configs))).toEqual([false, true, true]);
 });
 
 test('the age is that of the last change in any environment', () => {

@@ -10,8 +10,8 @@ const DAY_MS = 86_400_000;
 
 export const STATES: [value: string, text: string][] = [
   ['on', 'On'],
-  ['off', 'Off'],
   ['killed', 'Killed'],
+  ['disabled', 'Disabled'],
 ];
 
 export const AGES: [value: string, text: string, holds: (days: number) => boolean][] = [

@@ -42,7 +42,7 @@ export function consequenceOf(base: BaseChange, { effective, own }: ConfigSource
   const ownKill = killOf(own.text);
   const isKilling = kill && (!killOf(base.before) || !isEnabled(base.before));
   const isOff = textAt(own.text, ['state']) === '"DISABLED"';
-  const off = isKilling && isOff ? 'is off, so its applications use the default in their code' : undefined;
+  const off = isKilling && isOff ? 'is disabled, so its applications use the default in their code' : undefined;
   if (textAt(own.text, ['targeting']) === undefined) return { miss: off };
   const hasSecrets = !!effective.meta.secrets?.length;
   if (isKilling && ownKill) return { miss: off };

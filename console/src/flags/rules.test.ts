@@ -21,13 +21,17 @@ const condition = (operator: Operator, type: Condition['type'], value: string, a
 });
 const guarded = (comparison: string): string =>
   `{"and":[${comparison},{"!==":[{"var":"a"},true]},{"!==":[{"var":"a"},false]},{"cat":[{"var":"a"},""]}]}`;
+const asText = (list: string): string =>
+  `{"and":[{"==":[{"var":"a"},{"var":"a"}]},{"!==":[{"var":"a"},true]},{"!==":[{"var":"a"},false]},{"in":[{"cat":[{"var":"a"}]},${list}]}]}`;
 
 test.each([
   [condition('===', 'text', '42'), '{"===":[{"var":"a"},"42"]}'],
   [condition('===', 'number', '42'), '{"===":[{"var":"a"},42]}'],
   [condition('==', 'text', 'pro'), '{"==":[{"var":"a"},"pro"]}'],
   [condition('!==', 'boolean', 'true'), '{"!==":[{"var":"a"},true]}'],
-  [condition('in', 'text', '007\n18446744073709551617'), '{"in":[{"var":"a"},["007","18446744073709551617"]]}'],
+  [condition('in', 'text', '007\n18446744073709551617'), asText('["007","18446744073709551617"]')],
+  [condition('not in', 'text', 'acme'), `{"!":${asText('["acme"]')}}`],
+  [{ ...condition('in', 'text', 'acme'), isLenient: true }, '{"in":[{"var":"a"},["acme"]]}'],
   [condition('not in', 'number', '1.10\n1e3'), '{"!":{"in":[{"var":"a"},[1.10,1e3]]}}'],
   [condition('ends_with', 'text', ' "\\'), '{"ends_with":[{"var":"a"}," \\"\\\\"]}'],
   [condition('>=', 'number', '18446744073709551617'), '{">=":[{"var":"a"},18446744073709551617]}'],
@@ -64,7 +68,6 @@ test.each([
   ['===', '12e3', 'a', '"12e3"'],
   ['===', '9007199254740993', 'a', '"9007199254740993"'],
   ['in', '1\n2', 'a', '[1,2]'],
-  ['in', '1\nb', 'a', '["1","b"]'],
   ['in', '1\n2', 'targetingKey', '["1","2"]'],
   ['starts_with', '1', 'a', '"1"'],
 ] as const)('without a chosen type, %s %j of %s compares with %s', (operator, value, attribute, operand) => {
@@ -94,6 +97,15 @@ const WRITTEN_TESTS = [
   'true',
 ];
 const WRITTEN_RESULTS = ['null', '{"var":"v"}', '{"fractional":[{"var":"c"},["on",1.0],["off",3]]}', '"\\u006fn"'];
+
+test('a list of numbers and texts is compared as text', () => {
+  expect(conditionsText([condition('in', 'auto', '1\nb')])).toBe(asText('["1","b"]'));
+});
+
+test('a list as the fourth condition is not taken for the whole test', () => {
+  const all = [...['1', '2', '3'].map((value) => condition('===', 'number', value)), condition('in', 'number', '4')];
+  expect(conditionsOf(conditionsText(all))).toEqual(all);
+});
 
 test.each(WRITTEN_TESTS)('%s is not shown as conditions', (text) => expect(conditionsOf(text)).toBeUndefined());
 

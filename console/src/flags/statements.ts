@@ -8,7 +8,7 @@ import { OPERATORS, USER, conditionsOf, typeOf, valuesOf, type Condition } from 
 import { targetingOf } from './definition';
 import { killOf } from './kill';
 import { branchesOf, isSplit, resultOf, rulesOf, type Result, type Rule, type Variant } from './rules';
-import { IN_CODE, OFF_MEANS, VALUES_MAX, conditionWords, quoted, resultWords } from './words';
+import { DISABLED_MEANS, IN_CODE, VALUES_MAX, conditionWords, quoted, resultWords } from './words';
 
 export interface ValueList {
   attribute?: string;
@@ -34,7 +34,7 @@ export const TELLING_FIELDS = ['variants', 'targeting', 'users', 'condition'];
 const SEGMENT_FIELDS = ['users', 'condition', 'attribute', 'description'];
 const STATES = new Map([
   ['"ENABLED"', 'The flag is on.'],
-  ['"DISABLED"', `The flag is off. ${OFF_MEANS} The rest applies once it is on.`],
+  ['"DISABLED"', `The flag is disabled. ${DISABLED_MEANS} The rest applies once it is on.`],
 ]);
 
 export function subjectOf(document: string): Subject | undefined {

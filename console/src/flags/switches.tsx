@@ -14,7 +14,7 @@ import { draftedIn, haveSameForm, type FlagDraft } from './draft';
 import { killOf, killRule, offVariantOf } from './kill';
 import { edited, switched, type Edit } from './layer';
 import { usePending } from './pending';
-import { OFF_MEANS } from './words';
+import { DISABLED_MEANS } from './words';
 import { flagOf, readBelow } from './writes';
 
 interface Props {
@@ -101,17 +101,18 @@ async function reviewKill(place: ConfigPlace): Promise<void> {
   const { text, meta } = flagOf(place, source);
   const variant = killOf(text)?.variant ?? offVariantOf(text);
   const drafts = <DraftsLeft environments={draftedIn(place).filter((name) => name === environment)} />;
-  if (!variant || meta.secrets?.length) {
+  const isRuleSecret = meta.secrets?.some((pointer) => /^($|\/state|\/targeting)/.test(pointer));
+  if (!variant || isRuleSecret) {
     return reviewEdits(place, source, [switched(false)], {
-      title: `Turn ${key} off in ${environment}`,
-      submit: 'Turn off',
-      done: `${key} is off in ${environment}.`,
-      message: `Turn ${key} off`,
+      title: `Disable ${key} in ${environment}`,
+      submit: 'Disable flag',
+      done: `${key} is disabled in ${environment}.`,
+      message: `Disable ${key}`,
       note: (
         <>
           <Notice tone="warn">
-            This flag has {meta.secrets?.length ? 'secrets' : 'no variant that is named off or is false'}, so it cannot
-            be killed, and is turned off. {OFF_MEANS} That value may be the feature itself.
+            This flag has {isRuleSecret ? 'a secret rule' : 'no variant that is named off or is false'}, so it cannot be
+            killed, only disabled. {DISABLED_MEANS} That value may be the feature itself.
           </Notice>
           {drafts}
         </>

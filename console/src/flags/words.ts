@@ -8,7 +8,7 @@ import { definitionOf, isEnabled, isOn, resultsOf, type Definition } from './def
 import { killOf } from './kill';
 import { isSplit, nameOf, percentOf, type Result, type Variant } from './rules';
 
-export const OFF_MEANS = 'Applications use the default value in their code.';
+export const DISABLED_MEANS = 'Applications use the default value in their code.';
 export const IN_CODE = 'the default in the code';
 /** The values of a list that a sentence names. */
 export const VALUES_MAX = 10;
@@ -17,7 +17,7 @@ const hasSecrets = (document: string): boolean => sealedValues(document).size > 
 
 export function stateOf(document: string): string {
   if (isEnabled(document)) return killOf(document) ? 'Killed' : 'On';
-  return textAt(document, ['state']) === '"DISABLED"' ? 'Off' : 'Unknown';
+  return textAt(document, ['state']) === '"DISABLED"' ? 'Disabled' : 'Unknown';
 }
 
 const choiceText = (variants: Variant[], id: string): string => nameOf(variants, id) ?? IN_CODE;
@@ -46,7 +46,9 @@ export function conditionWords(condition: Condition, max = VALUES_MAX): string {
   const { label, takes } = OPERATORS[condition.operator];
   if (takes === 'segment') return `the user ${label} ${condition.value}`;
   const values = typeOf(condition) === 'text' ? valuesOf(condition).map(quoted) : valuesOf(condition);
-  const lenience = condition.isLenient ? ' (an empty text and false count as 0, and true as 1)' : '';
+  const meaning =
+    takes === 'list' ? 'a number is compared as a number' : 'an empty text and false count as 0, and true as 1';
+  const lenience = condition.isLenient ? ` (${meaning})` : '';
   return `${condition.attribute} ${label} ${listWords(values, max)}${lenience}`;
 }
 
@@ -77,7 +79,7 @@ export function audienceChangeInWords(before: string, after: string): string[] {
   return old && next ? listChangeInWords(old, next) : [];
 }
 
-/** A sentence for each rule, also of a flag that is killed or off. */
+/** A sentence for each rule, also of a flag that is killed or disabled. */
 export function rulesInWords(document: string): string[] {
   if (hasSecrets(document)) return [];
   const { rules, variants } = definitionOf(document);
@@ -86,15 +88,15 @@ export function rulesInWords(document: string): string[] {
 
 /** What users get, such as "2 rules, then 10% on, 90% off". */
 export function servingOf(document: string): string {
-  if (stateOf(document) === 'Off') return `Everyone gets ${IN_CODE}`;
+  if (stateOf(document) === 'Disabled') return `Everyone gets ${IN_CODE}`;
   if (hasSecrets(document)) return 'Has secrets';
   const kill = killOf(document);
   return kill ? `Everyone gets ${kill.variant}` : targetingText(definitionOf(document));
 }
 
-/** As `servingOf`, for a cell. The whole sentence for a flag that is off would not fit. */
+/** As `servingOf`, for a cell. The whole sentence for a flag that is disabled would not fit. */
 export const servingInBrief = (document: string): string =>
-  stateOf(document) === 'Off' ? 'Default in code' : servingOf(document);
+  stateOf(document) === 'Disabled' ? 'Default in code' : servingOf(document);
 
 /** What users get, with the contexts that percentages cannot place. */
 export function servingInFull(document: string): string {

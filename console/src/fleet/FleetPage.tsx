@@ -244,8 +244,8 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
             <Empty title="No instance matches">Only instances that report are listed.</Empty>
           ) : (
             <Empty title={`No instance reports in ${environment}`}>
-              An agent reports once its settings have the table <code>[instance]</code>, or once it is enrolled. Its
-              credential needs <code>fleet:instance:report</code>.
+              The SDKs, the agent and <code>guardian run --restart</code> report if their credential has the permission{' '}
+              <code>fleet:instance:report</code>.
             </Empty>
           )
         }

@@ -23,6 +23,13 @@ test('a diff tells a changed secret from a kept and a new one', () => {
   ]);
 });
 
+test('the seal of a withheld value is no change of it', () => {
+  expect(forDiff('{"a":"guardian:secret:v1:withheld"}', `{"a":${A}}`)).toEqual([
+    '{"a":"(secret)"}',
+    '{"a":"(secret)"}',
+  ]);
+});
+
 test('plaintext is found by pointer and by schema, and an array as a whole', () => {
   const secret = { $ref: 'schema:password' };
   const shape = shapeOf({

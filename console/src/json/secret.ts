@@ -5,6 +5,8 @@ import { jsonFields, parse, pointerOf, setAt, stepsOf, textOf } from './text';
 
 const PREFIX = 'guardian:secret:v1:';
 const EMPTY = `"${PREFIX}"`;
+/** What an old version has in place of plaintext that was sealed later. */
+const WITHHELD = `"${PREFIX}withheld"`;
 /** Ciphertext in its quotes. A preview may end anywhere in it. */
 export const CIPHERTEXT = /(?<!\\)"guardian:secret:v1:[\w-]*["…]/g;
 /** It is no JSON, so a masked document cannot be saved over the secrets by mistake. */
@@ -33,7 +35,8 @@ export function sealsAlike(first = '', second = ''): boolean {
 
 /** Two versions of a document with the words that the server's diffs have for secrets. */
 export function forDiff(before: string, after: string): [string, string] {
-  const old = sealedValues(before);
+  // Ciphertext in place of a withheld value shows that it was sealed, not that it has changed.
+  const old = new Map([...sealedValues(before)].filter(([, sealed]) => sealed !== WITHHELD));
   const worded = (document: string): string =>
     [...sealedValues(document)].reduce(
       (text, [pointer, sealed]) =>

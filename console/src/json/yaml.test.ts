@@ -20,6 +20,7 @@ test.each(['1.1', '1.2'] as const)('a reader of YAML %s gets the same values', (
 
 test.each([
   ['a: 1\nb: 0x10', 'Line 2: Write 0x10 as a decimal number, or in quotes'],
+  ['a: 1\nb: no', expect.stringContaining('Line 2: yes, no, on and off are Booleans')],
   ['a: .inf', 'Line 1: Write .inf as a decimal number, or in quotes'],
   ['a: 12e345', 'Line 1: This number is too large. The limit is about 1.8e308. Put text in quotes'],
   ['a: &x 1\nb: *x', 'Line 2: Aliases are not supported: repeat the value'],

@@ -1,6 +1,8 @@
 // JSON text as YAML 1.2, and back. Numbers and quoted strings keep their text in both directions.
 import type { Node } from 'jsonc-parser';
 import { isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
+import { ambiguityCause, ambiguityOf, meantJson } from './ambiguity';
+import type { Shape } from './shape';
 import { NUMBER, TOO_LARGE, jsonFields, parse, pointerOf, textOf, type Path, type TextFault } from './text';
 
 /** A string that needs no quotes, also for readers of YAML 1.1. */
@@ -35,7 +37,8 @@ export interface YamlReading {
   ranges: Map<string, [number, number]>;
 }
 
-export function fromYaml(yaml: string): YamlReading {
+/** `shape` gives the type of a value such as `no`. */
+export function fromYaml(yaml: string, shape?: Shape): YamlReading {
   const ranges: YamlReading['ranges'] = new Map();
   // The server refuses repeated fields. The library's own check is quadratic.
   const document = parseDocument(yaml, { prettyErrors: false, uniqueKeys: false });
@@ -64,6 +67,8 @@ export function fromYaml(yaml: string): YamlReading {
       return `{${pairs.join(',')}}`;
     }
     if (!isScalar(node)) return refuse(from, to, 'Aliases are not supported: repeat the value');
+    const ambiguity = !isKey && ambiguityOf(source);
+    if (ambiguity) return meantJson(ambiguity, path, shape) ?? refuse(from, to, ambiguityCause(ambiguity));
     if (typeof node.value === 'string') {
       return JSON_STRING.test(source) && !/[\n\r\t]/.test(source) ? source : JSON.stringify(node.value);
     }

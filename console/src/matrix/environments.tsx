@@ -1,9 +1,11 @@
 // The dialog that creates an environment.
 import { request, type Schemas } from '../api/request';
 import { review } from '../review/Review';
+import { ProtectionBox } from '../start/environments';
 import { NameField } from '../start/NameField';
 import { Checkbox, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
+import { isProduction } from '../ui/format';
 
 export function askForEnvironment(project: string, existing: Schemas['Environment'][]): void {
   ask({
@@ -11,13 +13,15 @@ export function askForEnvironment(project: string, existing: Schemas['Environmen
     submit: 'Review',
     content: (
       <>
-        <NameField />
+        <NameField>{(name) => isProduction(name) && <ProtectionBox name={name} />}</NameField>
         <Select label="Inherits from" name="base" options={[['', 'Nothing'], ...existing.map(({ name }) => name)]} />
         <Checkbox label="Only a base for other environments" name="abstract" />
       </>
     ),
     action: async ({ text }) => {
-      const body = { name: text('name'), base: text('base') || undefined, abstract: text('abstract') !== '' };
+      const name = text('name');
+      const unprotected = (isProduction(name) && !text('protected')) || undefined;
+      const body = { name, base: text('base') || undefined, abstract: text('abstract') !== '', unprotected };
       review({
         title: `Create ${body.name}`,
         submit: 'Create environment',

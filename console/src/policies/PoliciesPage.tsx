@@ -79,6 +79,7 @@ function MinPlan({ policy }: Row): ReactNode {
     <>
       {stages.map(cohortText).join(' → ')}
       {policy.automatic && <small>automatic</small>}
+      {policy.by_name && <small>by its name, so only for what instances read</small>}
       {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
       {!!guard_seconds && <small>guard {duration(guard_seconds)}</small>}
       {ignored && <small>ignores {ignored}</small>}
@@ -112,8 +113,8 @@ function Actions({ project, name, policy }: Row & { project: string }): ReactEle
   const refusal = useRefusals({ project, environment: name })('project:policy:write');
   return (
     <>
-      {!policy && (
-        <Button aria-label={`Protect ${name}`} refusal={refusal} onClick={() => protect(project, name)}>
+      {(!policy || policy.by_name) && (
+        <Button aria-label={`Protect ${name}`} refusal={refusal} onClick={() => protect(project, name, policy)}>
           Protect
         </Button>
       )}

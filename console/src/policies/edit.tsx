@@ -17,7 +17,7 @@ import { POLICY, PROTECTION, PROTECTION_TEXT, protectionOf } from './protection'
 import { WeeklyFields, weeklyOf, weeklyText } from './weekly';
 
 type Policy = Schemas['Policy'];
-type Rules = Schemas['PolicyPut'];
+type Rules = Schemas['PolicyPut'] & Pick<Policy, 'by_name'>;
 
 /** The users with a role in the project, and those whom the policy names already. */
 function ApproverFields({ project, policy }: { project: string; policy?: Policy }): ReactElement {
@@ -127,6 +127,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
           ),
           ...(rules.weekly_freezes ?? []).map((freeze) => `weekly freeze: ${weeklyText(freeze)}: ${freeze.reason}`),
           ...(rules.automatic ? ['automatic'] : []),
+          ...(rules.by_name ? ['only for what instances read'] : []),
           ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
           ...exceptionLines(rules.exceptions ?? []),
         ];
@@ -137,14 +138,15 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
     .join('\n');
 }
 
-export function protect(project: string, environment: string): void {
+/** `policy` is the one that the environment has for its name. */
+export function protect(project: string, environment: string, policy?: Policy): void {
   review({
     title: `Protect ${environment}`,
     submit: `Protect ${environment}`,
     done: `${environment} is protected.`,
     message: `Protect ${environment}`,
     note: <Notice>{PROTECTION_TEXT}</Notice>,
-    diff: diffOf(undefined, PROTECTION, String),
+    diff: diffOf(policy, PROTECTION, String),
     call: () => protectionOf(project, environment),
   });
 }

@@ -3,7 +3,7 @@ import { useState, type ReactElement, type ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { FIRST_PLAN, cohortText, planLines } from '../rollout/plan';
 import { PlanFields } from '../rollout/PlanFields';
-import { Button, Checkbox, Field } from '../ui/controls';
+import { Button, Field, Select } from '../ui/controls';
 import { counted, listed } from '../ui/format';
 import { Notice } from '../ui/states';
 import { shadowOf, type Shadow } from './reach';
@@ -18,9 +18,10 @@ export function matchText({ keys = [], prefixes = [], schema }: Exception): stri
   return schema ? `${names || 'configs'} with the schema ${schema}` : names;
 }
 
-export function demandText({ approvals, min_plan }: Exception): string {
+export function demandText({ approvals, min_plan, rollout }: Exception): string {
   const approved = typeof approvals === 'number' ? counted(approvals, 'approval') : "the policy's approvals";
-  return `${approved}, ${min_plan ? min_plan.stages.map(cohortText).join(' → ') : 'no rollout'}`;
+  const plan = min_plan?.stages.map(cohortText).join(' → ') ?? "the policy's plan";
+  return `${approved}, ${rollout === false ? 'no rollout' : plan}`;
 }
 
 /** Every rule of the exceptions, one per line. They are numbered, because their order counts. */
@@ -35,9 +36,11 @@ export function exceptionLines(exceptions: Exception[]): string[] {
 function RuleFields({ value, onChange }: { value: Exception; onChange: (next: Exception) => void }): ReactElement {
   const [first] = useState(value);
   const change = (next: Exception): void => onChange({ ...value, ...next });
+  // Without this field, the server would take it from a stored exception for the same configs.
+  const rollout = value.rollout ?? true;
   return (
     <>
-      <input type="hidden" name="exceptions" value={JSON.stringify(value)} />
+      <input type="hidden" name="exceptions" value={JSON.stringify({ ...value, rollout })} />
       <Field
         label="Keys"
         defaultValue={first.keys?.join(', ')}
@@ -63,10 +66,20 @@ function RuleFields({ value, onChange }: { value: Exception; onChange: (next: Ex
         defaultValue={first.approvals ?? ''}
         onChange={({ target }) => change({ approvals: target.value ? Number(target.value) : undefined })}
       />
-      <Checkbox
-        label="These configs need a rollout"
-        checked={!!value.min_plan}
-        onChange={({ target }) => change({ min_plan: target.checked ? (first.min_plan ?? FIRST_PLAN) : undefined })}
+      <Select
+        label="Rollout instead"
+        options={[
+          ['policy', 'As the policy'],
+          ['own', 'Another plan'],
+          ['none', 'No rollout'],
+        ]}
+        value={value.min_plan ? 'own' : rollout ? 'policy' : 'none'}
+        onChange={({ target }) =>
+          change({
+            rollout: target.value !== 'none',
+            min_plan: target.value === 'own' ? (first.min_plan ?? FIRST_PLAN) : undefined,
+          })
+        }
       />
       {value.min_plan && <PlanFields value={value.min_plan} onChange={(min_plan) => change({ min_plan })} />}
     </>

@@ -16,7 +16,7 @@ export const PROTECTION: Schemas['PolicyPut'] = {
 export const PROTECTION_TEXT =
   'Each change then reaches 5% of the instances first, and is undone if it harms them. It needs no approval.';
 
-/** The server refuses this request if the environment has a policy already. */
+/** The server refuses this request if the environment has a policy already, other than the one for its name. */
 export function protectionOf(project: string, environment: string): ApiRequest {
   return request('put', POLICY, { path: { project, environment }, headers: { 'If-Match': '"0"' }, body: PROTECTION });
 }

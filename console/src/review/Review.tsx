@@ -4,6 +4,7 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
+import { allowing, type Hazard } from '../api/hazard';
 import { usePolicies } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { useActor } from '../api/session';
@@ -22,6 +23,7 @@ import { FIRST_CHOICE, forSeconds, type Choice } from './choice';
 import { commit, randomKey } from './commit';
 import { dryRun, startsByItself, type Bypass, type DryRun, type Verdict } from './dryRun';
 import { Effects, isNothing } from './Effects';
+import { Hazards } from './Hazards';
 import { OriginTerms, useOrigin } from './origin';
 import { Bypasses, Planning, Readers } from './readers';
 import { mayRemove, removalWarnings, type Warning } from './removal';
@@ -39,7 +41,7 @@ export interface Change {
   /** The confirmation. */
   done: string;
   /** The request. The change itself gets the revision of the dry run, if it has no precondition of its own. */
-  call: (revision?: number, result?: DryRun) => ApiRequest;
+  call: (revision?: number) => ApiRequest;
   message?: string;
   /** Gets the message while it is typed, so that the caller can keep it and give it as `message` again. */
   onMessage?: (text: string) => void;
@@ -93,7 +95,7 @@ function useEntered(
 }
 
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
-  const { title, submit, done, call, note, replaces, from, onDone, onConflict } = change;
+  const { title, submit, done, note, replaces, from, onDone, onConflict } = change;
   const [key] = useState(randomKey);
   const [, navigate] = useLocation();
   const origin = useOrigin(replaces ?? from?.id);
@@ -102,6 +104,9 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   const { message = change.message ?? origin.change?.message ?? '', choice: chosen = firstChoice(kept) } = entered;
   const [hasAllWays, setAllWays] = useState(chosen !== FIRST_CHOICE);
   const [bypass = { waive: kept.waive ?? [] }, setBypass] = useState<Bypass>();
+  const [allowed, setAllowed] = useState<Hazard[]>([]);
+  const call = (revision?: number): ApiRequest =>
+    withQuery(change.call(revision), { secrets: bypass.secrets, ...allowing(allowed) });
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
       closeDialog();
@@ -110,13 +115,13 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     throw error;
   };
   const check = (): Promise<Verdict> => {
-    const { waive, isEmergency, secrets } = bypass;
+    const { waive, isEmergency } = bypass;
     // The user gives the real reason after the dry run.
-    const query = { secrets, ...(isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') }) };
+    const query = isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') };
     return dryRun(withQuery(call(), query), !isEmergency && (change.isProposal || waive.length > 0)).catch(handOver);
   };
   const dryRunQuery = useQuery({
-    queryKey: ['dry run', key, bypass],
+    queryKey: ['dry run', key, bypass, allowing(allowed)],
     queryFn: check,
     enabled: !origin.isLoading,
     staleTime: Infinity,
@@ -127,9 +132,8 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   const isPlain = way.isPlain && !hasAllWays && chosen.duration === undefined;
   const isEmpty = !!dryRunQuery.data && isNothing(dryRunQuery.data.result);
   const aborts = abortsRollout(dryRunQuery.data?.result.impact);
-  const exact = withQuery(call(dryRunQuery.data?.revision, dryRunQuery.data?.result), {
+  const exact = withQuery(call(dryRunQuery.data?.revision), {
     message: message.trim(),
-    secrets: bypass.secrets,
     ...way.query,
   });
   const [late, setLate] = useState<Warning[]>([]);
@@ -170,8 +174,8 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       else if (dryRunQuery.data) offerStoppedSteps(dryRunQuery.data.result);
     },
     onError: async (error) => {
-      // A policy, a freeze, a contract or a rollout has begun since the dry run.
-      if (hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress'))
+      // A policy, a freeze, a contract, a rollout or a use has begun since the dry run.
+      if (hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress', 'unsafe_change'))
         await dryRunQuery.refetch();
     },
   });
@@ -195,6 +199,15 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           if (!refusal && !saving.isPending) saving.mutate(isUnknown);
         }}
       >
+        <Hazards
+          error={dryRunQuery.error}
+          allowed={allowed}
+          isLocked={isLocked}
+          onChange={(next) => {
+            saving.reset();
+            setAllowed(next);
+          }}
+        />
         {dryRunQuery.isSuccess && (
           <RemovalNotices result={dryRunQuery.data.result} warnings={removals} lateCount={late.length} />
         )}
@@ -204,7 +217,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         <LeftOut secrets={dryRunQuery.data?.result.secrets_left_out} />
         {dryRunQuery.error ? (
           <>
-            <Failure error={dryRunQuery.error} />
+            {!hasCode(dryRunQuery.error, 'unsafe_change') && <Failure error={dryRunQuery.error} />}
             <Bypasses
               error={dryRunQuery.error}
               bypass={bypass}
@@ -222,12 +235,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             {way.plan && startsByItself(dryRunQuery.data) && (
               <Staging impact={dryRunQuery.data.result.impact} plan={way.plan} />
             )}
-            <WayWarnings
-              way={way}
-              call={withQuery(call(undefined, dryRunQuery.data.result), { secrets: bypass.secrets })}
-              result={dryRunQuery.data.result}
-              above={removals}
-            />
+            <WayWarnings way={way} call={call()} result={dryRunQuery.data.result} above={removals} />
             <Readers readers={dryRunQuery.data.result.impact?.readers} />
           </Effects>
         ) : (
@@ -238,12 +246,16 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             <Button onClick={showAllWays}>More ways to make this change</Button>
           </div>
         )}
-        {!refusal && !isPlain && way.isPlannable && (
-          <Planning way={way} call={withQuery(call(), { secrets: bypass.secrets })} isLocked={isLocked} />
-        )}
+        {!refusal && !isPlain && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
         <details>
           <summary>Show command</summary>
-          <div className="stack">{change.commands?.(exact, dryRunQuery.data?.result) ?? <Commands call={exact} />}</div>
+          <div className="stack">
+            {allowing(allowed).seal ? (
+              <p className="muted">The request is not shown, because it has the plaintext of secrets.</p>
+            ) : (
+              (change.commands?.(exact, dryRunQuery.data?.result) ?? <Commands call={exact} />)
+            )}
+          </div>
         </details>
         <footer className="row saving">
           {saving.error && !dryRunQuery.error && <Failure error={saving.error} />}

@@ -56,7 +56,7 @@ export function Warnings({ of, except = [], remedy }: Props): ReactElement {
     <>
       {total > 0 && <Stopped stops={stops} total={total} remedy={remedy} />}
       {[...new Set(others.map((message) => codes.get(message)))].map((code) => (
-        <Notice key={code} tone={code === 'inherited_change' ? undefined : 'warn'}>
+        <Notice key={code} tone="warn">
           {others
             .filter((message) => codes.get(message) === code)
             .map((message) => (

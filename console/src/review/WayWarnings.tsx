@@ -39,8 +39,8 @@ export function WayWarnings({ way, call, result, above }: Props): ReactElement {
   const first = way.replaces && isRequest && !dryRunQuery.error ? undefined : result;
   const impact = ((isRequest && dryRunQuery.data?.result) || first)?.impact;
   const rest = warningsOf(impact).filter(({ message }) => !above.some((one) => one.message === message));
-  // The differences show each environment, the form shows the terms, and `Demands` a freeze that is in force.
-  const except = ['inherited_change', 'terms_dropped', ...(isScheduled ? [] : ['frozen'])];
+  // `Demands` shows a freeze that is in force.
+  const except = isScheduled ? [] : ['frozen'];
   const remedy = isScheduled
     ? 'To keep them, choose a time after the last one.'
     : resumableKeys(result.effects).length > 0 && RESUMABLE;

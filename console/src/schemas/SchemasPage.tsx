@@ -115,7 +115,7 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
         <Field
           label="Key prefix"
           name="prefix"
-          hint="Empty for all configs. Environments that inherit a config inherit its schema too."
+          hint="Empty for all configs. Flags and segments are skipped. Environments that inherit a config inherit its schema too."
         />
       </>
     ),

@@ -71,8 +71,8 @@ function Replacement({ exposed, ...target }: Target & { exposed?: string }): Rea
       >
         {exposed && (
           <Notice tone="warn">
-            The value is secret now, but everyone who may read this config still finds it in History. Replace it with a
-            new value, and revoke the old one where it was issued.
+            The value is secret now, but everyone who may read this config could see it, and backups have it. Replace it
+            with a new value, and revoke the old one where it was issued.
           </Notice>
         )}
         <div className="field">

@@ -15,7 +15,7 @@ function flagsOf({ url }: ApiRequest): string[] | undefined {
   const parameters = [...new URLSearchParams(url.split('?')[1])];
   // The command makes a change in its turn without a flag.
   const chosen = parameters.filter(([name, value]) => name !== 'queue' && !(name === 'apply' && value === 'if_ready'));
-  if (chosen.some(([name]) => !['message', 'propose', 'emergency'].includes(name))) return undefined;
+  if (chosen.some(([name]) => !['message', 'propose', 'emergency', 'allow'].includes(name))) return undefined;
   return chosen.map(([name, value]) => (name === 'propose' ? '--propose' : `--${name}=${value}`));
 }
 

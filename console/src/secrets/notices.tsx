@@ -54,9 +54,9 @@ export function SecretWarnings({ effects: all }: { effects: Schemas['Effect'][] 
       {sealed.length > 0 && (
         <Notice tone="warn">
           <p>
-            The old plaintext of <code>{sealed.map(valueName).join(', ')}</code> stays in the history and in backups.{' '}
-            <strong>Revoke the old value.</strong> Unless this change also replaces it, store a new one first. The
-            differences hide both values, and look the same either way.
+            The old plaintext of <code>{sealed.map(valueName).join(', ')}</code> stays in backups, and in the history
+            for those who may read secrets. <strong>Revoke the old value.</strong> Unless this change also replaces it,
+            store a new one first. The differences hide both values, and look the same either way.
           </p>
           <p>
             To read this config, applications then need the right to read secrets (<code>config:secret:read</code>).

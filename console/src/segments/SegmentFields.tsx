@@ -39,7 +39,7 @@ function Members({ form, onChange }: Props): ReactElement {
       <Field
         label="Attribute"
         className="code"
-        hint={`The list is compared with this attribute, which must be text. The ${USER} is the id that an application gives a user.`}
+        hint={`The list is compared with this attribute as text. The ${USER} is the id that an application gives a user.`}
         value={attribute}
         onChange={(event) => onChange({ ...form, attribute: event.target.value })}
       />

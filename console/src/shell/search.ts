@@ -70,7 +70,9 @@ export function rowsOf({ project, key, key_matches, environments, matches, more 
     ...(key_matches ? [row(environments, '')] : []),
     ...matches
       .slice(0, MATCHES_MAX)
-      .map((match) => row(match.environments, `${match.pointer} ${masked(match.preview)}`, match.pointer)),
+      .map(({ environments: names, pointer, line, preview }) =>
+        row(names, `${pointer} ${line ? `line ${line}: ` : ''}${masked(preview)}`, pointer),
+      ),
     ...(rest.length > 0 ? [row(restIn, `and ${count} in this config`)] : []),
   ];
 }

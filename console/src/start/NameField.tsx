@@ -1,5 +1,5 @@
 // The field for a name that is part of URLs. It explains a fault, suggests a name, and keeps its form from being sent.
-import { useEffect, useRef, useState, type ReactElement } from 'react';
+import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
 import { Button, Field } from '../ui/controls';
 import { nameFault, suggestedName } from './names';
 
@@ -7,9 +7,11 @@ interface Props {
   hint?: string;
   /** The name of something that exists, and cannot be renamed. */
   fixed?: string;
+  /** What the form shows below the field for the name as it is typed. */
+  children?: (name: string) => ReactNode;
 }
 
-export function NameField({ hint, fixed }: Props): ReactElement {
+export function NameField({ hint, fixed, children }: Props): ReactElement {
   const input = useRef<HTMLInputElement>(null);
   const [name, setName] = useState(fixed ?? '');
   const [wasRefused, setRefused] = useState(false);
@@ -50,6 +52,7 @@ export function NameField({ hint, fixed }: Props): ReactElement {
           )}
         </div>
       )}
+      {children?.(name)}
     </div>
   );
 }

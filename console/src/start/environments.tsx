@@ -11,6 +11,16 @@ import { BASE, DEFAULT, missingEnvironments, wantedEnvironments } from './layout
 
 const ALL = '/projects/{project}/environments';
 
+/** The server protects a new environment with the name of production, unless this box is unticked. */
+export function ProtectionBox({ name }: { name: string }): ReactElement {
+  return (
+    <div>
+      <Checkbox name="protected" value={name} defaultChecked label={`Protect ${name}`} />
+      <small>{PROTECTION_TEXT}</small>
+    </div>
+  );
+}
+
 export function EnvironmentFields({ hasEmptyDefault }: { hasEmptyDefault: boolean }): ReactElement {
   const [list, setList] = useState('dev, prod');
   const names = list.split(/[\s,]+/).filter(Boolean);
@@ -25,10 +35,7 @@ export function EnvironmentFields({ hasEmptyDefault }: { hasEmptyDefault: boolea
         hint={`Separated by commas.${hasEmptyDefault ? ` Leave it empty to have only one, named "${DEFAULT}".` : ''}`}
       />
       {[...new Set(names)].filter(isProduction).map((name) => (
-        <div key={name}>
-          <Checkbox name="protected" value={name} defaultChecked label={`Protect ${name}`} />
-          <small>{PROTECTION_TEXT}</small>
-        </div>
+        <ProtectionBox key={name} name={name} />
       ))}
       {names.length > 0 && (
         <div>
@@ -59,7 +66,9 @@ export async function createEnvironments(project: string, values: FormValues): P
     throw new Error(`${what}: ${sentence(error.message)} What was created before stays. Try again to continue.`);
   };
 
-  for (const body of missingEnvironments(wantedOf(values), existing)) {
+  for (const wanted of missingEnvironments(wantedOf(values), existing)) {
+    const isDeclined = isProduction(wanted.name) && !values.all('protected').includes(wanted.name);
+    const body = { ...wanted, unprotected: isDeclined || undefined };
     await send(request('post', ALL, { path: { project }, body })).catch(
       stop(`The environment ${body.name} is not created`),
     );

@@ -6,12 +6,15 @@ import { useWriteRefusal } from '../api/queries';
 import { CONFIG, request, type ApiRequest } from '../api/request';
 import { ApiError, Reply, hasCode } from '../api/transport';
 import { readSource } from '../config/source';
+import { shapeQuery } from '../editor/useShape';
+import { ANY } from '../json/shape';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Button } from '../ui/controls';
 import { counted } from '../ui/format';
 import { useDebounced } from '../ui/useDebounced';
 import { FileCard, type ChosenFile, type FileState } from './FileCard';
+import { typed } from './files/open';
 import { readFile } from './files/read';
 import { keyFault } from './keys';
 import { plan } from './plan';
@@ -27,8 +30,8 @@ interface Props {
 /** The part of a refusal that concerns one operation, if any does. */
 function refusalOf(error: unknown, operation: number): ApiError | undefined {
   // The review has ways past these.
-  if (!(error instanceof ApiError && error.problem) || hasCode(error, 'contract_violated', 'rollout_in_progress'))
-    return undefined;
+  if (hasCode(error, 'contract_violated', 'rollout_in_progress', 'unsafe_change')) return undefined;
+  if (!(error instanceof ApiError && error.problem)) return undefined;
   const { body, headers, status } = error.problem;
   const errors = body.errors?.filter((one) => (one.operation ?? body.operation) === operation);
   if (!errors?.length) return body.operation === operation ? error : undefined;
@@ -59,6 +62,12 @@ function useFileStates({ project, environment, files }: Props): FileState[] {
       return { queryKey: [request('get', CONFIG, { path }).url, 'source'], queryFn: () => readSource(path) };
     }),
   });
+  const shapes = useQueries({
+    queries: keys.map((key, at) => {
+      const isNeeded = documents.some((file) => file.key === key && file.reading.open?.length);
+      return shapeQuery(project, (isNeeded && sources[at]?.data?.effective?.meta.schema) || undefined);
+    }),
+  });
   return files.map((chosen) => {
     const { key, reading } = chosen;
     if (reading.json === undefined) return { chosen };
@@ -66,7 +75,11 @@ function useFileStates({ project, environment, files }: Props): FileState[] {
     const fault = keyFault(key) ?? (twin && `${twin.file.name} has this key too. Change one of them.`);
     if (fault) return { chosen, keyFault: fault };
     const { data: source, error } = sources[keys.indexOf(key)] ?? {};
-    return { chosen, error, source, plan: source && plan(environment, reading.json, chosen, source) };
+    const shape = shapes[keys.indexOf(key)];
+    if (!source || shape?.isPending) return { chosen, error };
+    const json = typed(reading.json, reading.open ?? [], shape?.data ?? ANY);
+    if (typeof json !== 'string') return { chosen, error: json, source };
+    return { chosen, error, source, plan: plan(environment, json, chosen, source) };
   });
 }
 

@@ -3,6 +3,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useId, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
+import { allowing, causeOf, hazardOf, type Hazard } from '../api/hazard';
 import { reload, useWriteRefusal } from '../api/queries';
 import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { open } from '../api/session';
@@ -11,6 +12,7 @@ import { progressOf } from '../changes/progress';
 import { IN_TURN, forSeconds } from '../review/choice';
 import { dryRun, mustPropose, startsByItself, writesOnlyConfigs } from '../review/dryRun';
 import { DurationField, TemporaryBox } from '../review/Duration';
+import { Hazards } from '../review/Hazards';
 import { removalWarnings } from '../review/removal';
 import { Staging } from '../review/Staging';
 import { Warnings } from '../review/Warnings';
@@ -41,6 +43,10 @@ interface Props {
   onClose: () => void;
 }
 
+/** Whether `Hazards` shows all of a refusal. It has the cause of only one line. */
+const isOnlyHazard = (error: Error): boolean =>
+  error instanceof ApiError && !!hazardOf(error) && (error.problem?.body.refused?.length ?? 0) <= 1;
+
 function Refusal({ error, retry }: { error: Error; retry?: () => unknown }): ReactElement {
   const { refused = [], total = 0 } = (error instanceof ApiError && error.problem?.body) || {};
   if (refused.length === 0) return <Failure error={error} retry={retry} />;
@@ -51,7 +57,7 @@ function Refusal({ error, retry }: { error: Error; retry?: () => unknown }): Rea
         {refused.map(({ line, detail, errors, failures }, at) => (
           <li key={at}>
             <strong>{line > 0 ? `Line ${line}` : 'At the end'}:</strong>{' '}
-            {sentence(detail.replace('does not meet the precondition', 'exists in another version'))}
+            {sentence(causeOf(detail).replace('does not meet the precondition', 'exists in another version'))}
             {errors && <Violations errors={errors} />}
             {failures && <Failures failures={failures} />}
           </li>
@@ -85,8 +91,9 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const { project: origin, environment, revision } = file.header;
   const id = useId();
   const [duration, setDuration] = useState<string>();
+  const [allowed, setAllowed] = useState<Hazard[]>([]);
   const denial = useWriteRefusal(project, environment);
-  const query = { mode, bases: changesBases ? 'change' : undefined };
+  const query = { mode, bases: changesBases ? 'change' : undefined, ...allowing(allowed) };
   const headers = { 'Content-Type': 'application/x-ndjson' };
   const call: ApiRequest = {
     ...request('post', '/projects/{project}/import', { path: { project }, query, headers }),
@@ -154,10 +161,19 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
         />
       </div>
       <Secrets project={project} file={file} />
+      <Hazards
+        error={dryRunQuery.error}
+        allowed={allowed}
+        isLocked={importing.isPending}
+        onChange={(next) => {
+          importing.reset();
+          setAllowed(next);
+        }}
+      />
       {denial ? (
         <Notice>{denial}</Notice>
       ) : dryRunQuery.error ? (
-        <Refusal error={dryRunQuery.error} retry={dryRunQuery.refetch} />
+        !isOnlyHazard(dryRunQuery.error) && <Refusal error={dryRunQuery.error} retry={dryRunQuery.refetch} />
       ) : (
         !report && <Loading />
       )}
@@ -177,7 +193,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       )}
       {verdict && <Demands verdict={verdict} bypass={{ waive: [] }} />}
       {isAutomatic && <Staging impact={verdict.result.impact} />}
-      {importing.error && (
+      {importing.error && !(hazardOf(importing.error) && hazardOf(dryRunQuery.error)) && (
         <>
           <Refusal error={importing.error} />
           {![OVERTAKEN, NEWLY_WARNED].includes(importing.error) && (

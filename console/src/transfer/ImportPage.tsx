@@ -10,6 +10,7 @@ import { ConfigFiles } from './ConfigFiles';
 import { Export } from './Export';
 import { ExportImport } from './ExportImport';
 import type { ChosenFile } from './FileCard';
+import { EMPTY } from './files/fault';
 import { readFile } from './files/read';
 import { keyOf } from './keys';
 import { inspect } from './suspects';
@@ -71,7 +72,10 @@ function Import({ project }: { project: string }): ReactElement {
   const adding = useMutation({
     mutationFn: async (added: File[]) => {
       const chosen = await Promise.all(added.map(choose));
-      setFiles((all) => [...all, ...chosen]);
+      // A placeholder among other files does not stop them.
+      const skipped = chosen.filter(({ reading }) => chosen.length > 1 && reading.fault === EMPTY);
+      setFiles((all) => [...all, ...chosen.filter((one) => !skipped.includes(one))]);
+      return skipped.map(({ file }) => file.name).join(', ');
     },
   });
   const names = environments.map(({ name }) => name);
@@ -92,6 +96,7 @@ function Import({ project }: { project: string }): ReactElement {
         />
       </div>
       <DropZone isBusy={adding.isPending} onFiles={adding.mutate} />
+      {adding.data && <p className="muted">Skipped, because they are empty or have only comments: {adding.data}</p>}
       {files.length > 0 && (
         <ConfigFiles project={project} environment={environment} files={files} setFiles={setFiles} />
       )}

@@ -2,6 +2,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
+import { causeOf } from '../api/hazard';
 import type { Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
 import { changeHref, href, useProjectName } from '../shell/links';
@@ -89,8 +90,15 @@ export function Failures({
   );
 }
 
+interface FailureProps {
+  error: Error;
+  retry?: () => unknown;
+  /** What the user can do about it. */
+  children?: ReactNode;
+}
+
 /** A failure, with the server's reason and the id of the request. */
-export function Failure({ error, retry }: { error: Error; retry?: () => unknown }): ReactElement {
+export function Failure({ error, retry, children }: FailureProps): ReactElement {
   const problem = error instanceof ApiError ? error.problem?.body : undefined;
   const project = useProjectName();
   const rolling = problem?.code === 'rollout_in_progress' && problem.change_request;
@@ -101,7 +109,8 @@ export function Failure({ error, retry }: { error: Error; retry?: () => unknown 
       <Icon name="alert" />
       <div>
         {problem && problem.code !== 'invalid_body' && <strong>{problem.title}</strong>}
-        <p>{sentence(subject + error.message)}</p>
+        <p>{sentence(subject + causeOf(error.message))}</p>
+        {children}
         {project && rolling && (
           <p>
             <Link href={changeHref(project, rolling)}>Open the rollout of #{rolling}</Link>

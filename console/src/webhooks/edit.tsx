@@ -134,9 +134,10 @@ export function changeWebhook(project: string, webhook: Webhook): void {
       const edited = Object.entries(bodyOf(values)).filter(
         ([name, value]) => form(value) !== form(webhook[name as keyof Webhook]),
       );
-      return send(
-        request('patch', WEBHOOK, { path: { project, webhook: webhook.id }, body: Object.fromEntries(edited) }),
-      );
+      const body: Schemas['WebhookChange'] = Object.fromEntries(edited);
+      // An empty list alone would keep its filter.
+      const widened = { all_events: body.events?.length === 0, all_environments: body.environments?.length === 0 };
+      return send(request('patch', WEBHOOK, { path: { project, webhook: webhook.id }, body: { ...body, ...widened } }));
     },
   });
 }

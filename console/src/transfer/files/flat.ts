@@ -1,5 +1,5 @@
 // `.env` files and Java's properties, by the rules of docs/files.md. Both become one object of strings.
-import { EMPTY, FileFault, repeated } from './fault';
+import { EMPTY, FileFault, NO_BREAK, ODD_SPACE, STRAY_SPACE, repeated } from './fault';
 
 interface Entry {
   name: string;
@@ -58,6 +58,7 @@ function envValue(
   if (!quote) {
     const [whole = ''] = text.split('\n', 1);
     const value = whole.replace(/[ \t]#.*/s, '').replace(/^[ \t]+|[ \t]+$/g, '');
+    if (STRAY_SPACE.test(value)) throw new FileFault(NO_BREAK, line);
     return { value, length: whole.length, hasVariable: VARIABLE.test(value) };
   }
   if (quote === '`') throw new FileFault('A shell would run this value. Put single quotes around it.', line);
@@ -127,6 +128,8 @@ export function readProperties(source: string, keeps: Keeps): Flat {
     const [, name = '', value = ''] = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)/s.exec(text) ?? [];
     if (hasSections && /^spring\.(config\.activate\.|profiles)/.test(name))
       throw new FileFault('The file has sections for profiles of Spring. Use guardian import --from spring.', line);
+    if (new RegExp(ODD_SPACE).test(name + value.charAt(0)))
+      throw new FileFault('The line has a no-break space. Replace it with an ordinary space, or write \\u00a0.', line);
     const isDoubtful = (part: string): boolean => hasEscape(part, /\\(?!u)[\p{L}\p{N}]|\\u00[01]/u);
     const read = (part: string): string => (keeps.backslashes && isDoubtful(part) ? part : unescaped(part, line));
     entries.push({ name: read(name), value: read(value), line, isEscaped: [name, value].some(isDoubtful) });

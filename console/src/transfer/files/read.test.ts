@@ -1,6 +1,8 @@
 // Most cases are those of the command line's reader, in crates/libs/user-files/tests.
 import { expect, test } from 'vitest';
+import { ANY, shapeOf } from '../../json/shape';
 import { keyFault, keyOf } from '../keys';
+import { typed } from './open';
 import { readFile } from './read';
 
 const read = (name: string, content: string | Uint8Array) => readFile(new File([content], name));
@@ -20,9 +22,10 @@ test.each([
   ['a.yml', '[+1, .5, 5., -0x1F, 0o17, 01.50]', '[1,0.5,5.0,-31,15,1.50]'],
   [
     'a.yml',
-    '%YAML 1.1\n---\n[no, 22:22, 1_000, 0755, 2026-01-31, 1e, .]',
-    '["no","22:22","1_000","0755","2026-01-31","1e","."]',
+    "%YAML 1.1\n---\n[y, 'no', 80:80, 03:00, 2026-01-31, 1e, ., {on: 1}]",
+    '["y","no","80:80","03:00","2026-01-31","1e",".",{"on":1}]',
   ],
+  ['.env', '# a\n{}\n', '{}'],
   [
     'a.yml',
     "b: True\n8080: ~\n1.10:\nc: '1'\nd: !!str 1\ne: !!int '2'",
@@ -81,6 +84,10 @@ test.each<[string, string | Uint8Array, string]>([
   ['a.yaml', 'a:\n\tb: 1\n', 'Line 2: This is not YAML'],
   ['a.yaml', 'a:\n\u00a0\u00a0b: 1\n', 'Line 2: The line has a no-break space'],
   ['a.yaml', 'a:\n  b:\u00a01\n', 'Line 2: The line has a no-break space'],
+  ['a.yaml', 'a:\n- b:\u00a01\n', 'Line 2: The line has a no-break space'],
+  ['a.yaml', 'a: 1\u00a0', 'Line 1: The line has a no-break space'],
+  ['a.properties', 'a\u00a0= 1', 'Line 1: The line has a no-break space'],
+  ['a.env', 'A=\u00a01', 'Line 1: The line has a no-break space'],
   ['a.yaml', '16: a\n0x10: b', 'Line 2: The key "16" is also on line 1'],
   ['a.yaml', 'a: 1\n---\nb: 2', 'Line 3: A second YAML document'],
   ['a.yaml', 'a: !secret x', 'no tags'],
@@ -104,6 +111,25 @@ test.each<[string, string | Uint8Array, string]>([
   ['a.ndjson', '{"a":1}', 'not an export'],
 ])('case %# of %s is refused with its cause', async (name, content, cause) => {
   expect((await read(name, content)).fault).toContain(cause);
+});
+
+test.each([
+  ['no', 'false'],
+  ['On', 'true'],
+  ['0666', undefined],
+  ['-007', '-7'],
+  ['089', '89'],
+  ['1_000.50', '1000.50'],
+  ['0x1_F', '31'],
+  ['22:22', '1342'],
+])('only a schema gives the type of %s', async (value, other) => {
+  const { json = '', open = [] } = await read('a.yaml', `\ntext: &a ${value}\n<<: {list: [*a]}`);
+  expect(String(typed(json, open, ANY))).toMatch(/Line 2: .*readers of YAML/i);
+
+  const type = /^[a-z]/i.test(value) ? 'boolean' : 'number';
+  const text = JSON.stringify({ properties: { text: { type: 'string' }, list: { items: { type } } } });
+  const result = typed(json, open, shapeOf({ text, uses: new Map() }));
+  expect(result).toEqual(other ? `{"text":"${value}","list":[${other}]}` : expect.any(Error));
 });
 
 test('variables stay text on request, properties may be Latin-1, and an export is known by its content', async () => {

@@ -5,6 +5,7 @@ import { decode } from './decode';
 import { FileFault } from './fault';
 import { VariableFault, readEnv, readProperties, type Flat, type Keeps } from './flat';
 import { readJson } from './json';
+import type { OpenValue } from './open';
 
 const MIB = 1024 * 1024;
 /** The server's limit of an export. */
@@ -24,6 +25,8 @@ export interface ExportFile {
 
 /** One of `json`, `exported` and `fault`. */
 export interface Reading extends Partial<Flat> {
+  /** The values of YAML that are strings in `json`, until a schema gives their type. */
+  open?: OpenValue[];
   exported?: ExportFile;
   fault?: string;
   /** Whether the fault is a `$NAME` in a `.env` file. */
@@ -72,9 +75,10 @@ async function convert(file: File, keeps: Keeps): Promise<Reading> {
   if (!syntax)
     throw new FileFault('The console reads files whose names end in .json, .yaml, .yml, .env, .properties or .ndjson.');
   if (file.size > CONFIG_BYTES_MAX) throw new FileFault('The file is too large: a config has at most 1 MiB.');
+  if (text.replace(/^\s*#.*$/gm, '').trim() === '{}') return { json: '{}' };
   if (syntax === 'env') return readEnv(text, keeps);
   if (syntax === 'properties') return readProperties(text, keeps);
-  return { json: syntax.startsWith('json') ? readJson(text) : (await import('./yaml')).readYaml(text) };
+  return syntax.startsWith('json') ? { json: readJson(text) } : (await import('./yaml')).readYaml(text);
 }
 
 export function readFile(file: File, keeps: Keeps = {}): Promise<Reading> {

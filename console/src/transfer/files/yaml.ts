@@ -1,7 +1,9 @@
 // A YAML file as JSON, by the rules of docs/files.md. The library only finds the structure: the types of scalars are
 // decided here from their text, so that numbers keep their digits.
 import { isAlias, isMap, isNode, isScalar, parseAllDocuments, type Node, type Scalar, type YAMLMap } from 'yaml';
-import { EMPTY, FileFault, NOT_FINITE, lineAt, repeated } from './fault';
+import { ambiguityOf } from '../../json/ambiguity';
+import { EMPTY, FileFault, NOT_FINITE, NO_BREAK, ODD_SPACE, STRAY_SPACE, lineAt, repeated } from './fault';
+import type { OpenValue } from './open';
 
 /** How much aliases may add: the size limit of a document. */
 const EXPANSION_MAX = 1024 * 1024;
@@ -13,16 +15,19 @@ const TAGS = {
   map: ['map', 'set'],
   seq: ['seq', 'omap', 'pairs'],
 };
-/** YAML takes a no-break space for a letter, so a key gets another name, or a field becomes a string. */
-const BROKEN_KEY = /^\u00a0|[\u00a0\u202f]$/;
-const BROKEN_FIELD = /^[^ :]*:[\u00a0\u202f]/;
-const NO_BREAK = 'The line has a no-break space. Replace it with an ordinary space, or put quotes around the text.';
+/** YAML takes a no-break space for a letter, so a field or an item becomes a string. */
+const BROKEN_FIELD = new RegExp(`^([^ :]*:|-)${ODD_SPACE}`);
 
 interface Value {
   json: string;
-  fields?: Map<string, string>;
+  /** With paths from this value on. */
+  open?: OpenValue[];
+  fields?: Map<string, Value>;
   items?: Value[];
 }
+
+const openIn = (parts: Iterable<[string | number, Value]>): OpenValue[] =>
+  [...parts].flatMap(([step, { open = [] }]) => open.map((value) => ({ ...value, path: [step, ...value.path] })));
 
 /** The JSON text of a scalar without quotes; nothing if it is not finite. Digits with a leading zero stay text. */
 function plain(text: string): string | undefined {
@@ -77,6 +82,9 @@ class Converter {
 
   scalar(node: Scalar, tag?: string): Value {
     const text = node.source ?? '';
+    if (isPlain(node) && STRAY_SPACE.test(text)) this.refuse(node, NO_BREAK);
+    const ambiguity = !tag && isPlain(node) && ambiguityOf(text);
+    if (ambiguity) return { json: JSON.stringify(text), open: [{ ...ambiguity, path: [], line: this.line(node) }] };
     const form = tag && TYPED_TAGS[tag];
     if (!form && (tag || node.type !== 'PLAIN')) return { json: JSON.stringify(text) };
     const json = plain(text) ?? this.refuse(node, NOT_FINITE);
@@ -84,12 +92,13 @@ class Converter {
   }
 
   list(nodes: unknown[]): Value {
+    for (const item of nodes) if (isPlain(item) && BROKEN_FIELD.test(item.value)) this.refuse(item, NO_BREAK);
     const items = nodes.map((item) => this.value(item));
-    return { json: `[${items.map(({ json }) => json).join(',')}]`, items };
+    return { json: `[${items.map(({ json }) => json).join(',')}]`, items, open: openIn(items.entries()) };
   }
 
   name(key: unknown): string {
-    if (isPlain(key) && (BROKEN_KEY.test(key.value) || BROKEN_FIELD.test(key.value))) this.refuse(key, NO_BREAK);
+    if (isPlain(key) && BROKEN_FIELD.test(key.value)) this.refuse(key, NO_BREAK);
     const { json, fields, items } = this.value(key);
     if (fields || items || json === 'null')
       this.refuse(key, 'A key must be a simple value. Put quotes around text that begins with { or [.');
@@ -110,19 +119,20 @@ class Converter {
         this.refuse(value, NO_BREAK);
       return { key, name, merges, value: this.value(value) };
     });
-    const fields = new Map<string, string>();
+    const fields = new Map<string, Value>();
     for (const { key, name, merges, value } of pairs) {
-      if (!merges) fields.set(name, value.json);
+      if (!merges) fields.set(name, value);
       for (const source of merges ? (value.items ?? [value]) : []) {
         if (!source.fields) this.refuse(key, 'The merge key << needs a mapping or a list of mappings.');
-        for (const [inner, json] of source.fields) if (!own.has(inner) && !fields.has(inner)) fields.set(inner, json);
+        for (const [inner, one] of source.fields) if (!own.has(inner) && !fields.has(inner)) fields.set(inner, one);
       }
     }
-    return { json: `{${[...fields].map(([name, json]) => `${JSON.stringify(name)}:${json}`).join(',')}}`, fields };
+    const members = [...fields].map(([name, { json }]) => `${JSON.stringify(name)}:${json}`);
+    return { json: `{${members.join(',')}}`, fields, open: openIn(fields) };
   }
 }
 
-export function readYaml(source: string): string {
+export function readYaml(source: string): { json: string; open?: OpenValue[] } {
   const text = source.replace(/\r\n?/g, '\n');
   const options = { schema: 'failsafe', resolveKnownTags: false, merge: false, uniqueKeys: false, prettyErrors: false };
   const documents = parseAllDocuments(text, options);
@@ -141,5 +151,6 @@ export function readYaml(source: string): string {
   if (!root) throw new FileFault(EMPTY);
   if (second) converter.refuse(second, 'A second YAML document begins here. Save each one in its own file.');
   if (isPlain(root) && BROKEN_FIELD.test(root.value)) converter.refuse(root, NO_BREAK);
-  return converter.value(root).json;
+  const { json, open } = converter.value(root);
+  return { json, open };
 }
