@@ -1,2 +1,0 @@
-import{y as e}from"./libraries-BGDtMiLa.js";import{P as t,_ as n}from"./states-Bt4Ke-gQ.js";import{m as r}from"./index-B8P7cysL.js";var i=e();function a(){return r(t().get(`q`).trim(),150)}function o({searched:e}){let{get:r,set:a}=t();return i.jsx(n,{label:`Filter`,type:`search`,size:30,placeholder:e,value:r(`q`),onChange:e=>a({q:e.target.value})})}function s(e,t){let n=t.join(`
-`).toLowerCase();return e.toLowerCase().split(/\s+/).every(e=>n.includes(e))}export{o as n,a as r,s as t};
