@@ -71,6 +71,9 @@ func TestAPlanChecksDocumentsAgainstItsOwnSchemasAndBases(t *testing.T) {
 		prodConfig("db", `{ host = "one" }`, "schema = guardian_schema.it.name"),
 		block("config", "top", "environment = guardian_environment.it.name", "key = guardian_config.db.key",
 			`mode = "merge"`, "content = jsonencode({ size = 11 })"))
+	w.plan().exits(1, "did you mean `minimum`", `allow = ["unknown_keyword"]`)
+
+	w.edit(`name = "pool"`, `name = "pool"`+"\n"+`allow = ["unknown_keyword"]`)
 	w.plan().exits(1, "/new/db", "validation_failed", "did you mean `minimum`")
 
 	w.edit("size = 11", "size = 9")

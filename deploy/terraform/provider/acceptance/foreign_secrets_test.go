@@ -54,6 +54,8 @@ func TestASecretThatIsStillRollingOutStays(t *testing.T) {
 	w.apply("-destroy").exits(1, "would lose the secret /password")
 	w.has("changes/2", "code", "change_not_found")
 	w.edit(`host = "one"`, `password = "plain"`)
+	w.plan().exits(1, "/password looks like a password", "secrets_wo")
+	w.write(prodConfig("db", `{ password = "plain" }`, `allow = ["plaintext"]`))
 	w.plan().exits(1, `"/password" is a secret on the server`)
 }
 

@@ -58,3 +58,15 @@ func TestANewLayerEndsNoKillOfItsBase(t *testing.T) {
 	w.apply().exits(1, "this write would end that")
 	w.has(cart, killMark, "killed")
 }
+
+func TestAKillThatMissesAnHeirFailsAndNamesIt(t *testing.T) {
+	w := newProject(t)
+	w.write(prodConfig("cart", plainFlag, `schema = "guardian.flag"`))
+	w.apply().exits(0)
+	w.send("POST environments", `{"name": "eu", "base": "prod"}`)
+	w.send("PUT environments/eu/configs/cart?overwrite=true", `{"mode": "replace", `+flagStart[1:]+"}}")
+
+	w.edit(" })", `, targeting = { "if" = ["killed", "off", null] } })`)
+	w.apply().exits(1, "not everywhere", "eu overrides")
+	w.has(cart, killMark, "killed")
+}

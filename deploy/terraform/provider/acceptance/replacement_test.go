@@ -111,16 +111,17 @@ func TestASuccessorMayNeedWhatThePlanCreates(t *testing.T) {
 
 func TestAPlanChecksRemovals(t *testing.T) {
 	w := newProject(t)
-	w.send("PUT environments/default/configs/db?overwrite=true", `{"content": {"on": true}}`)
-	w.write(prodConfig("db", "{ on = false }", `mode = "merge"`), block("schema", "it", `name = "any"`, `content = "true"`),
+	w.write(prodConfig("db", "{ on = false }"), block("schema", "it", `name = "any"`, `content = "true"`),
 		block("policy", "it", `environment = "default"`, "approvals = 0"))
 	w.apply().exits(0)
+	w.send("POST environments", `{"name": "eu", "base": "prod"}`)
+	w.send("PUT environments/eu/configs/db?overwrite=true", `{"content": {"url": "eu"}, "mode": "merge"}`)
 	w.send("PUT environments/prod/configs/other?overwrite=true", `{"content": 1, "schema": {"name": "any"}}`)
 	w.send("PUT environments/default/policy",
 		`{"approvals": 0, "freezes": [{"from": "2090-01-01T00:00:00Z", "until": "2090-01-02T00:00:00Z", "reason": "sale"}]}`)
 
 	w.edit(`key = "db"`, `key = "database"`)
-	w.plan().exits(2, "prod loses its override of db")
+	w.plan().exits(2, "can delete it only if", `allow = ["fragment"]`)
 	w.write()
-	w.plan().exits(2, "prod loses its override of db", "schema_in_use", "also deletes its freezes")
+	w.plan().exits(2, `allow = ["fragment"]`, "schema_in_use", "also deletes its freezes")
 }

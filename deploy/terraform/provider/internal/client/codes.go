@@ -42,6 +42,7 @@ const (
 	UnknownField          Code = "unknown_field"
 	UnknownParameter      Code = "unknown_parameter"
 	UnknownSchema         Code = "unknown_schema"
+	UnsafeChange          Code = "unsafe_change"
 	ValidationFailed      Code = "validation_failed"
 	VersionConflict       Code = "version_conflict"
 	WebhookNotFound       Code = "webhook_not_found"

@@ -20,6 +20,7 @@ type Problem struct {
 	Field    string      `json:"field"`
 	ID       string      `json:"id"`
 	Pointer  string      `json:"pointer"`
+	Hazard   string      `json:"allow"`
 	Errors   []violation `json:"errors"`
 	Failures []struct {
 		Environment string      `json:"environment"`
@@ -48,6 +49,10 @@ func (p *Problem) Error() string {
 		return fmt.Sprintf("unexpected response %d %s", p.status, http.StatusText(p.status))
 	}
 
+	if p.Code == UnsafeChange {
+		return p.hazardText()
+	}
+
 	lines := []string{fmt.Sprintf("%s (%s)", p.Detail, p.Code)}
 	if p.Code == InvalidBody && !strings.Contains(p.Detail, p.Field) {
 		lines[0] = p.Field + ": " + lines[0]
@@ -61,6 +66,13 @@ func (p *Problem) Error() string {
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// hazardText replaces the server's advice, which names parameters of the API.
+func (p *Problem) hazardText() string {
+	cause, _, _ := strings.Cut(p.Detail, "; if that is intended, repeat the request")
+	cause = strings.Replace(cause, "seal=true stores such values as secrets", "move such values from content to secrets_wo", 1)
+	return fmt.Sprintf("%s (%s)\nIf that is intended, give the resource allow = [%q]", cause, p.Code, p.Hazard)
 }
 
 func (p *Problem) isTemporary() bool {

@@ -67,9 +67,28 @@ var apiKeyKind = kind[apiKey]{
 		return current, err
 	},
 
-	remove: func(o *operation, prior apiKey) error {
-		return o.call(api.RevokeApiKey(prior.Project, prior.ID), nil)
-	},
+	remove: revokeAPIKey,
+}
+
+// revokeAPIKey also names what the key has created, because that stays valid.
+func revokeAPIKey(o *operation, prior apiKey) error {
+	var leftovers struct {
+		Remaining []struct{ Kind, ID string }
+		Unlisted  int64
+	}
+	err := o.call(api.RevokeApiKey(prior.Project, prior.ID), &leftovers)
+
+	var names []string
+	for _, one := range leftovers.Remaining {
+		names = append(names, one.Kind+" "+one.ID)
+	}
+	if leftovers.Unlisted > 0 {
+		names = append(names, fmt.Sprint(leftovers.Unlisted, " unlisted"))
+	}
+	if len(names) > 0 {
+		o.warn("it is revoked, but what it has created stays valid: %s", strings.Join(names, ", "))
+	}
+	return err
 }
 
 func checkAPIKey(o *operation, change plannedChange[apiKey]) error {

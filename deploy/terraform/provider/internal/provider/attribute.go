@@ -24,6 +24,8 @@ type attribute struct {
 	isUnreadable bool
 	// isVolatile: the server gives it a new value with each write.
 	isVolatile bool
+	// isLocal: it only tells the provider how to write, so the server lacks it, and a change to it writes nothing.
+	isLocal bool
 	// isAdded: earlier releases lack it, so while it is null it has no part in a fingerprint, and their markers still match.
 	isAdded  bool
 	spelling spelling
@@ -54,6 +56,11 @@ func (a attribute) unreadable() attribute {
 	return a
 }
 
+func (a attribute) local() attribute {
+	a.isLocal = true
+	return a
+}
+
 func (a attribute) spelled(spelling spelling) attribute {
 	a.spelling = spelling
 	return a
@@ -64,7 +71,7 @@ func (a attribute) isReadOnly() bool {
 }
 
 func (a attribute) isContent() bool {
-	return !a.isVolatile && !a.IsWriteOnly()
+	return !a.isVolatile && !a.isLocal && !a.IsWriteOnly()
 }
 
 func (a attribute) isEquivalent(one, other attr.Value) bool {
@@ -156,6 +163,10 @@ func flag(description string) attribute {
 	return attribute{Attribute: schema.BoolAttribute{
 		Optional: true, Computed: true, Default: booldefault.StaticBool(false), Description: description,
 	}}
+}
+
+func optionalFlag(description string) attribute {
+	return attribute{Attribute: schema.BoolAttribute{Optional: true, Description: description}}
 }
 
 func requiredSet(description string) attribute {

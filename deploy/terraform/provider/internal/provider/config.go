@@ -24,6 +24,7 @@ type config struct {
 	Content        string             `tfsdk:"content"`
 	Mode           string             `tfsdk:"mode"`
 	Schema         *string            `tfsdk:"schema"`
+	Allow          []string           `tfsdk:"allow"`
 	Secrets        map[string]*string `tfsdk:"secrets_wo"`
 	SecretsVersion *int64             `tfsdk:"secrets_wo_version"`
 	SecretPointers []string           `tfsdk:"secret_pointers"`
@@ -62,6 +63,7 @@ var configKind = kind[config]{
 		"mode": defaultText("replace", "How it combines with the base: `replace`, `merge` or `hide`.").
 			spelled(oneOf("replace", "merge", "hide")),
 		"schema": optionalText("The name of its schema. A pin to a version stays until the name changes. Default: that of the base."),
+		"allow":  allowAttribute("plaintext", "fragment", "new_buckets", "idle_rule", "odd_user", "less_protection"),
 		"secrets_wo": {Attribute: schema.MapAttribute{
 			Optional:    true,
 			WriteOnly:   true,
@@ -208,7 +210,9 @@ func writeConfig(o *operation, wanted, current config) error {
 	if err := tryWrite(o, wanted, current, body); err != nil {
 		return err
 	}
-	return o.change(api.Transact(wanted.Project).WithBody(transaction(wanted.put(body, current.Version))), nil)
+	missed := missedByKill(o, wanted, current, body)
+	err = o.change(api.Transact(wanted.Project).WithBody(transaction(wanted.put(body, current.Version))), nil)
+	return cmp.Or(err, missed)
 }
 
 // tryWrite fails if the write would end a kill unasked, or if the server would seal a part of content.
@@ -229,7 +233,7 @@ func tryWrite(o *operation, wanted, current config, body api.Object) error {
 
 func checkConfig(o *operation, change plannedChange[config]) error {
 	wanted := change.wanted
-	planned := step{key: wanted.Key}
+	planned := step{key: wanted.Key, environment: wanted.Environment}
 	if !change.isKnown {
 		o.remember(planned)
 		return nil
@@ -251,6 +255,9 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 	if err := tryWrite(o, wanted, current, body); err != nil {
 		return err
 	}
+	if err := refuseNewBuckets(o, change.replaced, wanted.put(body, "any")); err != nil {
+		return err
+	}
 	warnOfSecrets(o, current, wanted)
 
 	operations := []api.Object{wanted.put(body, "any")}
@@ -260,7 +267,7 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 	}
 	// A layer that moves to another environment cannot build on its former self.
 	if old := change.replaced; old != nil && old.Project == wanted.Project && old.Key == wanted.Key {
-		operations = append(operations, api.Object{"op": "delete", "environment": old.Environment, "key": old.Key, "expected_version": "any"})
+		operations = append(operations, old.deletion())
 	}
 	planned.body = api.Object{"transaction": transaction(operations...)}
 	_, planned.segments = withoutCopies(wanted.Content)
@@ -271,6 +278,18 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 	err = o.checkStep(planned)
 	o.remember(planned)
 	return err
+}
+
+// refuseNewBuckets tries a new key as one transaction. The apply makes two changes, in which the server sees no rename.
+func refuseNewBuckets(o *operation, old *config, put api.Object) error {
+	if old == nil || old.Project != o.project || old.Key == put["key"] {
+		return nil
+	}
+	err := o.dryRun(api.Transact(o.project).WithBody(transaction(put, old.deletion())), nil)
+	if problem, is := errors.AsType[*client.Problem](err); is && problem.Hazard == "new_buckets" {
+		return err
+	}
+	return nil
 }
 
 func checkConfigRemoval(o *operation, prior config) {
@@ -316,6 +335,11 @@ func (c config) put(body api.Object, expectedVersion any) api.Object {
 		delete(put, "content")
 	}
 	return put
+}
+
+// deletion is an operation of a transaction that is only tried.
+func (c config) deletion() api.Object {
+	return api.Object{"op": "delete", "environment": c.Environment, "key": c.Key, "expected_version": "any"}
 }
 
 // bodyOver returns the body of the write that turns current into c.

@@ -61,3 +61,18 @@ func refuseEndOfKill(wanted, current config, tried client.Response) error {
 	return fmt.Errorf("the flag is killed, and this write would end that. First run `%s`, or put the kill into content",
 		wanted.command("flag on"))
 }
+
+// missedByKill is the error to report after a write that kills a flag, if an inheriting environment overrides that
+// flag. The write is made first, because nothing may hold up a kill.
+func missedByKill(o *operation, wanted, current config, body api.Object) error {
+	if !wanted.hasKill() || current.Version == 0 || current.hasKill() || current.HasForeignKill {
+		return nil
+	}
+	// The write itself reports a refusal.
+	tried, _ := o.sendDryRun(api.Transact(wanted.Project).WithBody(transaction(wanted.put(body, current.Version))), nil)
+	if !strings.Contains(strings.Join(tried.Header.Values("Guardian-Warning-Codes"), ","), "change_missed") {
+		return nil
+	}
+	return fmt.Errorf("the flag is killed in %s, but not everywhere: %s",
+		wanted.Environment, strings.Join(tried.Header.Values("Guardian-Warning"), "; "))
+}

@@ -10,13 +10,15 @@ import (
 )
 
 type environment struct {
-	Project      string  `tfsdk:"project" json:"-"`
-	Name         string  `tfsdk:"name" json:"name"`
-	Description  string  `tfsdk:"description" json:"description"`
-	Base         *string `tfsdk:"base" json:"base"`
-	Abstract     bool    `tfsdk:"abstract" json:"abstract"`
-	ForceDestroy bool    `tfsdk:"force_destroy" json:"-"`
-	Version      int64   `tfsdk:"version" json:"-"`
+	Project      string   `tfsdk:"project" json:"-"`
+	Name         string   `tfsdk:"name" json:"name"`
+	Description  string   `tfsdk:"description" json:"description"`
+	Base         *string  `tfsdk:"base" json:"base"`
+	Abstract     bool     `tfsdk:"abstract" json:"abstract"`
+	Unprotected  bool     `tfsdk:"unprotected" json:"unprotected,omitzero"`
+	ForceDestroy bool     `tfsdk:"force_destroy" json:"-"`
+	Allow        []string `tfsdk:"allow" json:"-"`
+	Version      int64    `tfsdk:"version" json:"-"`
 	// Revision is that of the creation.
 	Revision int64 `tfsdk:"-" json:"revision,omitempty"`
 }
@@ -29,12 +31,15 @@ var environmentKind = kind[environment]{
 	identity:    []string{"project", "name"},
 	missing:     client.EnvironmentNotFound,
 	attributes: map[string]attribute{
-		"project":       projectAttribute,
-		"name":          environmentAttribute,
-		"description":   defaultText("", "What the environment is for."),
-		"base":          optionalText("The environment whose configs it inherits."),
-		"abstract":      flag("Whether it is only a base, whose documents may be incomplete."),
+		"project":     projectAttribute,
+		"name":        environmentAttribute,
+		"description": defaultText("", "What the environment is for."),
+		"base":        optionalText("The environment whose configs it inherits."),
+		"abstract":    flag("Whether it is only a base, whose documents may be incomplete."),
+		"unprotected": optionalFlag("`true` creates it without the [protection](protection.md#protection-by-name) " +
+			"that the name of production brings.").local(),
 		"force_destroy": forceDestroyAttribute,
+		"allow":         allowAttribute("plaintext", "in_use", "fragment", "new_buckets", "idle_rule", "odd_user"),
 		"version":       versionAttribute,
 	},
 	revision: func(e environment) int64 { return e.Revision },
@@ -74,6 +79,12 @@ var environmentKind = kind[environment]{
 
 func checkEnvironment(o *operation, change plannedChange[environment]) error {
 	wanted := change.wanted
+	if change.isKnown && !change.isNew && wanted.Unprotected != change.prior.Unprotected {
+		if err := checkLateProtection(o, wanted); err != nil {
+			return err
+		}
+	}
+
 	var write api.Request
 	switch patch := wanted.patchFrom(change.prior); {
 	case !change.isKnown:
@@ -95,11 +106,26 @@ func checkEnvironment(o *operation, change plannedChange[environment]) error {
 	}
 	err := o.checkWrite(write, bases...)
 	// The dry run sees the stored documents of the base, which this plan may change.
-	if client.HasCode(err, client.ValidationFailed, client.ContractViolated, client.DocumentTooLarge) {
+	mayLoseHazard := client.HasCode(err, client.UnsafeChange) && wanted.Base != nil && o.memory().steps.writesTo(*wanted.Base)
+	if mayLoseHazard || client.HasCode(err, client.ValidationFailed, client.ContractViolated, client.DocumentTooLarge) {
 		o.warnOfRefusal(err)
 		return nil
 	}
 	return err
+}
+
+// checkLateProtection is for a new value of unprotected, which the server heeds only at the creation.
+func checkLateProtection(o *operation, wanted environment) error {
+	var policy policyBody
+	err := o.call(api.GetPolicy(o.project, wanted.Name), &policy)
+	switch {
+	case wanted.Unprotected && policy.ByName:
+		return fmt.Errorf("unprotected counts only at the creation. First run `guardian policy delete %s --project %s`",
+			wanted.Name, o.project)
+	case !wanted.Unprotected && client.HasCode(err, client.PolicyNotFound):
+		o.warn("unprotected counts only at the creation, so only a guardian_policy protects it now")
+	}
+	return nil
 }
 
 func checkEnvironmentRename(o *operation, prior environment) error {

@@ -76,6 +76,11 @@ func (l *lifecycle[M]) Read(ctx context.Context, request resource.ReadRequest, r
 
 	refreshed := l.values(ctx, current)
 	l.keepSpelling(refreshed, state)
+	for name, attribute := range l.attributes {
+		if attribute.isLocal {
+			refreshed[name] = state[name]
+		}
+	}
 	response.Diagnostics.Append(response.State.Set(ctx, l.object(refreshed))...)
 }
 
@@ -86,5 +91,6 @@ func (l *lifecycle[M]) begin(ctx context.Context, object values, diagnostics *di
 		diagnostics: diagnostics,
 		project:     textOf(object[l.identity[0]]),
 		subject:     l.name + " " + l.importID(object),
+		allowed:     allowedHazards(object),
 	}
 }

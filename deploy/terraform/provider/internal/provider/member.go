@@ -51,16 +51,25 @@ var memberKind = kind[member]{
 	},
 
 	create: func(o *operation, wanted *member) error {
-		return o.call(api.PutProjectMember(wanted.Project, wanted.Subject).WithBody(wanted), nil)
+		return o.call(wanted.put(), nil)
 	},
 
 	update: func(o *operation, change transition[member]) error {
-		return o.call(api.PutProjectMember(o.project, change.wanted.Subject).WithBody(change.wanted), nil)
+		return o.call(change.wanted.put(), nil)
 	},
 
 	remove: func(o *operation, prior member) error {
 		return o.call(api.RemoveProjectMember(prior.Project, prior.Subject), nil)
 	},
+}
+
+// put removes a limit by name, because the member would keep one that is only left out.
+func (m member) put() api.Request {
+	return api.PutProjectMember(m.Project, m.Subject).WithBody(struct {
+		member
+		AllEnvironments bool `json:"all_environments,omitzero"`
+		AllKeyPrefixes  bool `json:"all_key_prefixes,omitzero"`
+	}{m, m.Environments == nil, m.KeyPrefixes == nil})
 }
 
 func requireSubject(subject string) error {

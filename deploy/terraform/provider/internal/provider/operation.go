@@ -41,6 +41,8 @@ type operation struct {
 	// subject is the type and the import id of the resource.
 	subject string
 	intent  intent
+	// allowed are the hazards that must not refuse the writes of the resource.
+	allowed []string
 	// outcome is that of the last call of change.
 	outcome outcome
 	// isRemovable: a dry run has shown that the credential may delete the object.
@@ -81,7 +83,7 @@ func (o *operation) preview(request api.Request) error {
 
 // sendDryRun tries the write as a proposal if the credential may only propose it, or if it will be queued at a lock.
 func (o *operation) sendDryRun(request api.Request, result any) (client.Response, error) {
-	request = request.WithQuery("dry_run", "true")
+	request = allowing(request, o.allowed).WithQuery("dry_run", "true")
 	response, err := o.client.Do(o.ctx, request, result)
 	if client.HasCode(err, client.Forbidden, client.RolloutInProgress) {
 		// Not every operation can be proposed.

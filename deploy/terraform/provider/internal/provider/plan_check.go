@@ -17,12 +17,16 @@ type step struct {
 	body api.Object
 	// key is set for a config, which matters only to the other layers of that key, and to the flags that use it.
 	key string
+	// environment is that of a config.
+	environment string
 	// segments are the keys of the segments that a flag uses.
 	segments []string
 	// newSchema is set for a schema that does not exist yet, which matters only to the steps that name it.
 	newSchema string
 	// references is a text that has the names of all schemas that the step uses.
 	references string
+	// allowed are the hazards that its resource allows.
+	allowed []string
 }
 
 // plannedSteps are the changes that this plan has for a project so far. OpenTofu plans a resource after those that it
@@ -38,12 +42,20 @@ func (p *plannedSteps) add(planned step) {
 	p.steps = append(p.steps, planned)
 }
 
-// leadingTo returns the steps that can affect the last one, followed by it, or nil if one of them is not known.
-func (p *plannedSteps) leadingTo(last step) []api.Object {
+// writesTo reports whether a step writes a config in the environment.
+func (p *plannedSteps) writesTo(environment string) bool {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return slices.ContainsFunc(p.steps, func(planned step) bool { return planned.environment == environment })
+}
+
+// leadingTo returns the steps that can affect the last one, followed by it, or nil if one of them is not known. It
+// also returns the hazards that the earlier ones allow.
+func (p *plannedSteps) leadingTo(last step) (bodies []api.Object, allowed []string) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 
-	bodies := []api.Object{last.body}
+	bodies = []api.Object{last.body}
 	references := last.references
 	keys := append([]string{"", last.key}, last.segments...)
 	for _, earlier := range slices.Backward(p.steps) {
@@ -51,26 +63,28 @@ func (p *plannedSteps) leadingTo(last step) []api.Object {
 			bodies = append(bodies, earlier.body)
 			references += " " + earlier.references
 			keys = append(keys, earlier.segments...)
+			allowed = append(allowed, earlier.allowed...)
 		}
 	}
 
 	if slices.ContainsFunc(bodies, func(body api.Object) bool { return body == nil }) {
-		return nil
+		return nil, nil
 	}
 	slices.Reverse(bodies)
-	return bodies
+	return bodies, allowed
 }
 
 // remember keeps a step for the checks that follow. That of a successor is kept when OpenTofu plans its creation.
 func (o *operation) remember(planned step) {
 	if !o.isSuccessor {
+		planned.allowed = o.allowed
 		o.memory().steps.add(planned)
 	}
 }
 
 // checkStep has the server try a change after those that lead to it.
 func (o *operation) checkStep(last step) error {
-	steps := o.memory().steps.leadingTo(last)
+	steps, allowed := o.memory().steps.leadingTo(last)
 	if steps == nil {
 		if o.isSuccessor {
 			o.warnOfUncheckedSuccessor("only the apply knows a schema, an environment or a config that it depends on")
@@ -85,7 +99,10 @@ func (o *operation) checkStep(last step) error {
 			Message string `json:"message"`
 		} `json:"warning_details"`
 	}
-	err := o.dryRun(api.CheckPlan(o.project).WithBody(api.Object{"steps": steps}), &checked)
+	// A check allows a hazard for all of its steps. The apply then allows only those of each resource.
+	check := *o
+	check.allowed = append(allowed, o.allowed...)
+	err := check.dryRun(api.CheckPlan(o.project).WithBody(api.Object{"steps": steps}), &checked)
 	if problem, is := errors.AsType[*client.Problem](err); is && problem.Code != client.Forbidden {
 		// An earlier step reports its own refusal. During the apply, it has been made already.
 		if strings.HasPrefix(problem.Pointer, "/steps/") && problem.Pointer != fmt.Sprint("/steps/", len(steps)-1) {
@@ -141,6 +158,8 @@ func (o *operation) checkDeletion(deletion api.Request) {
 func (o *operation) judgeDeletion(err error) {
 	o.isRemovable = err == nil
 	switch {
+	case client.HasCode(err, client.UnsafeChange):
+		o.warn("the apply can delete it only if it first removes the cause of this refusal: %v, and apply that first", err)
 	case isRefusal(err):
 		o.warn("the apply can delete it only if it first removes the cause of this refusal: %v", err)
 	case err != nil:
@@ -170,7 +189,7 @@ func (o *operation) judgeCheck(err error) error {
 		return o.judgeSuccessor(err)
 	case client.HasCode(err, client.ProjectNotFound, client.EnvironmentNotFound, client.UnknownSchema):
 	case client.HasCode(err, client.ValidationFailed, client.ContractViolated, client.DocumentTooLarge, client.UnknownField,
-		client.InvalidBody, client.InvalidJSON, client.InvalidName, client.InvalidSchema, client.InvalidSecret):
+		client.InvalidBody, client.InvalidJSON, client.InvalidName, client.InvalidSchema, client.InvalidSecret, client.UnsafeChange):
 		return err
 	case isRefusal(err):
 		o.warnOfRefusal(err)

@@ -33,6 +33,7 @@ type policyBody struct {
 	Exceptions    json.RawMessage `json:"exceptions"`
 	WeeklyFreezes json.RawMessage `json:"weekly_freezes"`
 	Freezes       json.RawMessage `json:"freezes,omitzero"`
+	ByName        bool            `json:"by_name,omitzero"`
 	Version       int64           `json:"version,omitzero"`
 	Warnings      []string        `json:"warnings,omitzero"`
 }
@@ -52,10 +53,11 @@ func (b policyBody) hasMinPlan() bool {
 }
 
 var policyKind = kind[policy]{
-	name:        "guardian_policy",
-	description: "The policy of an environment. Loosening or destroying it needs a change request. Freezes with dates are left alone.",
-	identity:    []string{"project", "environment"},
-	missing:     client.PolicyNotFound,
+	name: "guardian_policy",
+	description: "The policy of an environment. It replaces a protection by name. " +
+		"Loosening or destroying it needs a change request. Freezes with dates are left alone.",
+	identity: []string{"project", "environment"},
+	missing:  client.PolicyNotFound,
 	attributes: map[string]attribute{
 		"project":     projectAttribute,
 		"environment": environmentAttribute,
@@ -69,7 +71,7 @@ var policyKind = kind[policy]{
 		"min_plan": optionalText("The minimum plan of a rollout as JSON, such as " +
 			"`jsonencode({ stages = [{ percent = 10, bake_seconds = 60 }], guard_seconds = 300 })`.").spelled(canonicalPlan),
 		"exceptions": defaultText("[]", "A JSON list of other rules for some configs. Each can have `keys`, `prefixes`, "+
-			"`schema`, `approvals` and `min_plan`.").spelled(canonicalExceptions),
+			"`schema`, `approvals` and `min_plan`. An exception keeps the plan of the policy, unless it has its own or `rollout = false`.").spelled(canonicalExceptions),
 		"weekly_freezes": defaultText("[]", "A JSON list. Each item has `from` and `until`, such as `fri 16:00`, "+
 			"a `time_zone` and a `reason`.").spelled(canonicalWeeklyFreezes),
 		"version": versionAttribute,
@@ -113,9 +115,14 @@ var policyKind = kind[policy]{
 	},
 }
 
+// readPolicy counts a protection by name as no policy, as the server's preconditions do.
 func readPolicy(o *operation, known policy) (policy, error) {
 	var body policyBody
 	err := o.call(api.GetPolicy(known.Project, known.Environment), &body)
+	if body.ByName {
+		return policy{}, &client.Problem{Code: client.PolicyNotFound, Detail: "the environment is only protected by its name"}
+	}
+
 	current := policy{
 		Project:       known.Project,
 		Environment:   known.Environment,
@@ -163,6 +170,9 @@ func (p policy) put() (api.Request, error) {
 	body.Exceptions, err = editList(p.Exceptions, func(exception api.Object) {
 		if plan, has := exception["min_plan"].(api.Object); has {
 			spellOutIgnored(plan)
+		} else if exception["rollout"] == nil {
+			// Otherwise the server would keep a stored false.
+			exception["rollout"] = true
 		}
 	})
 	if err == nil && p.MinPlan != nil {

@@ -21,8 +21,9 @@ var (
 		"min_events":           0,
 		"timeout_seconds":      600,
 	}
-	stageDefaults = api.Object{"percent": 100, "manual": false}
-	checkDefaults = api.Object{"interval_seconds": 10}
+	exceptionDefaults = api.Object{"rollout": true}
+	stageDefaults     = api.Object{"percent": 100, "manual": false}
+	checkDefaults     = api.Object{"interval_seconds": 10}
 )
 
 func canonicalPlan(text string) (string, error) {
@@ -31,7 +32,7 @@ func canonicalPlan(text string) (string, error) {
 
 func canonicalExceptions(text string) (string, error) {
 	return canonicalEdit(editList(text, func(exception api.Object) {
-		normalise(exception, nil, "keys", "prefixes")
+		normalise(exception, exceptionDefaults, "keys", "prefixes")
 		if plan, has := exception["min_plan"].(api.Object); has {
 			normalisePlan(plan)
 		}

@@ -36,6 +36,7 @@ func (o *operation) change(write api.Request, result any) error {
 		return o.await(*open)
 	}
 
+	write = allowing(write, o.allowed)
 	response, err := o.send(write.WithQuery("apply", "when_ready").WithQuery("message", o.markedMessage()), nil)
 	if err != nil {
 		return err

@@ -9,12 +9,13 @@ import (
 )
 
 type jsonSchema struct {
-	Project  string `tfsdk:"project"`
-	Name     string `tfsdk:"name"`
-	Content  string `tfsdk:"content"`
-	Mode     string `tfsdk:"mode"`
-	Version  int64  `tfsdk:"version"`
-	Revision int64  `tfsdk:"-"`
+	Project  string   `tfsdk:"project"`
+	Name     string   `tfsdk:"name"`
+	Content  string   `tfsdk:"content"`
+	Mode     string   `tfsdk:"mode"`
+	Allow    []string `tfsdk:"allow"`
+	Version  int64    `tfsdk:"version"`
+	Revision int64    `tfsdk:"-"`
 }
 
 type schemaBody struct {
@@ -36,6 +37,7 @@ var schemaKind = kind[jsonSchema]{
 		"content": requiredText("The JSON Schema.").spelled(exactjson.Canonical),
 		"mode": defaultText("strict", "`strict` refuses a version that a stored document fails, and `ratchet` accepts it.").
 			spelled(oneOf("strict", "ratchet")),
+		"allow":   allowAttribute("plaintext", "unknown_keyword"),
 		"version": versionAttribute,
 	},
 	revision: func(s jsonSchema) int64 { return s.Revision },

@@ -19,6 +19,7 @@ type trustRule struct {
 	Issuer       string            `tfsdk:"issuer" json:"issuer"`
 	Audience     string            `tfsdk:"audience" json:"audience"`
 	Claims       map[string]string `tfsdk:"claims" json:"claims"`
+	AnyOwner     bool              `tfsdk:"any_owner" json:"any_owner,omitzero"`
 	Labels       map[string]string `tfsdk:"labels" json:"labels"`
 	Permissions  []string          `tfsdk:"permissions" json:"permissions"`
 	Environments []string          `tfsdk:"environments" json:"environments,omitzero"`
@@ -52,6 +53,7 @@ var trustRuleKind = kind[trustRule]{
 			ElementType: types.StringType,
 			Description: "The values that further claims must have. A value that ends in `*` is a prefix.",
 		}},
+		"any_owner": optionalFlag("`true` accepts claims that do not name one owner, so that the jobs of others can get access.").local(),
 		"labels": {replaces: true, Attribute: schema.MapAttribute{
 			Optional:    true,
 			Computed:    true,

@@ -42,11 +42,11 @@ var webhookKind = kind[webhook]{
 		if !change.isKnown {
 			return nil
 		}
-		write := api.CreateWebhook(o.project)
+		write := api.CreateWebhook(o.project).WithBody(change.wanted)
 		if !change.isNew {
-			write = api.UpdateWebhook(o.project, change.prior.ID)
+			write = change.wanted.patch(change.prior.ID)
 		}
-		return o.checkWrite(write.WithBody(change.wanted), change.wanted.Environments...)
+		return o.checkWrite(write, change.wanted.Environments...)
 	},
 
 	checkRemoval: func(o *operation, prior webhook) {
@@ -78,10 +78,19 @@ var webhookKind = kind[webhook]{
 	},
 
 	update: func(o *operation, change transition[webhook]) error {
-		return o.call(api.UpdateWebhook(o.project, change.prior.ID).WithBody(change.wanted), nil)
+		return o.call(change.wanted.patch(change.prior.ID), nil)
 	},
 
 	remove: func(o *operation, prior webhook) error {
 		return o.call(api.DeleteWebhook(prior.Project, prior.ID), nil)
 	},
+}
+
+// patch removes a filter by name, because an empty list would keep it.
+func (w webhook) patch(id string) api.Request {
+	return api.UpdateWebhook(w.Project, id).WithBody(struct {
+		webhook
+		AllEvents       bool `json:"all_events,omitzero"`
+		AllEnvironments bool `json:"all_environments,omitzero"`
+	}{w, len(w.Events) == 0, len(w.Environments) == 0})
 }
