@@ -15,6 +15,8 @@ x-node: &node
     # `guardian init` sets the listen port from the API's URL. That URL has the published port, so this overrides it
     # with the port in the container.
     GUARDIAN__HTTP__LISTEN: "0.0.0.0:8080"
+    # The port is published only to this machine. Remove this line if you publish it to others, and set up TLS.
+    GUARDIAN__HTTP__ALLOW_PLAINTEXT: "true"
     GUARDIAN__PEER__LISTEN: "0.0.0.0:9080"
   logging:
     driver: json-file
@@ -24,7 +26,7 @@ x-node: &node
 services:
   node1:
     <<: *node
-    # Published only to this machine, because HTTP has no TLS by default. Peers use the Compose network, with TLS.
+    # Published only to this machine, because clients use no TLS here. Peers use the Compose network, with TLS.
     ports: ["127.0.0.1:8081:8080"]
     volumes:
       - ${GUARDIAN_CLUSTER:-./cluster}/node1:/etc/guardian:ro

@@ -3,6 +3,8 @@
 #   kubectl create namespace guardian
 #   kubectl --namespace guardian apply --filename deploy/kubernetes/guardian.yaml
 #
+# The nodes serve HTTPS. To upgrade a cluster that serves plain HTTP, see "HTTPS or plain HTTP" on that page.
+#
 # Rendered from deploy/helm/guardian by `scripts/manifests --update`. Do not edit it.
 ---
 # Source: guardian/templates/policies.yaml
@@ -97,6 +99,10 @@ data:
     [http]
     trusted_proxies = 0
 
+    [http.tls]
+    cert_file = "/etc/guardian/http-tls/tls.crt"
+    key_file = "/etc/guardian/http-tls/tls.key"
+
     [identity]
     secrets_dir = "/etc/guardian/secrets"
 
@@ -111,17 +117,17 @@ data:
     [[cluster.members]]
     name = "guardian-0"
     peer_addr = "guardian-0.guardian-peers.guardian.svc.cluster.local:9080"
-    api_url = "http://guardian-0.guardian-peers.guardian.svc.cluster.local:8080"
+    api_url = "https://guardian-0.guardian-peers.guardian.svc.cluster.local:8080"
 
     [[cluster.members]]
     name = "guardian-1"
     peer_addr = "guardian-1.guardian-peers.guardian.svc.cluster.local:9080"
-    api_url = "http://guardian-1.guardian-peers.guardian.svc.cluster.local:8080"
+    api_url = "https://guardian-1.guardian-peers.guardian.svc.cluster.local:8080"
 
     [[cluster.members]]
     name = "guardian-2"
     peer_addr = "guardian-2.guardian-peers.guardian.svc.cluster.local:9080"
-    api_url = "http://guardian-2.guardian-peers.guardian.svc.cluster.local:8080"
+    api_url = "https://guardian-2.guardian-peers.guardian.svc.cluster.local:8080"
 
 
 ---
@@ -146,7 +152,14 @@ rules:
       - guardian-secrets
       - guardian-ca
       - guardian-peer-tls
+      - guardian-http-ca
+      - guardian-http-tls
     verbs: [get, patch]
+  # Shows whether the cluster serves plain HTTP so far.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [guardian-0]
+    verbs: [get]
 ---
 # Source: guardian/templates/secrets-job.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -252,7 +265,7 @@ spec:
         app.kubernetes.io/instance: guardian
         app.kubernetes.io/component: server
       annotations:
-        checksum/settings: 81c869285b9ef6b4e6bc2296cc005b477d1f579ee9b445f299b43e81ec8f9dfa
+        checksum/settings: 4ebdff35e14e041d9f34c3015687b6232d5ff9d83be01a7426ae368949784138
     spec:
       serviceAccountName: guardian
       automountServiceAccountToken: false
@@ -304,7 +317,7 @@ spec:
             - name: GUARDIAN__NODE__PEER_ADDR
               value: $(GUARDIAN__NODE__NAME).guardian-peers.guardian.svc.cluster.local:9080
             - name: GUARDIAN__NODE__API_URL
-              value: http://$(GUARDIAN__NODE__NAME).guardian-peers.guardian.svc.cluster.local:8080
+              value: https://$(GUARDIAN__NODE__NAME).guardian-peers.guardian.svc.cluster.local:8080
             - name: GUARDIAN__HTTP__LISTEN
               value: "0.0.0.0:8080"
             - name: GUARDIAN__PEER__LISTEN
@@ -319,14 +332,14 @@ spec:
             httpGet:
               path: /startupz
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             periodSeconds: 2
             failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /livez
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -334,7 +347,7 @@ spec:
             httpGet:
               path: /readyz
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -362,6 +375,9 @@ spec:
             - name: peer-tls
               mountPath: /etc/guardian/peer-tls
               readOnly: true
+            - name: http-tls
+              mountPath: /etc/guardian/http-tls
+              readOnly: true
       volumes:
         - name: settings
           configMap:
@@ -373,6 +389,10 @@ spec:
         - name: peer-tls
           secret:
             secretName: guardian-peer-tls
+            defaultMode: 0440
+        - name: http-tls
+          secret:
+            secretName: guardian-http-tls
             defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
@@ -389,7 +409,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-fa34c787
+  name: guardian-pki-eff72683
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
@@ -424,6 +444,14 @@ spec:
             - --name=guardian
             - --cluster-id=guardian-guardian
             - --add-root-key
+            - --https-name=guardian
+            - --https-name=guardian.guardian
+            - --https-name=guardian.guardian.svc
+            - --https-name=guardian.guardian.svc.cluster.local
+            - --https-name=*.guardian-peers.guardian.svc.cluster.local
+            - --https-name=localhost
+            - --https-name=127.0.0.1
+            - --keep-scheme
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -481,6 +509,14 @@ spec:
                 - --name=guardian
                 - --cluster-id=guardian-guardian
                 - --add-root-key
+                - --https-name=guardian
+                - --https-name=guardian.guardian
+                - --https-name=guardian.guardian.svc
+                - --https-name=guardian.guardian.svc.cluster.local
+                - --https-name=*.guardian-peers.guardian.svc.cluster.local
+                - --https-name=localhost
+                - --https-name=127.0.0.1
+                - --keep-scheme
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true

@@ -62,8 +62,25 @@ def check_argo_cd() -> None:
     expect("the deadline of the rollout", job["spec"].get("activeDeadlineSeconds"), 1800)
     expect("a second rendering", render(), manifests)
     expect("the advice", "set clusterFormed" in helm("--set", "initialMembers=5").stderr, expected=True)
-    shrunk = named(render("--set", "initialMembers=5,clusterFormed=true"), "StatefulSet", "guardian")
+    shrunk = named(render("--set", "initialMembers=5,clusterFormed=true,http.scheme=https"), "StatefulSet", "guardian")
     expect("replicas", shrunk["spec"]["replicas"], 3)
+
+
+def check_scheme() -> None:
+    def served(*arguments: str) -> tuple[str, bool]:
+        """The scheme of the nodes, and whether they may serve plain HTTP."""
+        node = named(render(*arguments), "StatefulSet", "guardian")["spec"]["template"]["spec"]["containers"][0]
+        is_allowed = any(variable["name"] == "GUARDIAN__HTTP__ALLOW_PLAINTEXT" for variable in node["env"])
+        return node["readinessProbe"]["httpGet"]["scheme"], is_allowed
+
+    expect("a new release", served(), ("HTTPS", False))
+    expect("an upgrade with HTTP", served("--is-upgrade", "--set", "http.scheme=http"), ("HTTP", True))
+    expect("an upgrade with TLS", served("--is-upgrade", "--set", "http.tls.secretName=own"), ("HTTPS", False))
+    for unchosen in ("--is-upgrade", "--set=clusterFormed=true", "--set=gateway.enabled=true"):
+        expect(f"the question with {unchosen}", "Set http.scheme" in helm(unchosen).stderr, expected=True)
+    # Argo CD renders an upgrade as an installation, so there the Job asks.
+    for arguments, asks in (([], True), (["--set", "http.scheme=https"], False)):
+        expect(f"the check of the Job with {arguments}", "--keep-scheme" in helm(*arguments).stdout, asks)
 
 
 def check_openshift() -> None:
@@ -100,6 +117,7 @@ def check_services() -> None:
         expect("envFrom", container["envFrom"], [{"secretRef": {"name": "bucket"}}])
     annotations = named(manifests, "Ingress", "guardian")["metadata"]["annotations"]
     expect("the body size", annotations["nginx.ingress.kubernetes.io/proxy-body-size"], "256m")
+    expect("the protocol of the pods", annotations["nginx.ingress.kubernetes.io/backend-protocol"], "HTTPS")
 
     node = pods(render("--set", "identity.database.ca.secretName=ca"))[0]
     ca = {"secretName": "ca", "items": [{"key": "ca.crt", "path": "ca.crt"}]}
@@ -109,5 +127,6 @@ def check_services() -> None:
 
 
 check_argo_cd()
+check_scheme()
 check_openshift()
 check_services()

@@ -55,12 +55,18 @@ peerTls:
 
 http:
   port: 8080
+  # What the pods serve: https, or http in a private network, as behind a proxy that terminates TLS. Default: https. An
+  # upgrade of a release that serves http needs this value, and so does a gateway.
+  scheme: ""
   # Number of entries that proxies add to X-Forwarded-For, such as 1 behind an Ingress. See http.trusted_proxies in
   # docs/configuration.md.
   trustedProxies: 0
   tls:
-    # A Secret with tls.crt and tls.key, and ca.crt for `helm test`. Default: no TLS.
+    # A Secret with tls.crt and tls.key, and ca.crt for `helm test`. Default: a Job creates and renews the Secret
+    # NAME-http-tls, for the names of the Services and the pods. Clients must trust its ca.crt.
     secretName: ""
+    # More names and IP addresses for the certificate of that Job, such as those of a load balancer.
+    names: []
 
 identity:
   # The Secret with the address of the PostgreSQL database. Without a database, users cannot sign in, but API keys work.
@@ -99,7 +105,8 @@ backup:
   restoreIncarnation: ""
   # Restores although the root key of the backup is lost. See docs/secret-keys.md.
   restoreWithoutRootKey: false
-  # Does not repeat the revocations after the backup. Only for undoing those of an intruder. See docs/backups.md.
+  # Does not repeat the revocations after the backup. Only if the identity database is lost, or for undoing those of an
+  # intruder. See docs/backups.md.
   restoreSkipRevocations: false
 
 persistence:
@@ -168,7 +175,7 @@ ingress:
   host: ""
   tlsSecretName: ""
   # Settings of ingress-nginx for imports, which are large requests, and for watches, which are long responses. See
-  # docs/proxies.md.
+  # docs/proxies.md. If the pods serve https, the chart adds backend-protocol.
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: 256m
     nginx.ingress.kubernetes.io/proxy-buffering: "off"

@@ -1,4 +1,5 @@
 http:
+  scheme: http
   trustedProxies: 1
 gateway:
   enabled: true

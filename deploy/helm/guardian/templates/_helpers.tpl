@@ -32,7 +32,38 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "guardian.scheme" -}}
-{{- if .Values.http.tls.secretName }}https{{ else }}http{{ end -}}
+{{- .Values.http.scheme | default "https" -}}
+{{- end }}
+
+{{/* The Secret with the certificate for clients; empty with plain HTTP. */}}
+{{- define "guardian.httpTlsName" -}}
+{{- if eq (include "guardian.scheme" .) "https" -}}
+{{- .Values.http.tls.secretName | default (printf "%s-http-tls" (include "guardian.name" .)) -}}
+{{- end -}}
+{{- end }}
+
+{{/* Not empty if the Job creates the certificate for clients. */}}
+{{- define "guardian.issuesHttps" -}}
+{{- if and (include "guardian.httpTlsName" .) (not .Values.http.tls.secretName) }}true{{ end -}}
+{{- end }}
+
+{{/*
+Fails if the default scheme would cut clients off. Takes a list: the template context, and the settings file that the
+release has. That is empty where Helm cannot look it up.
+*/}}
+{{- define "guardian.checkScheme" -}}
+{{- $stored := last . -}}
+{{- with first . -}}
+{{- $exists := or .Release.IsUpgrade .Values.clusterFormed -}}
+{{- if and (eq (include "guardian.scheme" .) "http") .Values.http.tls.secretName -}}
+{{- fail "http.tls.secretName would be ignored, because http.scheme is http: remove one of them" -}}
+{{- else if or .Values.http.scheme .Values.http.tls.secretName -}}
+{{- else if and $exists (not (contains "/etc/guardian/http-tls/" $stored)) -}}
+{{- fail "this release may serve plain HTTP, and an upgrade never changes that by itself. Set http.scheme to http to keep it, or to https once its clients are ready: see docs/kubernetes.md" -}}
+{{- else if .Values.gateway.enabled -}}
+{{- fail "a Gateway reaches the pods without TLS, unless it has a BackendTLSPolicy. Set http.scheme to http, or to https with such a policy" -}}
+{{- end -}}
+{{- end -}}
 {{- end }}
 
 {{/* The URL of a host. Takes a list: the template context and the host. */}}
@@ -141,7 +172,7 @@ capabilities:
     "ca_file" "/etc/guardian/peer-tls/ca.crt"
     "cert_file" "/etc/guardian/peer-tls/tls.crt"
     "key_file" "/etc/guardian/peer-tls/tls.key") -}}
-{{- if .Values.http.tls.secretName -}}
+{{- if include "guardian.httpTlsName" . -}}
 {{- $files := dict "cert_file" "/etc/guardian/http-tls/tls.crt" "key_file" "/etc/guardian/http-tls/tls.key" -}}
 {{- $_ := set $own "http.tls" $files -}}
 {{- end -}}
@@ -164,6 +195,7 @@ capabilities:
 {{- /* A new release gets cluster-wide rate limits. An upgrade keeps what the release has. */ -}}
 {{- $defaults := dict -}}
 {{- $stored := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" (include "guardian.name" .)) -}}
+{{- include "guardian.checkScheme" (list . (dig "data" "guardian.toml" "" $stored)) -}}
 {{- $isWide := or .Release.IsInstall (contains "cluster_wide = true" (dig "data" "guardian.toml" "" $stored)) -}}
 {{- if and $isWide (not (contains "[limits]" .Values.extraSettings)) -}}
 {{- $_ := set $defaults "limits" (dict "cluster_wide" true) -}}
@@ -200,6 +232,11 @@ api_url = "{{ include "guardian.url" (list $ $host) }}"
   value: {{ include "guardian.url" (list . $pod) }}
 - name: GUARDIAN__HTTP__LISTEN
   value: "0.0.0.0:{{ .Values.http.port }}"
+{{- if not (include "guardian.httpTlsName" .) }}
+# Not in the settings file, which the pods of the previous release still read during an upgrade.
+- name: GUARDIAN__HTTP__ALLOW_PLAINTEXT
+  value: "true"
+{{- end }}
 - name: GUARDIAN__PEER__LISTEN
   value: "0.0.0.0:9080"
 - name: GUARDIAN__BOOTSTRAP__ADMIN_KEY_SHA256
@@ -231,7 +268,7 @@ api_url = "{{ include "guardian.url" (list $ $host) }}"
 - name: peer-tls
   mountPath: /etc/guardian/peer-tls
   readOnly: true
-{{- if .Values.http.tls.secretName }}
+{{- if include "guardian.httpTlsName" . }}
 - name: http-tls
   mountPath: /etc/guardian/http-tls
   readOnly: true
@@ -309,6 +346,20 @@ spec:
 {{- end }}
 {{- if include "guardian.addsRootKey" . }}
 {{- $arguments = append $arguments "--add-root-key" }}
+{{- end }}
+{{- if include "guardian.issuesHttps" . }}
+{{- $own := include "guardian.name" . }}
+{{- $service := printf "%s.%s" $own .Release.Namespace }}
+{{- $full := printf "%s.svc.%s" $service .Values.clusterDomain }}
+{{- $pods := printf "*.%s" (include "guardian.podDomain" .) }}
+{{- /* The last two are for forwarded ports. */}}
+{{- $hosts := list $own $service (printf "%s.svc" $service) $full $pods "localhost" "127.0.0.1" }}
+{{- range concat $hosts (.Values.http.tls.names | default list) | uniq }}
+{{- $arguments = append $arguments (printf "--https-name=%s" .) }}
+{{- end }}
+{{- if not .Values.http.scheme }}
+{{- $arguments = append $arguments "--keep-scheme" }}
+{{- end }}
 {{- end }}
 {{- include "guardian.jobPod" (list . "pki" $arguments) }}
 {{- end }}

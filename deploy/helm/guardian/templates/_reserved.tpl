@@ -14,6 +14,7 @@ Takes a list: the template context, and the chart's own settings by section.
   "bootstrap.admin_key_sha256" "secrets.existingSecret"
   "cluster.id" "clusterId"
   "cluster.members" "initialMembers"
+  "http.allow_plaintext" "http.scheme"
   "http.listen" "http.port"
   "http.tls.cert_file" "http.tls.secretName"
   "http.tls.key_file" "http.tls.secretName"
@@ -29,6 +30,7 @@ Takes a list: the template context, and the chart's own settings by section.
 {{- $own := dict
   "bootstrap.admin_key_sha256" ""
   "cluster.members" ""
+  "http.allow_plaintext" (eq (include "guardian.scheme" (first .)) "http")
   "http.listen" (printf "0.0.0.0:%d" (int $values.http.port))
   "node.api_url" ""
   "node.data_dir" "/var/lib/guardian"

@@ -1,5 +1,5 @@
 {{- /* Creates missing Secrets. A daily run renews the certificates that are due. */ -}}
-{{- $certificates := eq .Values.peerTls.source "job" }}
+{{- $certificates := or (eq .Values.peerTls.source "job") (include "guardian.issuesHttps" .) }}
 {{- if or $certificates (not .Values.secrets.existingSecret) }}
 {{- $name := printf "%s-pki" (include "guardian.name" .) }}
 apiVersion: v1
@@ -20,10 +20,15 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames:
-      {{- range list "admin" "secrets" "ca" "peer-tls" }}
+      {{- range list "admin" "secrets" "ca" "peer-tls" "http-ca" "http-tls" }}
       - {{ include "guardian.name" $ }}-{{ . }}
       {{- end }}
     verbs: [get, patch]
+  # Shows whether the cluster serves plain HTTP so far.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [{{ include "guardian.name" . }}-0]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -26,7 +26,7 @@ spec:
           replacement: guardian/{{ include "guardian.clusterId" . }}
         - targetLabel: instance
           sourceLabels: [__meta_kubernetes_pod_name]
-      {{- with .Values.http.tls.secretName }}
+      {{- with include "guardian.httpTlsName" . }}
       tlsConfig:
         serverName: {{ include "guardian.name" $ }}.{{ $.Release.Namespace }}.svc
         ca:

@@ -147,7 +147,7 @@ spec:
           secret:
             secretName: {{ include "guardian.peerTlsName" . }}
             defaultMode: 0440
-        {{- with .Values.http.tls.secretName }}
+        {{- with include "guardian.httpTlsName" . }}
         - name: http-tls
           secret:
             secretName: {{ . }}

@@ -13,7 +13,7 @@ data:
     current = "test"
     [contexts.test]
     servers = ["{{ include "guardian.serviceUrl" . }}"]
-    {{- if .Values.http.tls.secretName }}
+    {{- if include "guardian.httpTlsName" . }}
     ca_file = "/etc/http-tls/ca.crt"
     {{- end }}
 ---
@@ -48,7 +48,7 @@ spec:
         - name: config
           mountPath: /etc/guardian
           readOnly: true
-        {{- if .Values.http.tls.secretName }}
+        {{- if include "guardian.httpTlsName" . }}
         - name: http-tls
           mountPath: /etc/http-tls
           readOnly: true
@@ -57,7 +57,7 @@ spec:
     - name: config
       configMap:
         name: {{ include "guardian.name" . }}-test
-    {{- with .Values.http.tls.secretName }}
+    {{- with include "guardian.httpTlsName" . }}
     - name: http-tls
       secret:
         secretName: {{ . }}
