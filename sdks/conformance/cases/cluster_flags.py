@@ -71,6 +71,15 @@ def a_flag_follows_its_segment(t: Testbed) -> None:
     write_flags(project, {"beta": {"condition": {"!": {"var": "staff"}}}}, "guardian.segment")
     eventually("a condition", lambda: evaluate(app, "cart"), outside)
 
+    write_flags(project, {"beta": {"attribute": "tenant", "users": ["acme", "007", "17"]}}, "guardian.segment")
+    tenants = [17, "acme", 0, 7, True, ["acme"], {"id": 1}]
+    questions = [Question("cart", "boolean", {"tenant": tenant}) for tenant in tenants]
+    eventually("a list as text", lambda: ask_provider(app, questions), [MATCH] * 2 + [outside] * 5)
+    everyone = {"==": [{"fractional": [["in", 100], ["out", 0]]}, "in"]}
+    write_flags(project, {"beta": {"condition": everyone}}, "guardian.segment")
+    eventually("a percentage", lambda: evaluate(app, "cart"), MATCH)
+    equal("nothing to hash", ask_provider(app, [Question("cart", "boolean", {})]), [outside])
+
 
 @case()
 def only_its_schema_makes_a_config_a_flag(t: Testbed) -> None:

@@ -42,7 +42,8 @@ def flag(on: object = True, off: object = False, **fields: object) -> dict[str, 
 def write_flags(project: Project, flags: Mapping[str, object], schema: str = "guardian.flag") -> None:
     operations = [{"op": "put", "environment": "default", "key": key, "expected_version": "any",
                    "content": definition, "schema": {"name": schema}} for key, definition in flags.items()]
-    project.cluster.call("POST", f"{project.path}/transactions", {"operations": operations})
+    # Random rules may hold for everyone or for nobody.
+    project.cluster.call("POST", f"{project.path}/transactions?allow=idle_rule", {"operations": operations})
 
 
 def ask_provider(app: Client, questions: Sequence[Question]) -> list[Answer]:

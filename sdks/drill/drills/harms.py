@@ -136,11 +136,12 @@ async def invalid_start_value(service: Service) -> str:
 async def repeated_content(service: Service) -> str:
     """The damage lasts until a restart, so the victims of earlier attempts go on failing among the stable pods."""
     await service.start(pods=8)
+    rollout = await Rollout.of(service, "damage", "--stages=10%")
     for attempt in range(1, 5):
-        rollout = await Rollout.of(service, "damage", "--stages=10%")
-        verdict = await rollout.aborts(ERRORS.codes)
         if attempt > 1:
+            rollout = Rollout(service, await service.operator.run("change", "retry", str(rollout.number)))
             contains("the warning of a repetition", rollout.command.output, "stopped the same change")
+        verdict = await rollout.aborts(ERRORS.codes)
         await asyncio.sleep(20)
         reach = rollout.harmed(ERRORS.symptom, at_most=attempt)
     return f"four aborts, the last with {verdict}, {reach}"

@@ -84,7 +84,6 @@ class Nginx(Proxy):
             f'path = "{place.folder}/sites-enabled"',
             'format = "raw"',
             f'check = ["nginx", "-t", "-c", "{place.folder}/nginx.conf"]',
-            "check_in_place = true",
             f'reload = {{ signal = "HUP", pid_file = "{place.folder}/nginx.pid" }}',
         )
 

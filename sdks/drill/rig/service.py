@@ -96,7 +96,7 @@ class Service(contextlib.AsyncExitStack):
         operator = self.operator
         if self.is_messy:
             await operator.run("env", "create", "common", "--abstract")
-            await operator.run("env", "create", "prod", "--base=common")
+            await operator.run("env", "create", "prod", "--base=common", "--unprotected")
             operator.environment = "common"
             self.variables["GUARDIAN_ENVIRONMENT"] = "prod"
         await operator.set(LIMITS, {"label": OLD, "action": action})
