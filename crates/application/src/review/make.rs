@@ -89,6 +89,10 @@ impl ChangeRequests {
             crate::commit::add_warnings(&mut submitted.warnings, applied.warnings);
             submitted.revision = applied.revision;
             submitted.item = ChangeSummary { warnings: submitted.warnings.clone(), ..applied.item };
+        } else if let Ok(now) = self.get(&own, &id, Freshness::LINEARIZABLE).await {
+            // The leader may have been quicker to start it.
+            submitted.revision = now.revision;
+            submitted.item = ChangeSummary { warnings: submitted.item.warnings, ..now.item };
         }
         submitted
     }
