@@ -4,7 +4,7 @@
 sources=(sdks/python/src)
 readonly griffe=$PWD/target/griffe
 
-setup() { python_venv "$griffe" griffe==2.4.1; }
+setup() { python_venv "$griffe" griffe==2.5.0; }
 
 describe() { cp -R "$1/sdks/python/src/guardian_config" "$2"; }
 

@@ -6,12 +6,12 @@ import unittest
 from collections.abc import Mapping
 from dataclasses import dataclass, field, make_dataclass
 from datetime import datetime
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, TypeAliasType
 from unittest import mock
 
 import pydantic
 from jsonschema import Draft202012Validator
-from typing_extensions import TypeAliasType, TypedDict
+from typing_extensions import TypedDict
 
 from guardian_config import ConfigError, FakeGuardian, contract
 from guardian_config._state import parse_event
@@ -24,7 +24,7 @@ class Colour(enum.Enum):
 @dataclass
 class Tree:
     size: int
-    children: "list[Tree]" = field(default_factory=list)
+    children: list[Tree] = field(default_factory=list)
 
 
 class Pool(pydantic.BaseModel):

@@ -4,13 +4,11 @@ import inspect
 import threading
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from . import _gevent, _process
 from ._errors import describe
 from ._patience import patient
 
-T = TypeVar("T")
 CALL_SECONDS = patient(10)
 NOT_AWAITED = (
     "must be a plain function, because the SDK does not await or iterate its result; "
@@ -60,7 +58,7 @@ def require_plain(role: str, function: object) -> None:
             raise TypeError(f"a {role} {NOT_AWAITED}")
 
 
-def plain_result(role: str, result: T) -> T:
+def plain_result[T](role: str, result: T) -> T:
     """Refuse what `require_plain` cannot see, such as the coroutine that a lambda returns."""
     if inspect.iscoroutine(result):
         result.close()

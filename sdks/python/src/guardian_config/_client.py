@@ -4,7 +4,7 @@ import contextlib
 import json
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, Self, overload
 
 from ._callbacks import NO_DEFAULT, BoundKey
 from ._calls import require_plain
@@ -15,12 +15,8 @@ from ._parsers import contract, parser_for
 from ._source import Source
 from ._state import Document, SourceName, State
 
-T = TypeVar("T")
-R = TypeVar("R")
-G = TypeVar("G", bound="Guardian")
 
-
-class Binding(Generic[T]):
+class Binding[T]:
     """A config as a typed value that is always current. `Guardian.bind` creates it."""
 
     __slots__ = ("_before_read", "_bound", "_engine", "_model")
@@ -46,7 +42,7 @@ class Binding(Generic[T]):
         value: T = self._engine.running.values[self._bound]
         return value
 
-    def on_change(self, callback: Callable[[T], R]) -> Callable[[T], R]:
+    def on_change[R](self, callback: Callable[[T], R]) -> Callable[[T], R]:
         """Call a plain function with each new value, before `get` returns that. It also works as a decorator.
 
         An exception rejects the change, and the callbacks that ran then get the old value again. They run on another
@@ -77,7 +73,7 @@ class Snapshot:
         """The revision of the stable configs."""
         return self._running.revision
 
-    def __getitem__(self, binding: Binding[T]) -> T:
+    def __getitem__[T](self, binding: Binding[T]) -> T:
         if binding._bound not in self._running.values:
             raise KeyError(f"{binding.key} was bound after this snapshot, or by another client")
         value: T = self._running.values[binding._bound]
@@ -114,7 +110,7 @@ class Guardian:
         self._source = source
         self._engine = source.engine
 
-    def __enter__(self: G) -> G:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
@@ -124,9 +120,9 @@ class Guardian:
             self.close()
 
     @overload
-    def bind(self, key: str, model: type[T], *, default: T = ...) -> Binding[T]: ...
+    def bind[T](self, key: str, model: type[T], *, default: T = ...) -> Binding[T]: ...
     @overload
-    def bind(self, key: str, model: Callable[[Any], T], *, default: T = ...) -> Binding[T]: ...
+    def bind[T](self, key: str, model: Callable[[Any], T], *, default: T = ...) -> Binding[T]: ...
     @overload
     def bind(self, key: str, model: object, *, default: object = ...) -> Binding[Any]: ...
     def bind(self, key: str, model: object, *, default: object = NO_DEFAULT) -> Binding[Any]:
@@ -151,9 +147,9 @@ class Guardian:
         return Binding(self._source, bound, model)
 
     @overload
-    def at_start(self, key: str, model: type[T], *, default: T = ...) -> T: ...
+    def at_start[T](self, key: str, model: type[T], *, default: T = ...) -> T: ...
     @overload
-    def at_start(self, key: str, model: Callable[[Any], T], *, default: T = ...) -> T: ...
+    def at_start[T](self, key: str, model: Callable[[Any], T], *, default: T = ...) -> T: ...
     @overload
     def at_start(self, key: str, model: object, *, default: object = ...) -> Any: ...
     def at_start(self, key: str, model: object, *, default: object = NO_DEFAULT) -> Any:

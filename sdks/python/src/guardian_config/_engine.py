@@ -74,7 +74,7 @@ class Engine:
         self.callbacks.forked()
         self.used_keys.forked()
 
-    def write_lock(self) -> "threading.RLock":
+    def write_lock(self) -> threading.RLock:
         if self.callbacks.current():
             raise RuntimeError("a callback cannot bind or set a key, because the change that it handles waits for it")
         return self._write_lock

@@ -168,7 +168,7 @@ def _refusal(response: HTTPResponse) -> NodeError:
     try:
         problem = json.loads(response.read(BODY_BYTES_MAX))
         code = str(problem["code"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return NodeError(f"the response has the status {response.status}, and is not from Guardian")
     if code == "route_not_found":
         problem["detail"] = "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers"

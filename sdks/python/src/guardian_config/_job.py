@@ -3,13 +3,11 @@
 import functools
 import inspect
 from collections.abc import Callable
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ._route_call import RouteCall, current_call
 from ._source import Source
 from ._work import Work
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 
 class JobTimer:
@@ -42,7 +40,7 @@ class JobTimer:
             work.fail()
         work.end()
 
-    def __call__(self, function: F) -> F:
+    def __call__[F: Callable[..., Any]](self, function: F) -> F:
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise TypeError("a generator does its work after the call; put `with guardian.job():` into it")
         name = self._name or getattr(function, "__name__", "")

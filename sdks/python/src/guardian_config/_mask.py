@@ -5,12 +5,11 @@ import json
 import re
 from collections.abc import Iterator
 from itertools import groupby
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from urllib.parse import quote, quote_plus
 
 from ._state import Document, State
 
-T = TypeVar("T")
 FRAGMENT_LENGTH = 6
 VERSIONS_MAX = 16
 #: The ordinary text of a replaced version is forgotten if it is longer, so that a large config costs about its size.
@@ -101,7 +100,7 @@ class SecretMask:
         return parts
 
 
-def _newest_first(newest: T, history: list[T]) -> list[T]:
+def _newest_first[T](newest: T, history: list[T]) -> list[T]:
     return [newest, *(old for old in history if old != newest)][:VERSIONS_MAX]
 
 

@@ -237,7 +237,7 @@ class CountedResponse:
                     has_started = True
                     self._work.respond(self._status)
                 yield chunk
-        except (Exception, SystemExit):  # With the latter, gunicorn ends a worker that hangs.
+        except Exception, SystemExit:  # With the latter, gunicorn ends a worker that hangs.
             self._work.fail()
             raise
         self.end()

@@ -33,7 +33,7 @@ def asgi_pattern(scope: dict[str, Any]) -> str | None:
         return None
     try:
         return _starlette_pattern(scope)
-    except (AttributeError, LookupError, TypeError):  # Another framework has keys of the same names.
+    except AttributeError, LookupError, TypeError:  # Another framework has keys of the same names.
         return None
 
 

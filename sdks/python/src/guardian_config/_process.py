@@ -31,7 +31,7 @@ class ForkAware(Protocol):
 #: The process does not fork while a thread holds this lock.
 no_fork = threading.RLock()
 #: What a child must not keep open.
-private: "weakref.WeakSet[socket.socket | IO[bytes]]" = weakref.WeakSet()
+private: weakref.WeakSet[socket.socket | IO[bytes]] = weakref.WeakSet()
 #: The threads that run code of the application, with the time of their start.
 calls: dict[threading.Thread, float] = {}
 clients: set[ForkAware] = set()

@@ -4,9 +4,8 @@ import functools
 import re
 from collections.abc import Iterable, Iterator
 from contextvars import ContextVar
-from typing import Literal, TypeVar
+from typing import Literal
 
-T = TypeVar("T")
 Origin = Literal["http", "probe", "grpc", "job"]
 NAME_BYTES_MAX = 160
 VARIANT_BYTES_MAX = 64
@@ -49,7 +48,7 @@ def note_variant(owner: object, flag: str, variant: str) -> None:
         call = call.outer
 
 
-def iterate_within(call: RouteCall, items: Iterable[T]) -> Iterator[T]:
+def iterate_within[T](call: RouteCall, items: Iterable[T]) -> Iterator[T]:
     """Make a call the current one while each item is produced. A server may run other calls in between."""
     iterator = None
     while True:

@@ -48,7 +48,7 @@ class RouteIndex:
         }
 
     @classmethod
-    def load(cls, saved: Any, saved_at: float) -> "RouteIndex":
+    def load(cls, saved: Any, saved_at: float) -> RouteIndex:
         index = cls()
         index.routes.update((entry["name"], Tally.load(entry, saved_at)) for entry in saved["routes"])
         index._unearned.update((entry["name"], Tally.load(entry, saved_at)) for entry in saved["unearned"])

@@ -85,7 +85,7 @@ def seconds(name: str, given: float | str) -> float:
     try:
         if 0 < float(given) < threading.TIMEOUT_MAX:
             return float(given)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         pass
     raise SettingsError(f"{name} must be a positive number of seconds, not {given!r}")
 

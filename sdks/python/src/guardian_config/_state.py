@@ -4,9 +4,8 @@ import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any, Literal, NoReturn, TypeVar
+from typing import Any, Literal, NoReturn
 
-T = TypeVar("T")
 SourceName = Literal["cluster", "stale", "cache", "file"]
 INTEGER_DIGITS_MAX = 4000
 #: What reading JSON of the wrong form raises.
@@ -106,7 +105,7 @@ def with_newest_flags(documents: Documents, newest: Documents) -> Documents:
     return overlay(documents, [Candidate(flags)]) if flags else documents
 
 
-def expect(kind: type[T], value: object) -> T:
+def expect[T](kind: type[T], value: object) -> T:
     if not isinstance(value, kind):
         raise ValueError(f"expected {kind.__name__}, got {type(value).__name__}")
     return value

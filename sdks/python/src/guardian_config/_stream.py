@@ -78,7 +78,7 @@ class Stream:
 
     def states(
         self, head_deadline: float = math.inf, deadline: float = math.inf, *, silence: float = math.inf
-    ) -> Generator[State, None, None]:
+    ) -> Generator[State]:
         """Yield the state after each complete event of one connection. It ends with a `NodeError`.
 
         `silence` is the most seconds that any one step may wait for the node.

@@ -66,7 +66,7 @@ class Tally:
         self._newer = [0] * len(COUNT_NAMES)
         self._older = [0] * len(COUNT_NAMES)
 
-    def add(self, kind: int, now: float, changed_at: float, route: "Tally | None" = None) -> None:
+    def add(self, kind: int, now: float, changed_at: float, route: Tally | None = None) -> None:
         """Count a result. A variant passes the `route` of the call, which has not counted this result yet."""
         if now >= self._period_end:
             self._begin_period(now)
@@ -122,7 +122,7 @@ class Tally:
         }
 
     @classmethod
-    def load(cls, saved: Any, saved_at: float) -> "Tally":
+    def load(cls, saved: Any, saved_at: float) -> Tally:
         tally = cls(saved["name"], saved_at - saved["first_call"])
         tally.last_call = saved_at - saved["last_call"]
         tally._period_end = saved_at - saved["period_end"]
@@ -146,7 +146,7 @@ class Tally:
             if is_after_change and run.results >= RESULTS_MIN and run.is_unlikely:
                 self._subtract(run)
 
-    def _extend_run(self, kind: int, now: float, route: "Tally | None") -> None:
+    def _extend_run(self, kind: int, now: float, route: Tally | None) -> None:
         for run in self.runs:
             if run.kind == kind:
                 if run.may_be_chance:  # So its results may have been usual ones from before a change.
