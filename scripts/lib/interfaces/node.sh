@@ -3,12 +3,7 @@
 
 sources=(sdks/node/src sdks/node/package.json sdks/node/tsconfig.json)
 
-setup() {
-    if ! command -v node >/dev/null; then
-        PATH=$(conda_programs nodejs nodejs=22):$PATH
-    fi
-    scripts/sdk/node setup
-}
+setup() { scripts/sdk/node setup; }
 
 describe() {
     [ -e "$1/sdks/node/node_modules" ] || ln -s "$PWD/sdks/node/node_modules" "$1/sdks/node"

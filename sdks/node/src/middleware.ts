@@ -39,7 +39,7 @@ export class RequestTimer extends CallTimer {
   readonly #target: string;
   readonly #isGrpc: boolean;
   /** Only in HTTP/1. It is kept, because a pipeline that ends a request takes its socket away. */
-  readonly #socket: (Socket & { server?: Server }) | undefined;
+  readonly #socket: (Socket & { server?: Server | null }) | undefined;
   /** Only in HTTP/2. */
   readonly #stream: ServerHttp2Stream | undefined;
   #grpcCode: number | undefined;

@@ -13,7 +13,7 @@ const SLOTS_MAX = 4096;
 const PART_LENGTH_MAX = 58;
 /** Makes `open` take a lock, on macOS and the BSDs. Node passes it on, but has no constant for it. */
 const O_EXLOCK = 0x20;
-/** Node 20 pads an abstract address to this length and later releases do not, so only a full one is the same in all. */
+/** Earlier releases of this SDK hold addresses of this length, and may run on the same host. */
 const ADDRESS_LENGTH = 108;
 
 export interface Slot {

@@ -134,9 +134,9 @@ test('work has an asynchronous context only while a flag is watched', async (t) 
 
   const later = performance.now() + 15 * 60_000;
   t.mock.method(performance, 'now', () => later);
-  const [run, disable] = ['run', 'disable'].map((method) => t.mock.method(AsyncLocalStorage.prototype, method));
+  const run = t.mock.method(AsyncLocalStorage.prototype, 'run');
   await guardian.job(() => failIfNew('bob'), { name: 'late' });
-  assert.deepEqual([run.mock.callCount(), disable.mock.callCount()], [0, 1]);
+  assert.equal(run.mock.callCount(), 0);
   assert.deepEqual(Object.keys(resultsOf(guardian)), ['job early', 'job late', 'job early\nnew\noff']);
 });
 

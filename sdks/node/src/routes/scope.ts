@@ -9,7 +9,6 @@ const FLAGS_MAX = 4;
 
 export class VariantScope {
   readonly #storage = new AsyncLocalStorage<Variants>();
-  #isEnabled = false;
 
   constructor(
     private readonly history: ChangeHistory,
@@ -18,14 +17,7 @@ export class VariantScope {
 
   /** The record for a call that begins now, or nothing while no flag is watched. */
   open(now: number): Variants | undefined {
-    if (this.history.watchesAny(now) && this.hasProvider()) {
-      this.#isEnabled = true;
-      return new Map();
-    }
-    // Before Node 24, a storage that was once used slows every promise of the process until it is disabled.
-    if (this.#isEnabled) this.#storage.disable();
-    this.#isEnabled = false;
-    return undefined;
+    return this.history.watchesAny(now) && this.hasProvider() ? new Map() : undefined;
   }
 
   run<T>(variants: Variants | undefined, action: () => T): T {
