@@ -4,8 +4,11 @@ package guardian
 
 import (
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
+	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -20,7 +23,7 @@ func decode[T any](d document) (*T, error) {
 	}
 	value := new(T)
 	if err := d.decoder().Decode(value); err != nil {
-		return nil, err
+		return nil, withFieldPath[T](d, err)
 	}
 	if search := newRoundingSearch(d); len(search.integers) > 0 {
 		if search.visit(reflect.ValueOf(value)); search.err != nil {
@@ -39,6 +42,27 @@ func decode[T any](d document) (*T, error) {
 		}
 	}
 	return value, nil
+}
+
+// withFieldPath names the field whose Unmarshal method returned a [json.UnmarshalTypeError]. encoding/json returns such
+// an error as it is, and only its version 2 says where it arose.
+func withFieldPath[T any](d document, err error) error {
+	if refusal, ok := err.(*json.UnmarshalTypeError); !ok || refusal.Field != "" {
+		return err
+	}
+	again := jsonv2.Unmarshal([]byte(d), new(T), json.DefaultOptionsV1(), json.ReportErrorsWithLegacySemantics(false))
+	located, ok := errors.AsType[*jsonv2.SemanticError](again)
+	if !ok || located.JSONPointer == "" {
+		return err
+	}
+	refusal, ok := located.Err.(*json.UnmarshalTypeError)
+	if !ok {
+		return err
+	}
+	named := *refusal
+	named.Struct = reflect.TypeFor[T]().Name()
+	named.Field = strings.Join(slices.Collect(located.JSONPointer.Tokens()), ".")
+	return &named
 }
 
 func (d document) decoder() *json.Decoder {

@@ -20,7 +20,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 func (d *Duration) UnmarshalText(text []byte) error {
 	parsed, err := time.ParseDuration(string(text))
 	if err != nil {
-		// encoding/json adds the field's path only to this type of error.
+		// withFieldPath adds the field's path only to this type of error.
 		value := fmt.Sprintf(`%q (expected a text such as "5s")`, text)
 		return &json.UnmarshalTypeError{Value: value, Type: reflect.TypeFor[Duration]()}
 	}

@@ -56,8 +56,7 @@ func (c *Client) configError(key string, cause error) *ConfigError {
 
 // refusalOf returns the refusal within err, or the zero value.
 func refusalOf(err error) ServerError {
-	var refusal *ServerError
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*ServerError](err); ok {
 		return *refusal
 	}
 	return ServerError{}

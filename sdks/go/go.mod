@@ -1,3 +1,3 @@
 module guardian.example/guardian
 
-go 1.25
+go 1.27

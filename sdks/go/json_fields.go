@@ -34,8 +34,7 @@ func jsonFields(t reflect.Type) []jsonField {
 func fields(path []reflect.Type) []jsonField {
 	var found []jsonField
 	t := path[len(path)-1]
-	for i := range t.NumField() {
-		field := t.Field(i)
+	for field := range t.Fields() {
 		kind, tag := field.Type, field.Tag.Get("json")
 		if kind.Kind() == reflect.Pointer {
 			kind = kind.Elem()

@@ -102,7 +102,7 @@ func (c *Client) reportLocked() *report {
 			r.Pending = append(r.Pending, entry.id)
 		default:
 			ms := provenAt.Sub(entry.takenAt).Milliseconds()
-			r.Changes = append(r.Changes, candidateReport{ID: entry.id, verdict: verdict{State: "applied"}, ProvenMS: &ms})
+			r.Changes = append(r.Changes, candidateReport{ID: entry.id, State: "applied", ProvenMS: &ms})
 		}
 	}
 	r.Changes, r.Pending = firstItems(r.Changes), firstItems(r.Pending)

@@ -48,7 +48,8 @@ type configSwap struct {
 func newRouteTable() *routeTable {
 	paths := pathMemory{newer: map[uint64]*tally{}, older: map[uint64]*tally{}}
 	return &routeTable{
-		routeIndex:     routeIndex{routes: map[string]*tally{}, paths: paths},
+		routes:         map[string]*tally{},
+		paths:          paths,
 		variants:       map[tallyKey]*tally{},
 		changedAt:      -routeMemory,
 		flagsChangedAt: map[string]time.Duration{},

@@ -27,8 +27,8 @@ func usesTag(t reflect.Type, word string, seen map[reflect.Type]bool) bool {
 	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
 		return usesTag(t.Elem(), word, seen)
 	case reflect.Struct:
-		for i := range t.NumField() {
-			if field := t.Field(i); hasTag(field, word) || usesTag(field.Type, word, seen) {
+		for field := range t.Fields() {
+			if hasTag(field, word) || usesTag(field.Type, word, seen) {
 				return true
 			}
 		}

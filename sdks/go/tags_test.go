@@ -47,6 +47,7 @@ func TestNestedValidationNeedsTheTag(t *testing.T) {
 func TestADurationNeedsAUnit(t *testing.T) {
 	refuses[upstream](t, `{"timeout":30}`, "timeout")
 	refuses[upstream](t, `{"timeout":"30"}`, "timeout")
+	refuses[upstream](t, `{"next":{"timeout":"30"}}`, "upstream.next.timeout")
 	f := newFake(t)
 	for _, given := range []any{"90s", Duration{90 * time.Second}} {
 		check(t, f.Set("timeout", given))

@@ -4,17 +4,12 @@
 sources=(sdks/go)
 readonly modules=(. contract flags) apidiff_module=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-install_apidiff() { GOBIN=$1 go install "$apidiff_module"; }
-
 setup() {
     # The settings of scripts/sdk/go, so that both use the same compiled packages.
     export GOCACHE=$guardian_cache/go GOWORK=off GOTOOLCHAIN=local GOFLAGS=-buildvcs=false
-    if [[ $(go env GOVERSION 2>/dev/null) != go1.26.* ]]; then
-        PATH=$(conda_programs go go-nocgo=1.26):$PATH
-        unset GOROOT
-    fi
+    need_go
 
-    apidiff=$(cached_tool apidiff "$apidiff_module" install_apidiff)/apidiff
+    apidiff=$(cached_tool apidiff "$apidiff_module $(go env GOVERSION)" install_go_tool "$apidiff_module")/apidiff
     go -C sdks/go/flags mod download
 }
 

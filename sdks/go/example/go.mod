@@ -1,6 +1,6 @@
 module guardian.example/checkout
 
-go 1.25
+go 1.27
 
 require guardian.example/guardian v0.6.0
 

@@ -1,11 +1,12 @@
 module guardian.example/guardian/flags
 
-go 1.26.0
+go 1.27
 
+// Another release of flagd or of its JsonLogic may put users into other buckets.
 require (
 	github.com/diegoholiveira/jsonlogic/v3 v3.10.2
 	github.com/open-feature/flagd/core v0.19.3
-	github.com/open-feature/go-sdk v1.20.0
+	github.com/open-feature/go-sdk v1.21.0
 	guardian.example/guardian v0.6.0
 )
 
@@ -31,8 +32,8 @@ require (
 	go.uber.org/multierr v1.11.0 // indirect
 	go.uber.org/zap v1.27.0 // indirect
 	golang.org/x/exp v0.0.0-20260908205506-85c1c2202aba // indirect
-	golang.org/x/mod v0.41.0 // indirect
-	golang.org/x/text v0.43.0 // indirect
+	golang.org/x/mod v0.43.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 )
 
