@@ -18,12 +18,7 @@ install_libraries() {
 }
 
 setup() {
-    if ! command -v mvn >/dev/null || ! command -v javac >/dev/null ||
-        ! [[ $(java -fullversion 2>&1) =~ \"(1[7-9]|[2-9][0-9]) ]]; then
-        PATH=$(conda_programs java openjdk=17 maven=3.9):$PATH
-        unset JAVA_HOME
-    fi
-
+    need_java
     tools=$(cached_tool japicmp "$(cat "$japicmp" "${poms[@]}")" install_libraries)
     libraries=$(printf '%s:' "$tools"/libraries/*.jar)
     libraries=${libraries%:}

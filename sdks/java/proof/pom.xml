@@ -65,7 +65,7 @@
       <plugin>
         <groupId>org.jsonschema2pojo</groupId>
         <artifactId>jsonschema2pojo-maven-plugin</artifactId>
-        <version>1.2.2</version>
+        <version>1.3.4</version>
         <configuration>
           <sourceDirectory>${project.basedir}/schemas</sourceDirectory>
           <targetPackage>shop.generated</targetPackage>

@@ -80,7 +80,8 @@
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
-      <version>1.5.8</version>
+      <!-- Version 3 needs Jackson 3. -->
+      <version>2.0.8</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

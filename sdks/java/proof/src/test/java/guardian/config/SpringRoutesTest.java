@@ -220,10 +220,9 @@ class SpringRoutesTest {
       String module =
           SpringBootVersion.getVersion().startsWith("3") ? "web.embedded.netty" : "reactor.netty";
       String name = "org.springframework.boot." + module + ".NettyReactiveWebServerFactory";
-      application.addInitializers(
-          created ->
-              ((GenericApplicationContext) created)
-                  .registerBeanDefinition("netty", new RootBeanDefinition(name)));
+      application.addInitializers(created ->
+          ((GenericApplicationContext) created)
+              .registerBeanDefinition("netty", new RootBeanDefinition(name)));
     }
     context =
         application.run(

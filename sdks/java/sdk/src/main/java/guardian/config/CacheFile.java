@@ -155,9 +155,8 @@ final class CacheFile implements Cache {
       changed.forEach(fallbacks::remove);
     }
     // Equal versions share their memory.
-    fallbacks.replaceAll(
-        (key, cached) ->
-            cached.equals(state.configs().get(key)) ? state.configs().get(key) : cached);
+    fallbacks.replaceAll((key, cached) ->
+        cached.equals(state.configs().get(key)) ? state.configs().get(key) : cached);
     save(merge(saved, state, bound));
     failure = null;
   }

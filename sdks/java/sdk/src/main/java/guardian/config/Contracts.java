@@ -64,11 +64,10 @@ public final class Contracts {
     // The generator would describe a byte as a string.
     config
         .forTypesInGeneral()
-        .withCustomDefinitionProvider(
-            (each, context) ->
-                unboxed(each.getErasedType()) == byte.class
-                    ? new CustomDefinition(Json.object().put("type", "integer"), true)
-                    : null);
+        .withCustomDefinitionProvider((each, context) ->
+            unboxed(each.getErasedType()) == byte.class
+                ? new CustomDefinition(Json.object().put("type", "integer"), true)
+                : null);
     return new SchemaGenerator(config.build()).generateSchema(type).toPrettyString();
   }
 

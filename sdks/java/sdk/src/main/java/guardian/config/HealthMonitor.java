@@ -64,11 +64,10 @@ final class HealthMonitor {
   private void call(ExecutorService caller) throws InterruptedException {
     Ledger.Check began = ledger.beginCheck();
     Future<?> call =
-        caller.submit(
-            () -> {
-              check.check();
-              return null;
-            });
+        caller.submit(() -> {
+          check.check();
+          return null;
+        });
     try {
       call.get(CALL_TIME.toSeconds(), TimeUnit.SECONDS);
       ledger.passed(began);

@@ -67,11 +67,10 @@ final class RouteIndex {
 
   void read(RouteFile.Input in) throws IOException {
     for (Map<String, Tally> table : List.of(routes, unearned)) {
-      in.readEach(
-          () -> {
-            Tally tally = Tally.read(in);
-            table.put(tally.key.name(), tally);
-          });
+      in.readEach(() -> {
+        Tally tally = Tally.read(in);
+        table.put(tally.key.name(), tally);
+      });
     }
     in.readEach(() -> paths.put(in.readInt(), in.readUTF()));
     hasSeenPattern = !paths.isEmpty();

@@ -218,11 +218,10 @@ final class Routes {
   synchronized void read(RouteFile.Input in, long time) throws IOException {
     index.read(in);
     in.readEach(() -> all = Tally.read(in));
-    in.readEach(
-        () -> {
-          Tally tally = Tally.read(in);
-          variants.put(tally.key, tally);
-        });
+    in.readEach(() -> {
+      Tally tally = Tally.read(in);
+      variants.put(tally.key, tally);
+    });
     in.readEach(() -> asked.add(in.readLong()));
 
     changedAt = in.readTime();

@@ -36,11 +36,10 @@ final class Signals {
 
   ObjectNode counts() {
     ObjectNode counts = Json.object();
-    counters.forEach(
-        (name, counter) -> {
-          long bad = counter.bad().sum();
-          counts.putObject(name).put("total", counter.good().sum() + bad).put("bad", bad);
-        });
+    counters.forEach((name, counter) -> {
+      long bad = counter.bad().sum();
+      counts.putObject(name).put("total", counter.good().sum() + bad).put("bad", bad);
+    });
     return counts;
   }
 

@@ -19,10 +19,9 @@ final class StartValues {
 
   Set<String> needingRestart(Map<String, State.Config> stable) {
     return usages.keySet().stream()
-        .filter(
-            key ->
-                usages.get(key).stream()
-                    .anyMatch(usage -> usage.needsRestart(State.content(stable, key))))
+        .filter(key ->
+            usages.get(key).stream()
+                .anyMatch(usage -> usage.needsRestart(State.content(stable, key))))
         .collect(Collectors.toSet());
   }
 

@@ -100,13 +100,8 @@ final class Transport {
 
   void close() {
     HttpClient closed = client.getAndSet(null);
-    // Before Java 21, only the garbage collector ends the daemon threads of a client.
-    if (closed instanceof AutoCloseable) {
-      try {
-        HttpClient.class.getMethod("shutdownNow").invoke(closed);
-      } catch (ReflectiveOperationException e) {
-        Log.debug("cannot shut down the HTTP client: " + e);
-      }
+    if (closed != null) {
+      closed.shutdownNow();
     }
   }
 

@@ -99,12 +99,11 @@ final class UsedKeys {
     // A config that is deleted and created again is a new one for the server.
     named.removeIf(hasStable.negate());
     bound.forEach(this::add);
-    reads.forEach(
-        (key, isRecent) -> {
-          if (isRecent.getAndSet(false)) {
-            add(key);
-          }
-        });
+    reads.forEach((key, isRecent) -> {
+      if (isRecent.getAndSet(false)) {
+        add(key);
+      }
+    });
 
     List<String> keys =
         Stream.concat(due.tailSet(resumeAt).stream(), due.headSet(resumeAt).stream())

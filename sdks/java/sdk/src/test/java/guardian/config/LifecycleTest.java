@@ -30,13 +30,12 @@ class LifecycleTest {
   @Test
   void aCallbackMayReadRejectCloseAndRegister() {
     var seen = new ArrayList<Integer>();
-    value.onChange(
-        next -> {
-          seen.add(value.get());
-          value.onChange(seen::add);
-          fake.reject("late");
-          fake.close();
-        });
+    value.onChange(next -> {
+      seen.add(value.get());
+      value.onChange(seen::add);
+      fake.reject("late");
+      fake.close();
+    });
     fake.set("a", "2");
     assertEquals(List.of(1, 2), seen);
     assertEquals(Map.of("a", "a: late"), fake.status().rejectedKeys());

@@ -144,14 +144,13 @@ class RoutesTest {
             "GET /a",
             "/" + "a".repeat(20) + "/" + "a".repeat(21),
             "GET /" + "a".repeat(20) + "/{}")
-        .forEach(
-            (path, name) -> {
-              routes = new Routes();
-              for (int count = 0; count < 5; count++) {
-                request("GET", path, null, 200);
-              }
-              assertEquals(List.of("* 5 0 0 0", name + " 5 0 0 0"), counts());
-            });
+        .forEach((path, name) -> {
+          routes = new Routes();
+          for (int count = 0; count < 5; count++) {
+            request("GET", path, null, 200);
+          }
+          assertEquals(List.of("* 5 0 0 0", name + " 5 0 0 0"), counts());
+        });
   }
 
   @Test

@@ -30,14 +30,13 @@ final class ActuatorCheck implements Guardian.HealthCheck {
     var down = new ArrayList<String>();
     Map<String, Supplier<String>> indicators = Boot.Indicators.of(context);
     indicators.keySet().removeAll(IGNORED);
-    indicators.forEach(
-        (name, status) -> {
-          if (isUp(status)) {
-            onceUp.add(name);
-          } else if (onceUp.contains(name)) {
-            down.add(name);
-          }
-        });
+    indicators.forEach((name, status) -> {
+      if (isUp(status)) {
+        onceUp.add(name);
+      } else if (onceUp.contains(name)) {
+        down.add(name);
+      }
+    });
     if (!down.isEmpty()) {
       throw new IllegalStateException("Actuator's health is down: " + String.join(", ", down));
     }

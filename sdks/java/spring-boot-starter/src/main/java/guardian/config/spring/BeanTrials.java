@@ -60,10 +60,9 @@ final class BeanTrials {
     var ofLive =
         live == null ? null : AnnotationUtils.findAnnotation(live, ConfigurationProperties.class);
     if (ofLive != null) {
-      into.add(
-          environment ->
-              binder.validate(
-                  ofLive.prefix(), binder.bind(environment, ofLive, Bindable.of(live)), true));
+      into.add(environment ->
+          binder.validate(
+              ofLive.prefix(), binder.bind(environment, ofLive, Bindable.of(live)), true));
     }
 
     // What a method binds is often a resource, such as a pool, which must not be created twice.
@@ -77,10 +76,9 @@ final class BeanTrials {
               : BindMethod.JAVA_BEAN;
       Bindable<?> target = Bindable.of(type).withBindMethod(method);
       boolean isValidated = AnnotationUtils.findAnnotation(type, Validated.class) != null;
-      into.add(
-          environment ->
-              binder.validate(
-                  annotation.prefix(), binder.bind(environment, annotation, target), isValidated));
+      into.add(environment ->
+          binder.validate(
+              annotation.prefix(), binder.bind(environment, annotation, target), isValidated));
     }
   }
 

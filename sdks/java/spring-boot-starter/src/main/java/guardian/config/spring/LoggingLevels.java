@@ -49,13 +49,12 @@ final class LoggingLevels {
       }
     }
 
-    next.forEach(
-        (logger, level) -> {
-          if (level != applied.get(logger)) {
-            rememberOriginal(logger);
-            system.setLogLevel(logger, level);
-          }
-        });
+    next.forEach((logger, level) -> {
+      if (level != applied.get(logger)) {
+        rememberOriginal(logger);
+        system.setLogLevel(logger, level);
+      }
+    });
     applied = next;
   }
 

@@ -42,14 +42,13 @@ final class ReactiveFilter implements WebFilter, HttpHandlerDecoratorFactory, Or
 
   @Override
   public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-    return Mono.deferContextual(
-        context -> {
-          Handling handling = context.getOrDefault(this, null);
-          if (handling != null) {
-            handling.exchange = exchange;
-          }
-          return chain.filter(exchange);
-        });
+    return Mono.deferContextual(context -> {
+      Handling handling = context.getOrDefault(this, null);
+      if (handling != null) {
+        handling.exchange = exchange;
+      }
+      return chain.filter(exchange);
+    });
   }
 
   /** One request, from its arrival to the end of its response. */
