@@ -145,3 +145,13 @@ async fn a_pipeline_leaves_a_hotfix_alone() {
         shell.run_line(apply).fails(status);
     }
 }
+
+#[tokio::test]
+async fn an_undo_that_comes_after_the_end_brings_no_temporary_value_back() {
+    let shell = Shell::new().await;
+    run(&shell, &["set log 1", "set log 2 --for 1h"]);
+    let id = shell.run_line("change list -o name").ok();
+    end(&shell);
+    assert!(shell.run_line(&format!("change undo {id}")).fails(4).contains("has ended a temporary change"));
+    assert_eq!(log(&shell), 1);
+}

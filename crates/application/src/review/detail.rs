@@ -196,7 +196,9 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
         (ChangeOffer::Abort, (steers && !is_end) || (may_stop && returns_slowly)),
         (
             ChangeOffer::Undo,
-            may_undo && (pending_end(state, request).is_some() || require_undoable(view, request).is_ok()),
+            may_undo
+                && (pending_end(state, request).is_some()
+                    || (!is_end && require_undoable(view, request).is_ok())),
         ),
         (
             ChangeOffer::Retry,

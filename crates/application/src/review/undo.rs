@@ -61,6 +61,10 @@ impl ChangeRequests {
 
         let outcome = match self.writer.replayed_in(ctx, &view).await? {
             Some(earlier) => earlier.map(|_| Ok(()))?,
+            // The caller has meant to bring the end about, and came a moment too late.
+            None if request.ends().is_some() => {
+                return Err(Error::Rejected(ReviewRefusal::NotUndoable(id.number).into()));
+            }
             None => self.write_earlier(&routed, &view, id).await?,
         };
         let mut outcome = outcome.and_then_async(|changed| self.request_after(ctx, id, changed)).await?;

@@ -99,7 +99,8 @@ pub enum ReviewRefusal {
     #[error("the guard of change request {0} does not watch")]
     NotGuarded(u64),
     #[error(
-        "change request {0} has nothing to undo: it is not applied, is already undone, or changed no document"
+        "change request {0} has nothing to undo: it is not applied, is already undone, changed no document, or has \
+         ended a temporary change"
     )]
     NotUndoable(u64),
     #[error("{} in {} was changed after change request {number}", .id.key, .id.environment)]
