@@ -83,7 +83,7 @@ func main() {
 }`;
   const install = `go mod edit -require guardian.example/guardian@v${SDK_VERSION} -replace "guardian.example/guardian=$GUARDIAN/sdks/go"`;
   return {
-    note: `It needs Go 1.25, and a module of your own. ${UNPUBLISHED}`,
+    note: `It needs Go 1.27, and a module of your own. ${UNPUBLISHED}`,
     parts: { Install: install, 'main.go': code, Run: 'go run .' },
   };
 }
@@ -103,7 +103,7 @@ while True:
     print(config.get(), flush=True)
     time.sleep(5)`;
   return {
-    note: `It needs Python 3.10. ${UNPUBLISHED}`,
+    note: `It needs Python 3.15. ${UNPUBLISHED}`,
     parts: { Install: 'pip install "$GUARDIAN/sdks/python"', 'app.py': code, Run: 'python3 app.py' },
   };
 }
@@ -120,7 +120,7 @@ for (const signal of ["SIGINT", "SIGTERM"]) {
 console.log(config.get());
 setInterval(() => console.log(config.get()), 5000);`;
   return {
-    note: `It needs Node 20. ${UNPUBLISHED} The first installation can take minutes.`,
+    note: `It needs Node 26. ${UNPUBLISHED} The first installation can take minutes.`,
     parts: { Install: 'npm install --install-links "$GUARDIAN/sdks/node"', 'app.mjs': code, Run: 'node app.mjs' },
   };
 }
@@ -139,7 +139,7 @@ public class Main {
   }
 }`;
   return {
-    note: `It needs Java 17. ${UNPUBLISHED}`,
+    note: `It needs Java 25 and Maven 3.10. ${UNPUBLISHED}`,
     parts: {
       Install: MAVEN,
       'In pom.xml': dependency('guardian-sdk'),
