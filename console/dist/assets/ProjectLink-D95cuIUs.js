@@ -1,1 +1,0 @@
-import{t,y as e}from"./libraries-BGDtMiLa.js";import{Nt as n,T as r}from"./states-GqWkv-S-.js";var i=e();function a({project:e}){return n()&&i.jsxs(t,{className:`project-link`,href:`/projects/${e}`,children:[i.jsx(r,{name:`folder`}),e]})}export{a as t};
