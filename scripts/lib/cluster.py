@@ -21,7 +21,7 @@ class Client(threading.Thread):
 
     failure: Exception | None = None
 
-    def __init__(self, number: int, cluster: "Cluster", retried: tuple[int, ...]) -> None:
+    def __init__(self, number: int, cluster: Cluster, retried: tuple[int, ...]) -> None:
         super().__init__(daemon=True)
         self.number, self.cluster, self.retried = number, cluster, retried
         self.key = cluster.key

@@ -32,7 +32,7 @@ class Connection:
         self.http, self.prefix = http.client.HTTPConnection(parts.netloc, timeout=timeout_s), parts.path
         self.key = key
 
-    def __enter__(self) -> "Connection":
+    def __enter__(self) -> Connection:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -126,8 +126,8 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    if sys.hexversion < 0x030B0000:
-        sys.exit("drill: Python 3.11 or later is needed")
+    if sys.hexversion < 0x030F0000:
+        sys.exit("drill: Python 3.15 or later is needed")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         main()

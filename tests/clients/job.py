@@ -2,7 +2,6 @@
 
 import os
 from datetime import UTC, datetime, timedelta
-from typing import TypeVar
 
 from guardian_client import AuthenticatedClient, Client, models
 from guardian_client.api.auth import login, me
@@ -14,14 +13,13 @@ from guardian_client.api.transfer import export_project, import_project
 from guardian_client.api.webhooks import create_webhook, update_webhook
 from guardian_client.types import File
 
-T = TypeVar("T")
 URL = os.environ["GUARDIAN_URL"]
 PROJECT = os.environ["GUARDIAN_PROJECT"]
 LIMITS = (PROJECT, "default", "limits")
 OTHER = (PROJECT, "default", "other")
 
 
-def expect(kind: type[T], answer: object) -> T:
+def expect[T](kind: type[T], answer: object) -> T:
     assert isinstance(answer, kind), answer
     return answer
 

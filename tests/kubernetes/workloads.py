@@ -17,7 +17,7 @@ SECURITY = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "capabiliti
 class Application:
     """Workloads that read the ConfigMap `name`, whose variable MODE is the config `NAME/mode`."""
 
-    def __init__(self, check: "ConfigMapCheck", name: str, workloads: dict[str, int]) -> None:
+    def __init__(self, check: ConfigMapCheck, name: str, workloads: dict[str, int]) -> None:
         """`workloads` has the number of pods of each."""
         self.check = check
         self.node = check.node
@@ -99,14 +99,14 @@ class Application:
         return {pod["metadata"]["name"] for pod in self.pods()}
 
 
-def check_workloads(check: "ConfigMapCheck") -> None:
+def check_workloads(check: ConfigMapCheck) -> None:
     kubectl("create", "role", "pods", "--verb=list", "--resource=pods")
     kubectl("create", "rolebinding", "pods", "--role=pods", f"--serviceaccount={NAMESPACE}:outside")
     check_deployment(check)
     check_other_kinds(check)
 
 
-def check_deployment(check: "ConfigMapCheck") -> None:
+def check_deployment(check: ConfigMapCheck) -> None:
     application = Application(check, "cart", {"deployment/cart": 2})
     with application.agent() as agent:
         step("a harmless change stays, and restarts a Deployment once")
@@ -135,7 +135,7 @@ def check_deployment(check: "ConfigMapCheck") -> None:
         agent.stop()
 
 
-def check_other_kinds(check: "ConfigMapCheck") -> None:
+def check_other_kinds(check: ConfigMapCheck) -> None:
     application = Application(check, "store", {"statefulset/store": 2, "daemonset/cache": 3})
     with application.agent() as agent:
         step("a StatefulSet and a DaemonSet keep a harmless change, and recover from a crash")

@@ -48,7 +48,7 @@ class Driver:
         self._end = ""
         threading.Thread(target=self._read, daemon=True).start()
 
-    def __enter__(self) -> "Driver":
+    def __enter__(self) -> Driver:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -58,7 +58,7 @@ class Driver:
             self._input.close()
         self.process.wait(DEADLINE_S)
 
-    def client(self) -> "Client":
+    def client(self) -> Client:
         return Client(self)
 
     def logged(self) -> str:
@@ -120,7 +120,7 @@ class Client:
             raise Failure(f"`{op}`: expected an error, saw {answer!r:.600}")
         return str(answer["error"])
 
-    def bind(self, *keys: str) -> "Client":
+    def bind(self, *keys: str) -> Client:
         for key in keys:
             self.call("bind", key=key)
         return self

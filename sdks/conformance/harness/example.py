@@ -25,7 +25,7 @@ class Example:
             self.__exit__()
             raise
 
-    def __enter__(self) -> "Example":
+    def __enter__(self) -> Example:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -33,7 +33,7 @@ class LiveCluster(Cluster):
         super().__init__(self.program, home, self._ports.first, SETTINGS)
         self.urls, self.entry = [node.url for node in self.nodes], self.nodes[0]
 
-    def __enter__(self) -> "LiveCluster":
+    def __enter__(self) -> LiveCluster:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -54,7 +54,7 @@ class LiveCluster(Cluster):
                 raise Failure(f"{method} {path}: {response}")
             time.sleep(0.2)
 
-    def project(self, name: str) -> "Project":
+    def project(self, name: str) -> Project:
         return Project(self, name)
 
     def leader_first(self) -> list[Node]:

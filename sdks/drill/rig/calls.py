@@ -33,7 +33,6 @@ class Call:
 async def timed(reply: Awaitable[Call], patience_s: float) -> Call:
     began = time.monotonic()
     try:
-        # On Python 3.11, wait_for loses a cancellation that arrives as the reply does, and the caller then never stops.
         async with asyncio.timeout(patience_s):
             call = await reply
     except TimeoutError:

@@ -32,7 +32,7 @@ class Rollout:
         service.spawn(self._follow())
 
     @classmethod
-    async def of(cls, service: Service, action: str, stages: str = STAGES) -> "Rollout":
+    async def of(cls, service: Service, action: str, stages: str = STAGES) -> Rollout:
         return cls(service, await service.operator.set(LIMITS, {"label": NEW, "action": action}, stages))
 
     @property
