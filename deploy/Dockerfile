@@ -7,7 +7,7 @@
 # built against a newer libc than the base image has.
 
 # The release workflow builds on the same Debian, whose binaries also run on later ones.
-ARG BUILD_IMAGE=rust:1.95-bookworm
+ARG BUILD_IMAGE=rust:1.100-bookworm
 # Debian's libc and libgcc, and the certificates of public authorities, for identity providers, webhooks and buckets.
 ARG BASE_IMAGE=gcr.io/distroless/cc-debian13
 # The binary for the target `prebuilt`.

@@ -55,6 +55,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - run: PATH="$HOME/micromamba-bin:$PATH" scripts/manual check
       - uses: actions/upload-artifact@v6
         with:
@@ -72,15 +75,23 @@ jobs:
           - {arch: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
     # The binary needs at least the glibc of its build machine, so this Debian must not be newer than the image's base.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 180
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends jq python3
+      - run: apt-get update && apt-get install --yes --no-install-recommends jq
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - name: Trust the checkout, which belongs to a user outside the container
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - name: Install Python, because that of Debian 12 is too old
+        run: |
+          micromamba create --yes --override-channels --channel conda-forge --prefix /opt/python python=3.15
+          echo /opt/python/bin >>"$GITHUB_PATH"
       - uses: actions/download-artifact@v7
         with:
           name: manual
@@ -119,6 +130,9 @@ jobs:
         with:
           name: archive-${{ matrix.arch }}
           path: dist
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - run: scripts/release --image dist/*.tar.gz
       - name: Start the binary on the libraries of the image
         run: docker run --rm "guardian:$VERSION" --version
@@ -151,6 +165,9 @@ jobs:
           pattern: archive-*
           merge-multiple: true
           path: dist
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - run: scripts/release --chart "$PREFIX/guardian"
       - *login
       - name: Publish the image for both architectures under one tag

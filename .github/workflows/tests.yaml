@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-24.04
     # scripts/setup installs Debian's packages as root, and the faults need network namespaces and mounts.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --privileged --shm-size 2g
     timeout-minutes: 120
     steps:
@@ -38,10 +38,15 @@ jobs:
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - name: Install Node, because that of Debian 12 is too old
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: sdks/go/go.mod
+          cache: false
+      - name: Install Python, Node, Java and Maven, because those of Debian 12 are too old
         run: |
-          micromamba create --yes --override-channels --channel conda-forge --prefix /opt/node nodejs=22
-          echo /opt/node/bin >>"$GITHUB_PATH"
+          micromamba create --yes --override-channels --channel conda-forge --prefix /opt/toolchains \
+            python=3.15 nodejs=26 openjdk=25 maven=3.10
+          echo /opt/toolchains/bin >>"$GITHUB_PATH"
       # A runner keeps nothing from an earlier run, so there is nothing to skip.
       - run: bash .ci/run --release
       - if: failure()

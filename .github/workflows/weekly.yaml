@@ -29,6 +29,9 @@ jobs:
           persist-credentials: false
       - name: Install the toolchain of rust-toolchain.toml
         run: rustup toolchain install
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - run: scripts/dependencies --advisories
 
   seeds:
@@ -40,6 +43,9 @@ jobs:
           persist-credentials: false
       - name: Install the toolchain of rust-toolchain.toml
         run: rustup toolchain install
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       # scripts/prove would also install the tools of all its other parts.
       - name: Draw the first seed
         run: echo "FIRST_SEED=$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')" | tee -a "$GITHUB_ENV"
