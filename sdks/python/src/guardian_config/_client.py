@@ -4,7 +4,7 @@ import contextlib
 import json
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, Self, overload
+from typing import Any, Generic, Self, TypeVar, overload
 
 from ._callbacks import NO_DEFAULT, BoundKey
 from ._calls import require_plain
@@ -15,8 +15,11 @@ from ._parsers import contract, parser_for
 from ._source import Source
 from ._state import Document, SourceName, State
 
+T = TypeVar("T")
 
-class Binding[T]:
+
+# With a type parameter, scripts/compatibility would report that the class has lost its base.
+class Binding(Generic[T]):  # noqa: UP046
     """A config as a typed value that is always current. `Guardian.bind` creates it."""
 
     __slots__ = ("_before_read", "_bound", "_engine", "_model")
