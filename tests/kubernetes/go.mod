@@ -1,6 +1,6 @@
 module guardian.test/kubernetes
 
-go 1.26.6
+go 1.27
 
 require (
 	github.com/cert-manager/cert-manager v1.21.2

@@ -1,7 +1,8 @@
 module guardian.test/etcd
 
-go 1.26.0
+go 1.27
 
+// The figures in docs/benchmarks.md are of this release.
 require go.etcd.io/etcd/server/v3 v3.7.4
 
 require (

@@ -44,7 +44,7 @@ def node_client(bed):
     bed.scenario([*command, "shop/greeting"], lambda text: store.put("shop/greeting", text), store.variables())
 
 
-@check("consul", package="github.com/hashicorp/consul/api 1.34.5")
+@check("consul", package="github.com/hashicorp/consul/api 1.35.0")
 def go_client(bed):
     for mode, name in ("api", "shop/greeting"), ("plan", "shop/"):
         store = Store(bed)
@@ -111,7 +111,7 @@ def spring(store, **changed):
     return [*JAVA, "-cp", programs.spring_class_path(), "follow.Follow", *options]
 
 
-@check("consul", package="spring-cloud-starter-consul-config 5.1.0")
+@check("consul", package="spring-cloud-starter-consul-config 5.1.1")
 def spring_cloud_consul(bed):
     store = Store(bed, {"config/shop/greeting": "hidden by the profile"})
     # Spring waits for its prefixes in turn, so the second one with keys would delay each refresh by 55 s.

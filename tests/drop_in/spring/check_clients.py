@@ -24,7 +24,7 @@ def spring_boot_command(url, secret):
     return [*application(), "shop.Shop"], settings
 
 
-@check("spring", package="spring-cloud-config-client 5.1.0")
+@check("spring", package="spring-cloud-config-client 5.1.1")
 def spring_boot(bed):
     project, url, write = shop(bed)
     command, settings = spring_boot_command(url, project.api_key())

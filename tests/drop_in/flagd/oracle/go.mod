@@ -1,7 +1,8 @@
 module oracle
 
-go 1.26.0
+go 1.27
 
+// Guardian keeps the buckets of this release.
 require github.com/open-feature/flagd/core v0.19.3
 
 require (

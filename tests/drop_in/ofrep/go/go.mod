@@ -1,13 +1,10 @@
 module guardian.example/ofrep
 
-go 1.24.0
+go 1.27
 
 require (
-	github.com/open-feature/go-sdk v1.17.0
+	github.com/open-feature/go-sdk v1.21.0
 	github.com/open-feature/go-sdk-contrib/providers/ofrep v0.1.7
 )
 
-require (
-	github.com/go-logr/logr v1.4.3 // indirect
-	go.uber.org/mock v0.6.0 // indirect
-)
+require go.uber.org/mock v0.6.0 // indirect
