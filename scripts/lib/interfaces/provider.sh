@@ -8,10 +8,7 @@ readonly address=guardian.example/guardian/guardian
 setup() {
     # The settings of scripts/provider, so that both use the same compiled packages.
     export GOCACHE=$guardian_cache/go GOWORK=off GOTOOLCHAIN=local GOFLAGS=-buildvcs=false
-    if [[ $(go env GOVERSION 2>/dev/null) != go1.26.* ]]; then
-        PATH=$(conda_programs go go-nocgo=1.26):$PATH
-        unset GOROOT
-    fi
+    need_go
 
     tofu=$(conda_programs opentofu opentofu=1.11.5)/tofu
 }
