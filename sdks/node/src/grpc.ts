@@ -5,11 +5,14 @@ import type { Result } from './routes/table.js';
 
 export const OK = 0;
 const CANCELLED = 1;
+const DEADLINE_EXCEEDED = 4;
 const RESOURCE_EXHAUSTED = 8;
 const UNIMPLEMENTED = 12;
 /** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE and DATA_LOSS. */
 const FAILURES = [2, 4, 13, 14, 15];
 const HEALTH_SERVICE = '/grpc.health.v1.Health/';
+/** It covers the race between the server's timer and a caller that gives up at its deadline. */
+const DEADLINE_MARGIN_MS = 20;
 
 interface Method {
   readonly path: string;
@@ -31,6 +34,7 @@ interface Listener {
 interface ServerCall {
   start(listener: Listener): void;
   sendStatus(status: { code: number }): void;
+  getDeadline(): Date | number;
 }
 
 /** It returns the call that it gets. The type of that is open, because the library expects a class of its own. */
@@ -78,7 +82,8 @@ export function intercept(
       onReceiveMessage: (message) => timer?.inScope(() => listener.onReceiveMessage(message)),
       onReceiveHalfClose: () => timer?.inScope(() => listener.onReceiveHalfClose()),
       onCancel() {
-        timer?.end(CANCELLED);
+        const isLate = isUnary(method) && Number(call.getDeadline()) - Date.now() <= DEADLINE_MARGIN_MS;
+        timer?.end(isLate ? DEADLINE_EXCEEDED : CANCELLED);
         listener.onCancel();
       },
     };
@@ -91,6 +96,10 @@ export function intercept(
   };
 }
 
+function isUnary(method: Method): boolean {
+  return !method.requestStream && !method.responseStream;
+}
+
 class GrpcTimer extends CallTimer {
   readonly #path: string;
 
@@ -98,7 +107,7 @@ class GrpcTimer extends CallTimer {
     super(meters, isHealthCheck(method.path) || isProbeAgent(metadata?.get('user-agent').join()), slowMs);
     this.#path = method.path;
     // A stream may last for ever, and would look like a hang.
-    if (method.requestStream || method.responseStream) this.startResponse(SUCCESS);
+    if (!isUnary(method)) this.startResponse(SUCCESS);
   }
 
   inScope(action: () => void): void {

@@ -89,6 +89,31 @@ test('a call whose caller has left is neither open nor finished', async (t) => {
   assert.deepEqual([work.read().finished, resultsOf(guardian)], [0, {}]);
 });
 
+test('a call that is cancelled at its deadline, or up to 20 ms before it, is a failure', async (t) => {
+  const guardian = await fakeGuardian();
+  let entered;
+  const { client, work, signals } = await start(t, guardian, { '/shop.Cart/Add': (call) => entered.open({ call }) });
+  t.mock.timers.enable({ apis: ['Date', 'setTimeout'], now: Date.now() });
+
+  for (const [earlyMs, failures] of [
+    [250, 0],
+    [21, 0],
+    [20, 1],
+    [1, 2],
+    [0, 3],
+  ]) {
+    entered = gate();
+    const call = client.makeUnaryRequest('/shop.Cart/Add', encode, decode, {}, { deadline: Date.now() + 300 }, ignore);
+    const cancelled = once((await entered).call, 'cancelled');
+    t.mock.timers.tick(300 - earlyMs);
+    call.cancel();
+    await cancelled;
+    assert.deepEqual([work.read().finished, work.read().failed], [failures, failures], `${earlyMs} ms early`);
+  }
+  assert.deepEqual(resultsOf(guardian), { '*': '3 failure', 'gRPC shop.Cart/Add': '3 failure' });
+  assert.deepEqual(signals.read().http, { total: 3, bad: 3 });
+});
+
 test('a streaming call starts at once, and a failure at its end cuts it off', async (t) => {
   const guardian = await fakeGuardian();
   const entered = gate();

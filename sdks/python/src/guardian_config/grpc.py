@@ -23,6 +23,9 @@ from ._route_call import RouteCall, current_call, iterate_within
 
 __all__ = ["AsyncGuardianInterceptor", "GuardianInterceptor"]
 
+#: It covers the race between the server's timer and a caller that gives up at its deadline.
+_DEADLINE_MARGIN_SECONDS = 0.02
+
 
 class GuardianInterceptor(grpc.ServerInterceptor):  # type: ignore[misc]
     """For `grpc.server`. Put it first, so that it sees what other interceptors refuse.
@@ -138,10 +141,13 @@ class _Method:
             end_grpc(work, code, is_earned=not is_refusal)
 
     def _final_code(self, context: Any, default: int) -> int:
+        # A deadline is the usual way to end a stream that would last for ever.
+        remaining = None if self._is_stream else context.time_remaining()
         if default == CANCELLED or (hasattr(context, "is_active") and not context.is_active()):
-            # A deadline is the usual way to end a stream that would last for ever.
-            is_late = not self._is_stream and context.time_remaining() == 0
+            is_late = remaining is not None and remaining <= _DEADLINE_MARGIN_SECONDS
             return DEADLINE_EXCEEDED if is_late else CANCELLED
+        if remaining == 0:  # grpc.aio does not tell a synchronous handler that its call was cancelled.
+            return DEADLINE_EXCEEDED
         code = context.code()
         return int((code.value[0] if isinstance(code, grpc.StatusCode) else code) or default)
 

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Counts the calls of a gRPC server by method and status, as {@link GuardianFilter} counts
@@ -22,6 +23,9 @@ import java.util.Objects;
  * <p>Add it last. It then runs first, and sees the statuses that the other interceptors give.
  */
 public final class GuardianInterceptor implements ServerInterceptor {
+  /** Covers the race between the server's timer and a caller that gives up at its deadline. */
+  private static final long DEADLINE_MARGIN = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final Guardian guardian;
   private final long slowNanos;
 
@@ -86,7 +90,9 @@ public final class GuardianInterceptor implements ServerInterceptor {
     /** The status that a handler gives to a cancelled call reaches nobody. */
     void end(Code code) {
       if (code == Code.CANCELLED || isCancelled()) {
-        boolean isLate = deadline != null && deadline.isExpired();
+        boolean isUnary = getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+        long margin = isUnary ? DEADLINE_MARGIN : 0;
+        boolean isLate = deadline != null && deadline.timeRemaining(TimeUnit.NANOSECONDS) <= margin;
         code = isLate ? Code.DEADLINE_EXCEEDED : Code.CANCELLED;
       }
       request.close(code.value());

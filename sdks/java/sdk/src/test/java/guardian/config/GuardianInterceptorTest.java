@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,14 @@ class GuardianInterceptorTest {
       method("grpc.health.v1.Health/Check", MethodType.UNARY);
 
   private final FakeGuardian fake = FakeGuardian.of(Map.of("cart", RouteLines.FLAG));
+  private final io.grpc.Deadline.Ticker clock =
+      new io.grpc.Deadline.Ticker() {
+        @Override
+        public long nanoTime() {
+          return now;
+        }
+      };
+  private volatile long now;
   private Server server;
   private ManagedChannel channel;
   private StreamObserver<Integer> waiting;
@@ -54,6 +63,7 @@ class GuardianInterceptorTest {
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()
+            .deadlineTicker(clock)
             .addService(
                 ServerServiceDefinition.builder("shop.Cart")
                     .addMethod(ADD, ServerCalls.asyncUnaryCall(this::handle))
@@ -107,6 +117,23 @@ class GuardianInterceptorTest {
   }
 
   @Test
+  void aCallThatIsCancelledAtItsDeadlineOrJustBeforeIsAFailure() {
+    cancelBeforeDeadline(ADD, 60_000);
+    cancelBeforeDeadline(ADD, 21);
+    assertEquals(List.of(), RouteLines.counts(fake));
+
+    cancelBeforeDeadline(ADD, 20);
+    cancelBeforeDeadline(ADD, 1);
+    cancelBeforeDeadline(ADD, 0);
+    assertEquals(List.of("* 0 0 0 3", "gRPC shop.Cart/Add 0 0 0 3"), RouteLines.counts(fake));
+    assertEquals(3, fake.signals.counts().at("/http/bad").asInt());
+
+    cancelBeforeDeadline(FOLLOW, 1);
+    assertEquals(3, work().get("failed").asInt());
+    assertEquals(0, openWork());
+  }
+
+  @Test
   void aStreamStartsAtOnceAndAFailureCutsItOff() {
     ClientCalls.futureUnaryCall(channel.newCall(FOLLOW, CallOptions.DEFAULT), WAIT);
     assertEquals(0, openWork());
@@ -154,6 +181,15 @@ class GuardianInterceptorTest {
 
   private void callAndFail(MethodDescriptor<Integer, Integer> method, int order) {
     assertThrows(StatusRuntimeException.class, () -> call(method, order));
+  }
+
+  /** The library's timers run in real time, so the deadline is too far away for them. */
+  private void cancelBeforeDeadline(MethodDescriptor<Integer, Integer> method, long earlyMillis) {
+    var deadline = io.grpc.Deadline.after(1, TimeUnit.HOURS, clock);
+    var call = channel.newCall(method, CallOptions.DEFAULT.withDeadline(deadline));
+    ClientCalls.futureUnaryCall(call, WAIT);
+    now += TimeUnit.HOURS.toNanos(1) - TimeUnit.MILLISECONDS.toNanos(earlyMillis);
+    call.cancel("the caller gives up", null);
   }
 
   private JsonNode work() {
