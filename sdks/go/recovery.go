@@ -11,6 +11,9 @@ const (
 	recoveryWindow = time.Minute
 	sampleInterval = time.Second
 	stuckAfter     = 10 * time.Second
+	minBad         = 5
+	// shareMargin is by how much the share of bad work must exceed twice the earlier share of failures.
+	shareMargin = 0.05
 )
 
 type workSample struct {
@@ -22,7 +25,7 @@ type workSample struct {
 type workWindow struct{ samples []workSample }
 
 // judge adds a sample, and returns the reason against a candidate, or else an empty string.
-func (w *workWindow) judge(sample workSample, contactAt time.Time) string {
+func (w *workWindow) judge(sample workSample, contactAt time.Time, earlierFailures float64) string {
 	w.samples = append(w.samples, sample)
 	for len(w.samples) > 1 && sample.at.Sub(w.samples[1].at) >= recoveryWindow {
 		w.samples = w.samples[1:]
@@ -35,11 +38,12 @@ func (w *workWindow) judge(sample workSample, contactAt time.Time) string {
 	calls := sample.finished - first.finished + sample.stuck
 	// A response that was cut off may have started before the window.
 	bad := min(sample.failed-first.failed+sample.stuck, calls)
-	if calls < minResults || 2*bad <= calls {
+	isWorse := bad >= minBad && float64(bad) > float64(calls)*(2*earlierFailures+shareMargin)
+	if calls < minResults || 2*bad <= calls && !isWorse {
 		return ""
 	}
-	return fmt.Sprintf("the instance has reached no node for %.0f s, and %d of %d calls failed or are stuck",
-		recoveryWindow.Seconds(), bad, calls)
+	return fmt.Sprintf("the instance has reached no node for %.0f s, "+
+		"and much more of its work has failed or is stuck than before", recoveryWindow.Seconds())
 }
 
 func (c *Client) noteContact() {
@@ -67,7 +71,8 @@ func (c *Client) watchCandidate(suspect *candidate) {
 			contactAt = c.contactAt
 			delete(c.faults, recoveryRoutine)
 		})
-		if reason := window.judge(c.meter.sample(), contactAt); reason != "" && c.hadWorkedBefore(suspect) {
+		taken := c.taken(suspect)
+		if reason := window.judge(c.meter.sample(), contactAt, taken.EarlierFailures); reason != "" && taken.HadWorked {
 			c.update(func() { c.rejectLocked(suspect, reason) })
 			c.settings.log().Warn("guardian: rejected a candidate", "reason", reason)
 		}
@@ -77,7 +82,7 @@ func (c *Client) watchCandidate(suspect *candidate) {
 	}
 }
 
-func (c *Client) hadWorkedBefore(suspect *candidate) (hadWorked bool) {
-	c.routes.use(func(table *routeTable, _ time.Duration) { hadWorked = table.candidates[suspect.id].HadWorked })
-	return hadWorked
+func (c *Client) taken(suspect *candidate) (taken takenCandidate) {
+	c.routes.use(func(table *routeTable, _ time.Duration) { taken = table.candidates[suspect.id] })
+	return taken
 }

@@ -17,7 +17,7 @@ import (
 const (
 	routeFileEnding = ".routes"
 	// routeFileFormat is a part of the checksum, so that a file of another format counts as damaged.
-	routeFileFormat = "go/1"
+	routeFileFormat = "go/2"
 )
 
 type savedRoutes struct {

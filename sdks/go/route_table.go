@@ -32,8 +32,9 @@ type routeTable struct {
 }
 
 type takenCandidate struct {
-	Since     time.Duration
-	HadWorked bool // whether most work succeeded before
+	Since           time.Duration
+	HadWorked       bool    // whether most work succeeded before
+	EarlierFailures float64 // the share of that work that failed
 }
 
 // A configSwap says how the running configs are about to differ.
@@ -126,7 +127,7 @@ func (t *routeTable) noteSwap(swap configSwap, now time.Duration) {
 			delete(t.inherited, id)
 			t.candidates[id], isNews = taken, false
 		} else if _, isKnown := t.candidates[id]; !isKnown {
-			t.candidates[id] = takenCandidate{Since: now, HadWorked: t.mostlyWorks(now)}
+			t.candidates[id] = t.newCandidate(now)
 		}
 	}
 
@@ -154,7 +155,7 @@ func (t *routeTable) dropRuns(since time.Duration) {
 	}
 }
 
-func (t *routeTable) mostlyWorks(now time.Duration) bool {
+func (t *routeTable) newCandidate(now time.Duration) takenCandidate {
 	var counts resultCounts
 	if t.all != nil {
 		counts = t.all.past(now).Counts
@@ -164,7 +165,11 @@ func (t *routeTable) mostlyWorks(now time.Duration) bool {
 			counts = counts.plus(route.past(now).Counts)
 		}
 	}
-	return counts.total() >= minResults && 2*counts[kindFailure] < counts.total()
+	return takenCandidate{
+		Since:           now,
+		HadWorked:       counts.total() >= minResults && 2*counts[kindFailure] < counts.total(),
+		EarlierFailures: float64(counts[kindFailure]) / float64(max(counts.total(), 1)),
+	}
 }
 
 func (t *routeTable) isWatched(flag string, now time.Duration) bool {

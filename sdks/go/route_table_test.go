@@ -214,7 +214,7 @@ func TestSegmentsHideAllButPlainWords(t *testing.T) {
 	}
 }
 
-func TestOnlyAClientThatIsCutOffAndMostlyFailsRecoversAlone(t *testing.T) {
+func TestOnlyAClientThatIsCutOffAndBrokenRecoversAlone(t *testing.T) {
 	start := time.Unix(1000, 0)
 	for name, test := range map[string]struct {
 		last    workSample
@@ -228,10 +228,10 @@ func TestOnlyAClientThatIsCutOffAndMostlyFailsRecoversAlone(t *testing.T) {
 		"recent contact": {last: workSample{finished: 105, failed: 55}, contact: 31 * time.Second},
 	} {
 		var window workWindow
-		window.judge(workSample{at: start}, start)
-		equal(t, window.judge(workSample{at: start.Add(30 * time.Second), finished: 100, failed: 50, stuck: 9}, start), "")
+		window.judge(workSample{at: start}, start, 0)
+		equal(t, window.judge(workSample{at: start.Add(30 * time.Second), finished: 100, failed: 50, stuck: 9}, start, 0), "")
 		test.last.at = start.Add(90 * time.Second)
-		if reason := window.judge(test.last, start.Add(test.contact)); (reason != "") != test.rejects {
+		if reason := window.judge(test.last, start.Add(test.contact), 0); (reason != "") != test.rejects {
 			t.Errorf("%s: the reason is %q", name, reason)
 		}
 	}

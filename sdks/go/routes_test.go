@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -171,6 +172,40 @@ func TestAStuckClientThatIsCutOffRejectsOneCandidateAMinute(t *testing.T) {
 		equal(t, len(f.Status().RejectedCandidates), 1)
 		equal(t, strings.Contains(f.Status().RejectedCandidates[8], "reached no node"), true)
 	})
+}
+
+func TestAClientThatIsCutOffComparesItsFailuresWithThoseBefore(t *testing.T) {
+	for name, test := range map[string]struct{ failedOfFive, ok, failed, rejected int }{
+		"30 %":            {ok: 14, failed: 6, rejected: 1},
+		"just over 5 %":   {ok: 94, failed: 5, rejected: 1},
+		"5 %":             {ok: 95, failed: 5},
+		"four failures":   {ok: 6, failed: 4},
+		"46 % after 20 %": {failedOfFive: 1, ok: 54, failed: 46, rejected: 1},
+		"44 % after 20 %": {failedOfFive: 1, ok: 56, failed: 44},
+		"all after 60 %":  {failedOfFive: 3, failed: 20},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFake(t)
+			work := func(ok, failed int) {
+				for _, err := range append(make([]error, ok), slices.Repeat([]error{errNegative}, failed)...) {
+					equal(t, f.Job(func() error { return err }), err)
+				}
+			}
+			work(5-test.failedOfFive, test.failedOfFive)
+			f.supervise(recoveryRoutine, f.runRecovery)
+			next := *f.newestState()
+			next.candidates = map[uint64]*delta{7: {changes: configSet{"a": nil}}}
+			f.update(func() { f.submitLocked(&next) })
+			f.awaitWork(t.Context())
+
+			time.Sleep(30 * time.Second)
+			work(test.ok, test.failed)
+			time.Sleep(40 * time.Second)
+			if rejected := f.Status().RejectedCandidates; len(rejected) != test.rejected {
+				t.Errorf("%s: it has rejected %v", name, rejected)
+			}
+		})
+	}
 }
 
 func TestOldFilesOfRoutesAreIgnoredAndDeleted(t *testing.T) {

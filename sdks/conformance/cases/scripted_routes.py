@@ -334,11 +334,11 @@ def a_client_that_is_broken_and_cut_off_rejects_its_candidate(t: Testbed) -> Non
     def value_after_work() -> int:
         run_jobs(healthy, "mail", ok=2, fail=1)
         run_jobs(failed_before, "mail", ok=1, fail=2)
-        run_jobs(broken, "mail", ok=1, fail=2)
+        run_jobs(broken, "mail", ok=7, fail=3)
         return broken.max("a")
 
     # The other two are cut off first, so their time is over first too.
-    healthy_script, healthy = cut_off(ok=5)
+    healthy_script, healthy = cut_off(ok=4, fail=1)  # A third is not clearly worse than this fifth.
     _, failed_before = cut_off(ok=2, fail=3)
     earliest = time.monotonic() + CUT_OFF_S
     script, broken = cut_off(ok=5)

@@ -6,6 +6,9 @@ const CHECK_INTERVAL_MS = 1000;
 const SILENCE_MS = 60_000;
 const STUCK_MS = 10_000;
 const WORK_MIN = 5;
+const BAD_MIN = 5;
+/** By so much, the share of bad work must exceed twice the earlier share of failures. */
+const SHARE_MARGIN = 0.05;
 
 interface Sample {
   readonly at: number;
@@ -52,12 +55,15 @@ export class IsolationGuard {
     const total = finished - first.finished + stuck;
     const bad = Math.min(failed - first.failed + stuck, total);
     const id = [...running.keys()].at(-1);
-    if (id === undefined || !routes.history.candidates.get(id)?.followsSuccess) return;
-    if (total < WORK_MIN || bad <= total / 2) return;
+    if (id === undefined) return;
+    const earlier = routes.history.candidates.get(id)?.earlierFailures;
+    if (earlier === undefined || total < WORK_MIN) return;
+    const isWorse = bad >= BAD_MIN && bad > total * (2 * earlier + SHARE_MARGIN);
+    if (bad <= total / 2 && !isWorse) return;
 
     // These failures must not count against the next candidate too.
     this.#samples = [];
-    const harm = `${bad} of ${total} requests or jobs have failed or are stuck`;
+    const harm = 'much more of its work has failed or is stuck than before';
     this.instance.rejectCandidate(id, `the instance has reached no node for ${SILENCE_MS / 1000} s, and ${harm}`);
   }
 

@@ -168,6 +168,12 @@ const BROKEN = { before: { ok: 5 }, after: { ok: 2, fail: 3 }, silentSeconds: 62
 for (const [name, { before, after, silentSeconds, isRejected = false }] of Object.entries({
   'most work fails': { ...BROKEN, isRejected: true },
   'most work is stuck': { ...BROKEN, after: { hang: 5 }, isRejected: true },
+  '30 % of the work fails': { ...BROKEN, after: { ok: 14, fail: 6 }, isRejected: true },
+  'just over 5 % fail or are stuck': { ...BROKEN, after: { ok: 94, fail: 3, hang: 2 }, isRejected: true },
+  '5 % of the work fails': { ...BROKEN, after: { ok: 95, fail: 5 } },
+  'only four calls fail': { ...BROKEN, after: { ok: 6, fail: 4 } },
+  '46 % fail after 20 %': { ...BROKEN, before: { ok: 4, fail: 1 }, after: { ok: 54, fail: 46 }, isRejected: true },
+  '44 % fail after 20 %': { ...BROKEN, before: { ok: 4, fail: 1 }, after: { ok: 56, fail: 44 } },
   'a node was heard within a minute': { ...BROKEN, silentSeconds: 59 },
   'half of the work succeeds': { ...BROKEN, after: { ok: 3, fail: 3 } },
   'there is little work': { ...BROKEN, after: { fail: 4 } },
@@ -197,6 +203,7 @@ for (const [name, { before, after, silentSeconds, isRejected = false }] of Objec
       if (second === 30) await work(after);
     }
     assert.deepEqual([...instance.rejectedCandidates.keys()], isRejected ? [8] : []);
-    if (isRejected) assert.match(instance.rejectedCandidates.get(8), /reached no node for 60 s, and [35] of 5/);
+    if (isRejected)
+      assert.match(instance.rejectedCandidates.get(8), /reached no node for 60 s, and much more of its work/);
   });
 }

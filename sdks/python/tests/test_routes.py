@@ -232,7 +232,7 @@ class Successors(RouteCase):
         self.table.note_caught_up()
         self.assertEqual(self.table.report(5), self.report)
         self.calls(500, pattern=None)
-        self.assertEqual((self.runs("GET /a"), self.table.candidates[1].had_worked), ({"failure": 3}, True))
+        self.assertEqual((self.runs("GET /a"), self.table.candidates[1].earlier_failures), ({"failure": 3}, 0))
         self.swap(abandoned=[1])
         self.assertEqual(self.past("GET /a"), [9, 0, 0, 0])
 
@@ -244,23 +244,31 @@ class Successors(RouteCase):
 
 class RecoveringAlone(RouteCase):
     def test_most_calls_must_have_worked_before_the_candidate(self):
-        for statuses, expected in (([200] * 4, False), ([200, 500] * 3, False), ([200, 200, 200, 500, 500], True)):
+        for statuses, expected in (([200] * 4, None), ([200, 500] * 3, None), ([200, 200, 200, 500, 500], 0.4)):
             self.setUp()
             self.calls(*statuses, origin="job")
             self.swap(candidates=[1])
-            self.assertEqual(self.table.candidates[1].had_worked, expected)
+            self.assertEqual(self.table.candidates[1].earlier_failures, expected)
 
-    def test_most_calls_of_a_minute_without_a_node_must_have_failed(self):
-        for contact_at, finished, failed, stuck, expected in (
-            (40, 5, 3, 0, True),
-            (40, 2, 0, 3, True),
-            (41, 5, 5, 0, False),
-            (40, 4, 4, 0, False),
-            (40, 6, 3, 0, False),
+    def test_a_minute_without_a_node_must_be_clearly_worse_than_before(self):
+        for contact_at, finished, failed, stuck, share, expected in (
+            (40, 5, 3, 0, 0.4, True),
+            (40, 2, 0, 3, 0, True),
+            (41, 5, 5, 0, 0, False),
+            (40, 4, 4, 0, 0, False),
+            (40, 6, 3, 0, 0, False),
+            (40, 20, 6, 0, 0, True),
+            (40, 97, 3, 2, 0, True),
+            (40, 100, 5, 0, 0, False),
+            (40, 10, 4, 0, 0, False),
+            (40, 100, 46, 0, 0.2, True),
+            (40, 100, 44, 0, 0.2, False),
+            (40, 20, 20, 0, None, False),
         ):
             recovery = Recovery()
             for second in range(100):
                 earlier = 10 * min(second, 40)
-                recovery.judge(WorkSample(at=second, finished=earlier, failed=0, stuck=0), contact_at)
-            reason = recovery.judge(WorkSample(at=100, finished=400 + finished, failed=failed, stuck=stuck), contact_at)
+                recovery.judge(WorkSample(at=second, finished=earlier, failed=0, stuck=0), contact_at, share)
+            last = WorkSample(at=100, finished=400 + finished, failed=failed, stuck=stuck)
+            reason = recovery.judge(last, contact_at, share)
             self.assertEqual("reached no node" in str(reason), expected)

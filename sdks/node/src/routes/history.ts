@@ -6,8 +6,8 @@ export interface TakenCandidate {
   readonly id: number;
   readonly takenAt: number;
   readonly flags: readonly string[];
-  /** Whether most work had succeeded before it. */
-  readonly followsSuccess: boolean;
+  /** The share of the work that had failed before it, if most work had succeeded. */
+  readonly earlierFailures: number | undefined;
 }
 
 export type SavedHistory = ReturnType<ChangeHistory['save']>;

@@ -69,7 +69,7 @@ export class RouteTable {
 
   /** A candidate that already ran, also in the previous process, keeps its time. */
   takeCandidate(id: number, flags: readonly string[], now: number): void {
-    const first = this.history.candidates.get(id) ?? { id, takenAt: now, followsSuccess: this.#mostlySucceeds(now) };
+    const first = this.history.candidates.get(id) ?? { id, takenAt: now, earlierFailures: this.#failureShare(now) };
     this.history.addCandidate({ ...first, flags });
   }
 
@@ -192,12 +192,13 @@ export class RouteTable {
     }
   }
 
-  #mostlySucceeds(now: number): boolean {
+  /** Returns nothing unless most work succeeds. */
+  #failureShare(now: number): number | undefined {
     const work = [...this.#routes].filter(([name]) => name === ALL_REQUESTS || /^job\b/.test(name));
     const pasts = work.map(([, counts]) => counts.past(now));
     const results = pasts.reduce((sum, past) => sum + totalOf(past), 0);
     const failures = pasts.reduce((sum, past) => sum + past.failure, 0);
-    return results >= PAST_RESULTS_MIN && failures < results / 2;
+    return results >= PAST_RESULTS_MIN && failures < results / 2 ? failures / results : undefined;
   }
 
   #entries(): Entry[] {

@@ -356,10 +356,9 @@ class LiveSource(ClusterSource):
         """Reject a candidate that seems to have broken both the application and its way to the nodes."""
         reporter = self._reporter
         contact_at = max(self._event_at, reporter.contact_at) if reporter else self._event_at
-        reason = self._recovery.judge(self.work.sample(), contact_at)
         change = next(reversed(list(self.engine.running.candidates)), 0)
         taken = self.work.routes.candidates.get(change)
-        if reason and taken and taken.had_worked:
+        if reason := self._recovery.judge(self.work.sample(), contact_at, taken.earlier_failures if taken else None):
             log.warning("the candidate of change %d is rejected: %s", change, reason)
             self.engine.ledger.reject(change, reason)
             self._recovery.reset()  # An older candidate is judged by the work without this one.

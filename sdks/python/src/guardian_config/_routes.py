@@ -36,8 +36,8 @@ class ConfigSwap:
 @dataclass(frozen=True)
 class TakenCandidate:
     since: float
-    #: Whether most calls succeeded before.
-    had_worked: bool
+    #: The share of the calls that failed before, if most of them succeeded.
+    earlier_failures: float | None
 
 
 class RouteTable:
@@ -139,7 +139,7 @@ class RouteTable:
             "asked": self.asked,
             "changed": min(now - self._changed_at, MEMORY_SECONDS),
             "flags": {flag: now - changed_at for flag, changed_at in self._flags_changed_at.items()},
-            "candidates": [[change, now - taken.since, taken.had_worked] for change, taken in candidates.items()],
+            "candidates": [[change, now - each.since, each.earlier_failures] for change, each in candidates.items()],
         }
 
     def load(self, saved: Any, saved_at: float) -> None:
@@ -152,9 +152,9 @@ class RouteTable:
         self._changed_at = saved_at - saved["changed"]
         self._flags_changed_at.update((flag, saved_at - age) for flag, age in saved["flags"].items())
         self.watches_flags |= bool(self._flags_changed_at)
-        for change, age, had_worked in saved["candidates"]:
+        for change, age, earlier_failures in saved["candidates"]:
             table = self.candidates if change in self.candidates else self._inherited
-            table[change] = TakenCandidate(saved_at - age, had_worked)
+            table[change] = TakenCandidate(saved_at - age, earlier_failures)
 
     def _entries(self) -> Iterator[tuple[EntryKey, Tally]]:
         if self._all:
@@ -188,7 +188,8 @@ class RouteTable:
         pasts = [tally.past(now).counts for tally in (self._all, *jobs) if tally]
         results = sum(map(sum, pasts))
         failures = sum(counts[FAILURE] for counts in pasts)
-        return TakenCandidate(now, had_worked=results >= RESULTS_MIN and 2 * failures < results)
+        had_worked = results >= RESULTS_MIN and 2 * failures < results
+        return TakenCandidate(now, failures / results if had_worked else None)
 
     def _drop_runs(self, since: float) -> None:
         for tally in (self._all, *self._index.tallies(), *self._variants.values()):

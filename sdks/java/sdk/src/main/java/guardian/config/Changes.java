@@ -89,11 +89,13 @@ final class Changes {
 
   /** Rejects the newest candidate if it seems both to break the work and to cut off the nodes. */
   void recoverAlone(Work work, long now) {
-    if (!isolation.isBrokenAndCutOff(work.totals(now), now)) {
+    Optional<Routes.Suspect> suspect = routes.suspect();
+    // The samples must go on without a suspect too.
+    double earlierFailures = suspect.map(Routes.Suspect::earlierFailures).orElse(1.0);
+    if (!isolation.isBrokenAndCutOff(work.totals(now), earlierFailures, now)) {
       return;
     }
-    Optional<Long> suspect = routes.suspect();
-    if (suspect.isPresent() && ledger.rejectIfRunning(suspect.get(), Isolation.CAUSE)) {
+    if (suspect.isPresent() && ledger.rejectIfRunning(suspect.get().id(), Isolation.CAUSE)) {
       // The failures so far say nothing about an older candidate.
       isolation.restart(now);
       due.wake();

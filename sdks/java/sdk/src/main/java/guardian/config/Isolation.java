@@ -11,10 +11,16 @@ import java.util.concurrent.TimeUnit;
 final class Isolation {
   private record Sample(long time, Work.Totals totals) {}
 
-  static final String CAUSE = "most work has failed, and the client has reached no node for 60 s";
+  static final String CAUSE =
+      "the instance has reached no node for 60 s,"
+          + " and much more of its work has failed or is stuck than before";
 
   private static final long WINDOW = TimeUnit.SECONDS.toNanos(60);
   private static final long SAMPLE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+  private static final int BAD_MIN = 5;
+
+  /** By so much, the share of bad work must exceed twice the earlier share of failures. */
+  private static final double SHARE_MARGIN = 0.05;
 
   /** The first is the newest that is older than the window, if there is one. */
   private final List<Sample> samples = new ArrayList<>();
@@ -31,8 +37,8 @@ final class Isolation {
     silentSince = now;
   }
 
-  /** One thread calls this, every few seconds. */
-  boolean isBrokenAndCutOff(Work.Totals totals, long now) {
+  /** One thread calls this, every few seconds, with the share that failed before the candidate. */
+  boolean isBrokenAndCutOff(Work.Totals totals, double earlierFailures, long now) {
     if (now - samples.get(samples.size() - 1).time() >= SAMPLE_INTERVAL) {
       samples.add(new Sample(now, totals));
     }
@@ -43,6 +49,7 @@ final class Isolation {
     Work.Totals before = samples.get(0).totals();
     long all = totals.finished() - before.finished() + totals.stuck();
     long bad = totals.failed() - before.failed() + totals.stuck();
-    return now - silentSince >= WINDOW && all >= Tally.RESULTS_MIN && 2 * bad > all;
+    boolean isWorse = bad >= BAD_MIN && bad > all * (2 * earlierFailures + SHARE_MARGIN);
+    return now - silentSince >= WINDOW && all >= Tally.RESULTS_MIN && (2 * bad > all || isWorse);
   }
 }

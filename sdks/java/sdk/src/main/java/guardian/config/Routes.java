@@ -22,9 +22,12 @@ import java.util.stream.Stream;
  * sdks/conformance/routes.md}.
  */
 final class Routes {
+  /** A candidate, and the share of the work that failed before it. */
+  record Suspect(long id, double earlierFailures) {}
+
   /** It is inherited until this process has taken it too. */
   private record Candidate(
-      long takenAt, Set<String> flags, boolean hadWorked, boolean isInherited) {}
+      long takenAt, Set<String> flags, double earlierFailures, boolean isInherited) {}
 
   /** Without a run, it stands for the present counts. */
   private record Item(Tally tally, Tally.Run run) {}
@@ -101,8 +104,8 @@ final class Routes {
     candidates.put(
         id,
         isNew
-            ? new Candidate(now, flags, hasWorked(now), false)
-            : new Candidate(earlier.takenAt(), flags, earlier.hadWorked(), false));
+            ? new Candidate(now, flags, failureShare(now), false)
+            : new Candidate(earlier.takenAt(), flags, earlier.earlierFailures(), false));
     updateWatches(now);
     return isNew;
   }
@@ -135,11 +138,12 @@ final class Routes {
   }
 
   /** Returns the newest candidate, if most work succeeded before it. */
-  synchronized Optional<Long> suspect() {
+  synchronized Optional<Suspect> suspect() {
     return candidates.keySet().stream()
         .filter(id -> !candidates.get(id).isInherited())
         .reduce((older, newer) -> newer)
-        .filter(id -> candidates.get(id).hadWorked());
+        .map(id -> new Suspect(id, candidates.get(id).earlierFailures()))
+        .filter(suspect -> suspect.earlierFailures() < 0.5);
   }
 
   /** Takes the value of {@code Guardian-Routes}, which is empty if a response lacks it. */
@@ -209,7 +213,7 @@ final class Routes {
         id -> {
           out.writeLong(id);
           out.writeTime(candidates.get(id).takenAt());
-          out.writeBoolean(candidates.get(id).hadWorked());
+          out.writeDouble(candidates.get(id).earlierFailures());
           out.writeEach(candidates.get(id).flags(), out::writeUTF);
         });
   }
@@ -232,10 +236,10 @@ final class Routes {
 
   private static Candidate readCandidate(RouteFile.Input in) throws IOException {
     long takenAt = in.readTime();
-    boolean hadWorked = in.readBoolean();
+    double earlierFailures = in.readDouble();
     var flags = new HashSet<String>();
     in.readEach(() -> flags.add(in.readUTF()));
-    return new Candidate(takenAt, flags, hadWorked, true);
+    return new Candidate(takenAt, flags, earlierFailures, true);
   }
 
   /**
@@ -272,13 +276,14 @@ final class Routes {
         .toList();
   }
 
-  private boolean hasWorked(long now) {
+  /** Returns 1 if there are too few results to show that the work succeeds. */
+  private double failureShare(long now) {
     Stream<Tally> jobs = index.routes().stream().filter(each -> each.key.name().startsWith("job"));
     List<Tally.Past> pasts =
         Stream.concat(Stream.ofNullable(all), jobs).map(tally -> tally.past(now)).toList();
     long results = pasts.stream().mapToLong(Tally.Past::total).sum();
     long failures = pasts.stream().mapToLong(past -> past.of(Tally.Kind.FAILURE)).sum();
-    return results >= Tally.RESULTS_MIN && 2 * failures < results;
+    return results >= Tally.RESULTS_MIN ? (double) failures / results : 1;
   }
 
   private void updateWatches(long now) {

@@ -248,7 +248,7 @@ class RoutesTest {
     assertEquals(Optional.empty(), routes.suspect());
     routes.keepOnly(Set.of(), false, now);
     assertFalse(routes.take(7, Set.of("cart"), now));
-    assertEquals(Optional.of(7L), routes.suspect());
+    assertEquals(Optional.of(new Routes.Suspect(7, 0)), routes.suspect());
     assertEquals(
         List.of("job mail 21 0 0 0, then 30 failure", "job mail cart=on 1 0 0 0"), items());
 
@@ -278,14 +278,32 @@ class RoutesTest {
   @Test
   void anInstanceIsBrokenAndCutOffOnlyByItsLastMinute() {
     var isolation = new Isolation(0);
-    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1000, 0, 0), seconds(10)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1000, 0, 0), 0, seconds(10)));
     isolation.restart(seconds(10));
-    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1005, 5, 2000), seconds(69)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1005, 5, 2000), 0, seconds(69)));
 
-    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1004, 4, 0), seconds(70)));
-    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1006, 3, 0), seconds(70)));
-    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(1005, 3, 0), seconds(70)));
-    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(1002, 0, 3), seconds(70)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1004, 4, 0), 0, seconds(70)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(1006, 3, 0), 0, seconds(70)));
+    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(1005, 3, 0), 0, seconds(70)));
+    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(1002, 0, 3), 0, seconds(70)));
+  }
+
+  @Test
+  void anInstanceIsBrokenIfItIsClearlyWorseThanBefore() {
+    jobs("mail", 200, 4);
+    jobs("mail", 500, 1);
+    routes.take(7, Set.of(), now);
+    recycle();
+    routes.take(7, Set.of(), now);
+    assertEquals(Optional.of(new Routes.Suspect(7, 0.2)), routes.suspect());
+
+    var isolation = new Isolation(0);
+    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(20, 6, 0), 0, seconds(60)));
+    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(97, 3, 2), 0, seconds(60)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(100, 5, 0), 0, seconds(60)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(10, 4, 0), 0, seconds(60)));
+    assertTrue(isolation.isBrokenAndCutOff(new Work.Totals(100, 46, 0), 0.2, seconds(60)));
+    assertFalse(isolation.isBrokenAndCutOff(new Work.Totals(100, 44, 0), 0.2, seconds(60)));
   }
 
   @Test
