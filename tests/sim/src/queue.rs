@@ -7,7 +7,7 @@ use crate::platform::BEGIN_MS;
 use crate::stage::Stage;
 use domain::Timestamp;
 use proof::{Caller as _, Request, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use std::cell::{Cell, RefCell};
@@ -165,16 +165,17 @@ impl QueueClient<'_> {
     }
 
     async fn until(&mut self, id: u64, is_done: impl Fn(&Value) -> bool) -> Result<Value, String> {
-        let mut deadline = Instant::now() + QUEUE_TIME;
+        // The time counts from the first answer of the healed cluster, because one call can outlast a fault.
+        let mut deadline = None;
         loop {
             let request =
                 self.send(Request::new("GET", format!("{PROJECT}/changes/{id}?brief=true"))).await.body;
             if is_done(&request) {
                 return Ok(request);
             }
-            if !self.stage.reviews.is_healed.get() {
-                deadline = Instant::now() + QUEUE_TIME;
-            } else if Instant::now() > deadline {
+            if self.stage.reviews.is_healed.get()
+                && Instant::now() > *deadline.get_or_insert(Instant::now() + QUEUE_TIME)
+            {
                 return Err(format!("request {id} does not go on: {request}"));
             }
             sleep(PAUSE).await;
