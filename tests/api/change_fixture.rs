@@ -25,7 +25,7 @@ pub async fn start(clock: Option<&ProcessClock>) -> TestCluster {
         nodes: 1,
         settings: settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec(),
         database: Some("sqlite:identity.db".to_owned()),
-        env: clock.map(ProcessClock::variables).unwrap_or_default(),
+        env: clock.map_or_default(ProcessClock::variables),
         ..Options::default()
     };
     TestCluster::with(options).await

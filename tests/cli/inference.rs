@@ -2,7 +2,7 @@
 
 use crate::shell::Shell;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::{Value, json};
 
 /// Infers a schema from files, checks them with the library, and stores the schema. Returns it with the remarks.

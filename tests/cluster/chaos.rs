@@ -5,7 +5,7 @@
 use crate::load::Load;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom as _;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::json;
 use std::time::{Duration, Instant};
 use testkit::{Project, TestCluster, print};

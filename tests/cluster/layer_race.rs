@@ -5,7 +5,7 @@
 
 use proof::{CallError, Caller, LayerClient, LayerResults, Request, Response, Step};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::json;
 use testkit::{EVENTUALLY, Options, TestClient, TestCluster, print};
 use tokio::task::JoinSet;

@@ -5,7 +5,7 @@
 
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -107,7 +107,7 @@ impl Writer {
     /// A transaction of three documents. Its preconditions are their recently read versions.
     async fn transaction(&mut self, call: Call) -> Answer {
         let mut operations = Vec::new();
-        for key in KEYS.choose_multiple(&mut self.random, 3).copied().collect::<Vec<_>>() {
+        for key in KEYS.sample(&mut self.random, 3).copied().collect::<Vec<_>>() {
             let now = self.project.client.get(&self.project.config(key)).send().await;
             let version = if now.status == 200 { now.etag() } else { 0 };
             let mut one = json!({ "environment": "default", "key": key, "expected_version": version });
@@ -125,7 +125,7 @@ impl Writer {
 
     async fn run(mut self, left: Arc<AtomicUsize>) -> Tally {
         let mut tally = Tally::new();
-        while left.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok() {
+        while left.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok() {
             let (kind, call) = self.call();
             let answer = if kind == "transaction" { self.transaction(call).await } else { call.send().await };
             noted(&mut tally, kind, &answer);

@@ -218,7 +218,9 @@ name_type!(
     "^[a-z][a-z0-9._-]{0,62}$",
     |text| text.len() <= NAME_BYTES_MAX
         && text.starts_with(|first: char| first.is_ascii_lowercase())
-        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-".contains(&byte))
+        && text
+            .bytes()
+            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-".contains(&byte))
 );
 name_type!(
     /// The value of a label of an instance.

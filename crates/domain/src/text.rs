@@ -90,11 +90,17 @@ text_type!(
 );
 text_type!(
     /// The reason of a freeze or of an emergency change.
-    Reason, "reason", 1, MESSAGE_BYTES_MAX
+    Reason,
+    "reason",
+    1,
+    MESSAGE_BYTES_MAX
 );
 text_type!(
     /// A comment on a change request.
-    CommentText, "text", 1, crate::limits::COMMENT_BYTES_MAX
+    CommentText,
+    "text",
+    1,
+    crate::limits::COMMENT_BYTES_MAX
 );
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ impl Site {
     async fn start(nodes: usize, clock: Option<&ProcessClock>) -> Self {
         let settings = [("limits.sign_in_per_minute", "0"), ("egress.allow", "127.0.0.1/32")];
         let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
-        let env = clock.map(ProcessClock::variables).unwrap_or_default();
+        let env = clock.map_or_default(ProcessClock::variables);
         let cluster = TestCluster::with(Options { nodes, settings, env, ..Options::default() }).await;
         let project = Project::create(cluster.client(0)).await;
         project.create_config("web", &json!(1)).await;

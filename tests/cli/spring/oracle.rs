@@ -4,7 +4,7 @@
 use super::trees;
 use crate::shell::Shell;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::process::Stdio;

@@ -1,6 +1,6 @@
 //! Folders of Spring Cloud Config with the application `web`, written out or random.
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 
 use super::documents;
 use crate::shell::Shell;
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::Value;
 use std::fs;
 use std::process::Command;

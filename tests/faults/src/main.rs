@@ -22,7 +22,7 @@ use anyhow::Context as _;
 use clap::{Parser, ValueEnum};
 use network::Network;
 use print::print;
-use rand::Rng as _;
+use rand::RngExt as _;
 use report::{Report, Row, Verdict};
 use run::{Conditions, explain};
 use scenario::{SCENARIOS, Scenario};

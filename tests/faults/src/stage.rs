@@ -4,7 +4,7 @@ use crate::cluster::Cluster;
 use crate::load::Load;
 use crate::network;
 use anyhow::Context as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use reqwest::Method;
 use serde_json::json;

@@ -10,7 +10,7 @@ use application::KeyFilter;
 use application::fleet::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
 use domain::{ConfigKey, EventCounts, LabelName, Revision};
 use futures::executor::block_on;
-use rand::Rng;
+use rand::RngExt;
 use rollout_rules::MeasureCounters;
 use std::collections::{BTreeMap, BTreeSet};
 

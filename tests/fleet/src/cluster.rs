@@ -236,7 +236,7 @@ impl SimulatedCluster {
     pub fn detail(&self, change: usize) -> String {
         let changes = &self.nodes[self.leader].app.changes;
         let found = block_on(changes.get(&self.test.admin, &request_id(change), Freshness::STALE));
-        found.expect("a request").item.progress.map(|progress| progress.detail).unwrap_or_default()
+        found.expect("a request").item.progress.map_or_default(|progress| progress.detail)
     }
 
     /// What the leader tells the other nodes about a rollout.

@@ -6,7 +6,7 @@ use crate::scenario::{SECOND, START};
 use crate::world::{FleetEvent, ProcessEvent, World};
 use application::fleet::{InstanceHealth, InstanceReport};
 use domain::Revision;
-use rand::Rng;
+use rand::RngExt;
 
 /// The config that keeps changing. Applications take it without a restart, and it harms none.
 pub const COMMON_KEY: &str = "common";

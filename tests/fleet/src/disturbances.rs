@@ -4,7 +4,7 @@ use crate::promises::Symptom;
 use crate::routes::WORKER_LIFE;
 use crate::scenario::{Disturbance, Grouping, SECOND, START, pick};
 use crate::world::{Ailment, FleetEvent, PRESENT, ProcessEvent, World};
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::SliceRandom;
 
 impl World<'_> {

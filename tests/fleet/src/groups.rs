@@ -29,8 +29,7 @@ impl World<'_> {
         for (at, deployment) in self.scenario.deployments.iter().enumerate() {
             let Deployment { environment, grouping, service, .. } = *deployment;
             let size = self.oracle.sizes[at];
-            let keys =
-                change.map(|change| self.scenario.changed_keys(change, deployment)).unwrap_or_default();
+            let keys = change.map_or_default(|change| self.scenario.changed_keys(change, deployment));
             if size == 0 || (change.is_some() && keys.is_empty()) {
                 continue;
             }

@@ -4,7 +4,7 @@ use crate::routes::RouteScenario;
 use crate::workload::{WorkDisturbance, WorkProfile};
 use domain::{EnvironmentName, PlanStage, RolloutPlan};
 use rand::rngs::SmallRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use std::collections::BTreeSet;
 
 pub const SECOND: u32 = 1000;

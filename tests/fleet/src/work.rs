@@ -6,7 +6,7 @@ use crate::client::Process;
 use crate::scenario::{HarmKind, SECOND};
 use crate::workload::{WorkDisturbanceKind, WorkProfile};
 use crate::world::World;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::SmallRng;
 use rollout_rules::{DURATION_BOUNDS_MS, WorkCounters};
 

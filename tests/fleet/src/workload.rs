@@ -2,7 +2,7 @@
 //! The disturbances are assumed, not measured in real fleets.
 
 use crate::scenario::{Deployment, Disturbance, Harm, HarmKind, SECOND, START, Scenario, pick};
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::SmallRng;
 use std::ops::Range;
 

@@ -1,7 +1,7 @@
 //! The settings from the environment: the duration, the seed, or a single input to replay.
 
-use rand::TryRngCore as _;
-use rand::rngs::OsRng;
+use rand::TryRng as _;
+use rand::rngs::SysRng;
 use std::env;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -37,7 +37,7 @@ impl Settings {
             time: number(SECONDS).map(Duration::from_secs_f64),
             seed: seed.unwrap_or_else(|| {
                 // Short enough to type.
-                u64::from(OsRng.try_next_u32().expect("the operating system provides random numbers"))
+                u64::from(SysRng.try_next_u32().expect("the operating system provides random numbers"))
             }),
             replay: env::var_os(REPLAY).map(|path| workspace().join(path)),
             trace: env::var_os(TRACE).is_some(),

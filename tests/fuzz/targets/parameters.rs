@@ -106,7 +106,7 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
             let Some(answer) = header(world, "GET", &format!("{CONFIGS}/a"), "if-none-match", value) else {
                 return;
             };
-            let tags = text.map(listed).unwrap_or_default();
+            let tags = text.map_or_default(listed);
             let mut known = tags.iter().map(|tag| tag.trim()).map(|tag| {
                 tag == "*" || quoted_number(tag.strip_prefix("W/").unwrap_or(tag)) == Some(VERSION)
             });

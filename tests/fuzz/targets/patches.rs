@@ -33,7 +33,7 @@ fn merged(target: Value, patch: &Value) -> Value {
 
 fn text(changes: &[JsonChange]) -> String {
     let one = |change: &JsonChange| {
-        let value = change.value.as_ref().map(|value| format!(",\"value\":{value}")).unwrap_or_default();
+        let value = change.value.as_ref().map_or_default(|value| format!(",\"value\":{value}"));
         format!("{{\"op\":\"{}\",\"path\":{}{value}}}", change.op, Value::from(change.path.as_str()))
     };
     format!("[{}]", changes.iter().map(one).collect::<Vec<_>>().join(","))

@@ -1,7 +1,7 @@
 //! Documents and schemas of the test project: generation and parsing.
 
 use crate::operation::Document;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};

@@ -3,7 +3,7 @@
 use crate::model::{Bug, Model, ModelCaller, lock};
 use proof::{Client, Event, Plan, Recorder, Report, Truth, check, complete, is_pruned, prepare, truth};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 

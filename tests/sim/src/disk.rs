@@ -1,9 +1,9 @@
 //! A simulated disk with one file. A power cut loses, tears or reorders unsynced writes.
 
 use parking_lot::{Mutex, MutexGuard};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -131,18 +131,18 @@ impl OpenDisk {
 }
 
 impl StorageBackend for OpenDisk {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.inner()?.content.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let inner = self.inner()?;
         let found = inner.content.get(range(offset, out.len()));
-        out.copy_from_slice(found.ok_or(io::ErrorKind::UnexpectedEof)?);
+        out.copy_from_slice(found.ok_or(io::Error::from(io::ErrorKind::UnexpectedEof))?);
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         let mut inner = self.inner()?;
         let change = PendingWrite::SetLen(len);
         change.make(&mut inner.content);
@@ -150,10 +150,10 @@ impl StorageBackend for OpenDisk {
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         let mut inner = self.inner()?;
         if inner.broken {
-            return Err(io::Error::other("the disk does not sync"));
+            return Err(io::Error::other("the disk does not sync").into());
         }
         for change in std::mem::take(&mut inner.pending) {
             change.make(&mut inner.synced);
@@ -161,7 +161,7 @@ impl StorageBackend for OpenDisk {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let mut inner = self.inner()?;
         let change = PendingWrite::Write(offset, data.to_vec());
         change.make(&mut inner.content);

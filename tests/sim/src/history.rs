@@ -64,18 +64,18 @@ impl SegmentFolder for HistoryDisk {
 
 impl SegmentFile for OpenDisk {
     fn bytes(&self) -> io::Result<u64> {
-        self.len()
+        Ok(self.len()?)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        StorageBackend::read(self, offset, out)
+        Ok(StorageBackend::read(self, offset, out)?)
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        StorageBackend::write(self, offset, data)
+        Ok(StorageBackend::write(self, offset, data)?)
     }
 
     fn sync(&self) -> io::Result<()> {
-        self.sync_data()
+        Ok(self.sync_data()?)
     }
 }

@@ -6,7 +6,7 @@
 use crate::client::SimCaller;
 use crate::stage::Stage;
 use proof::{CallError, Caller as _, Request, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use std::cell::{Cell, RefCell};

@@ -8,7 +8,7 @@ use proof::{
     layer_scene,
 };
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;

@@ -34,7 +34,7 @@ mod watch;
 use anyhow::{Context as _, bail};
 use clap::{Args, Parser, Subcommand};
 use mad_turmoil::time::SimClocksGuard;
-use rand_os::SeedableRng as _;
+use rand::SeedableRng as _;
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -99,7 +99,7 @@ fn run_one(args: &RunArgs) -> anyhow::Result<ExitCode> {
     // must not use a random source of the run.
     let dir = std::thread::spawn(tempfile::tempdir).join().expect("making a folder does not panic");
     let dir = dir.context("a folder for the nodes")?;
-    mad_turmoil::rand::set_rng(rand_os::rngs::StdRng::seed_from_u64(args.seed));
+    mad_turmoil::rand::set_rng(rand::rngs::StdRng::seed_from_u64(args.seed));
     if let Some(filter) = &args.log {
         tracing_subscriber::fmt()
             .with_env_filter(filter)

@@ -2,7 +2,7 @@
 
 use crate::client::SimCaller;
 use proof::{Caller as _, Request};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use std::cell::RefCell;

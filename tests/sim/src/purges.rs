@@ -3,7 +3,7 @@
 use crate::client::SimCaller;
 use crate::stage::Stage;
 use proof::{Caller as _, Request};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::json;
 use std::cell::{Cell, RefCell};

@@ -19,7 +19,7 @@ use crate::trace::Trace;
 use futures::future::{FutureExt as _, TryFutureExt as _, join, join5, try_join, try_join_all, try_join3};
 use proof::Recorder;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;

@@ -5,7 +5,7 @@ use crate::client::SimCaller;
 use crate::stage::Stage;
 use domain::{CIPHERTEXT_PREFIX, Digest};
 use proof::{Caller as _, Request, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use rand::seq::IteratorRandom as _;
 use serde_json::{Value, json};

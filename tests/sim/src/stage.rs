@@ -5,7 +5,7 @@ use crate::layers::LayerStage;
 use crate::watch::watch;
 use proof::{Client, Focus, Recorder, Scene, Step, Truth, Watcher};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;

@@ -104,7 +104,7 @@ impl RequestInfo {
 
     /// How the edge handles the request.
     pub(crate) fn handling(&self) -> Handling {
-        self.operation.map(|known| known.handling).unwrap_or_default()
+        self.operation.map_or_default(|known| known.handling)
     }
 
     /// How long the request asks to wait for a change.
@@ -129,7 +129,7 @@ impl RequestInfo {
 
     /// The origin of the request, for the audit.
     pub(crate) fn origin(&self) -> Origin {
-        let user_agent = self.user_agent.as_ref().map(HeaderValue::as_bytes).unwrap_or_default();
+        let user_agent = self.user_agent.as_ref().map_or_default(HeaderValue::as_bytes);
         let mut user_agent = printable(&String::from_utf8_lossy(user_agent));
         user_agent.truncate(user_agent.floor_char_boundary(CLIENT_TEXT_BYTES_MAX));
         Origin {

@@ -46,7 +46,7 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
         .clone()
         .merge(docs::assets())
         .merge(dialects::routes(&api.ports.edge.dialects))
-        .merge(site.console.map(console::routes).unwrap_or_default())
+        .merge(site.console.map_or_default(console::routes))
         .fallback(async || Problem::new(Code::RouteNotFound, "see /openapi.yaml for the available paths"))
         .method_not_allowed_fallback(async || {
             Problem::new(Code::MethodNotAllowed, "the Allow header lists the methods of this path")

@@ -13,7 +13,7 @@ const PRINTER: DateTimePrinter = DateTimePrinter::new().precision(Some(3));
 /// `Display` at a fraction of its cost: each config in a response has two times.
 pub(crate) fn rfc3339(at: Timestamp) -> String {
     let time = EPOCH.checked_add(SignedDuration::from_millis(at.0));
-    time.map(|time| PRINTER.datetime_to_string(&time) + "Z").unwrap_or_default()
+    time.map_or_default(|time| PRINTER.datetime_to_string(&time) + "Z")
 }
 
 /// Why a text is not a valid time.

@@ -63,6 +63,6 @@ impl IdentityProviders for OidcProviders {
     }
 
     fn groups(&self, provider: &ProviderName) -> Vec<(String, GroupName)> {
-        self.by_name.get(provider).map(|provider| provider.settings.groups.clone()).unwrap_or_default()
+        self.by_name.get(provider).map_or_default(|provider| provider.settings.groups.clone())
     }
 }

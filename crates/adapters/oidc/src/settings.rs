@@ -135,7 +135,7 @@ mod tests {
 
     fn check(providers: Vec<ProviderSettings>, loopback_http: bool, expected: &str) {
         let settings = OidcSettings { providers, loopback_http, extra_roots: Vec::new() };
-        let found = settings.check().err().map(|fault| fault.to_string()).unwrap_or_default();
+        let found = settings.check().err().map_or_default(|fault| fault.to_string());
         assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{found:?}");
         assert!(!format!("{settings:?}").contains("hunter2"));
     }

@@ -97,7 +97,7 @@ impl ClientTlsRules {
         let provider = Arc::new(aws_lc_rs::default_provider());
         let builder =
             ServerConfig::builder_with_provider(provider.clone()).with_protocol_versions(&self.versions)?;
-        let mut trusted = instances.as_ref().map(|own| own.roots().to_vec()).unwrap_or_default();
+        let mut trusted = instances.as_ref().map_or_default(|own| own.roots().to_vec());
         if let (Some(authority), Some(file)) = (authority, &self.client_ca_file) {
             trusted.extend(certificate::chain(file, &authority)?);
         }

@@ -101,7 +101,7 @@ impl CompiledProgram {
         cancelled: &AtomicBool,
     ) -> Result<CheckResult, Stop> {
         let unreadable = |violation| Ok(CheckResult { violations: vec![violation], steps: 0 });
-        let known = stored.map(|stored| Json::numbers_beyond_limits(stored.as_str())).unwrap_or_default();
+        let known = stored.map_or_default(|stored| Json::numbers_beyond_limits(stored.as_str()));
         match Json::read_rounding(document.as_str(), &mut |number| known.contains(number)) {
             Ok(value) => evaluate(&self.program, &value, cancelled),
             Err(JsonFault::NotJson(error)) => {

@@ -47,7 +47,7 @@ impl<const PER_SECOND_MAX: u64> TraceBudget<PER_SECOND_MAX> {
             let used = if used > end { now_ms } else { used.max(now_ms) };
             Some(used + 1000 / PER_SECOND_MAX).filter(|used| *used <= end)
         };
-        self.used_until_ms.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
+        self.used_until_ms.try_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
     }
 }
 

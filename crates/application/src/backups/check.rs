@@ -149,7 +149,7 @@ impl BackupCheck {
                 // document is skipped. It may legitimately be invalid: a change to its base is accepted if the document
                 // was already failing.
                 if let Some(schema) = required(state, &id, None) {
-                    let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
+                    let version = state.config(&id).map_or_default(|layer| layer.version);
                     bound.entry(schema).or_default().push((id, version));
                 }
             }

@@ -96,7 +96,7 @@ impl Candidates {
         view: &View,
         request: &ChangeRequest,
     ) -> Result<Arc<Candidate>, Error> {
-        let start = request.rollout.as_ref().map(|rollout| rollout.revision).unwrap_or_default();
+        let start = request.rollout.as_ref().map_or_default(|rollout| rollout.revision);
         let slot = self.cache.slot(request, start);
         // Another reader may hold the lock while it derives the candidate. For a large one, that wait belongs on a
         // blocking thread.
@@ -143,8 +143,7 @@ impl Candidate {
         id: &ConfigId,
     ) -> Result<Option<ResolvedConfig>, Error> {
         let resolved = present(&self.view(view), id, Merger { cache: &self.merged, ctx }).await?;
-        let stable =
-            |layer: &ConfigId| view.state.config(layer).map(|config| config.version).unwrap_or_default();
+        let stable = |layer: &ConfigId| view.state.config(layer).map_or_default(|config| config.version);
 
         // The versions of a candidate are not committed, and may later belong to other documents.
         Ok(resolved.map(|mut resolved| {

@@ -41,7 +41,7 @@ impl LayerEdits {
             Command::DefineEnvironment(new) => {
                 if state.environment(&new.id).is_some_and(|old| old.base() != new.base.as_ref()) {
                     let base = new.base.clone().map(|name| EnvironmentId { name, ..new.id.clone() });
-                    let chain = base.map(|base| state.chain(&base)).unwrap_or_default();
+                    let chain = base.map_or_default(|base| state.chain(&base));
                     edits.rebased = Some((new.id.clone(), chain));
                 }
             }

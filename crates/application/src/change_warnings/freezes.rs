@@ -21,7 +21,7 @@ pub(crate) fn freeze_warnings(
     let warning = |demand: &PolicyDemand| {
         let until = state.policy(&demand.environment)?.rules.unbroken_freeze_at(start.unwrap_or(now))?.until;
         let name = &demand.environment.name;
-        let time = start.map(|start| format!(" at {start}")).unwrap_or_default();
+        let time = start.map_or_default(|start| format!(" at {start}"));
         let message = format!("{name} is frozen{time}, which holds this change until {until}");
         Some(ChangeWarning::new(WarningCode::Frozen, message).in_environment(name))
     };

@@ -18,7 +18,7 @@ pub(super) fn flag_hazards(
     let rules = doubtful_rules(flag, before);
     let mut hazards: Vec<_> = rules.iter().map(|rule| (Hazard::IdleRule, rule_text(key, rule))).collect();
 
-    for segment in before.map(|before| rehashed_segments(&before.text(), &flag.text())).unwrap_or_default() {
+    for segment in before.map_or_default(|before| rehashed_segments(&before.text(), &flag.text())) {
         let text = format!(
             "once segment {} is edited, its percentages hash its own name instead of the flag's key, and so \
              select other users",

@@ -51,7 +51,7 @@ impl Cohorts {
         request: &ChangeRequest,
     ) -> Result<StageFindings, Error> {
         let progress = self.whole_progress(ctx, view, request).await?;
-        Ok(retained(progress.map(|progress| progress.findings).unwrap_or_default()))
+        Ok(retained(progress.map_or_default(|progress| progress.findings)))
     }
 
     /// The progress of a request in this view; `None` if it has no rollout.

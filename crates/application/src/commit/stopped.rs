@@ -80,7 +80,7 @@ pub(crate) fn stop_warning(
     now: Timestamp,
 ) -> ChangeWarning {
     let start = request.window.not_before.filter(|_| state.may_read_change(ctx.principal(), request, now));
-    let time = start.map(|start| format!(" for {start}")).unwrap_or_default();
+    let time = start.map_or_default(|start| format!(" for {start}"));
     let number = request.id.number;
     let message = format!(
         "with this change, change request {number}, which is scheduled{time}, can no longer be applied"

@@ -137,7 +137,7 @@ impl Configs {
 
         // A kill or a new secret that arrives before the commit must outdate what was kept.
         let expected = if restored.depends_on_layer && names_no_version(expected) {
-            Precondition::Version(current.map(|layer| layer.version).unwrap_or_default())
+            Precondition::Version(current.map_or_default(|layer| layer.version))
         } else {
             expected
         };

@@ -84,7 +84,7 @@ pub(crate) fn merged_document(layer: &LayerDocument, write: &ConfigWrite) -> Res
             let places: PlaceSet = edit.pointers().collect();
             let merged = layer.with_values_of(&layer.after(write), &places, &edit.kept)?.content;
             // It may have been built on the end of a kill that has then failed.
-            let own = Some(&layer.content).filter(|_| edit.keeps_kill);
+            let own = edit.keeps_kill.then_some(&layer.content);
             Ok(with_present_kill(&merged, write.mode, own, None)?.unwrap_or(merged))
         }
         Some(_) | None => Ok(write.content.clone()),

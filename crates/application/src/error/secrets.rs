@@ -21,7 +21,7 @@ pub enum SecretError {
     /// `pointer` is `None` if the caller may not read the config.
     #[error(
         "the document omits a secret of config {}{}, which would be lost; include it, or remove it by name with a patch",
-        .config.key, .pointer.as_ref().map(|pointer| format!(" at {pointer:?}")).unwrap_or_default()
+        .config.key, .pointer.as_ref().map_or_default(|pointer| format!(" at {pointer:?}"))
     )]
     Omitted { config: ConfigId, pointer: Option<String> },
     #[error("secret values need a root key, and this node has none")]

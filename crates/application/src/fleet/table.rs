@@ -261,7 +261,7 @@ impl FleetTable {
         if let Some(earlier) = earlier {
             carry_running_revision(&mut report, &earlier.report);
         }
-        let elapsed = earlier.map(|earlier| now.since(earlier.arrival.at)).unwrap_or_default();
+        let elapsed = earlier.map_or_default(|earlier| now.since(earlier.arrival.at));
         drop_implausible(&mut report.vitals, earlier.map(|earlier| &earlier.report.vitals), elapsed);
         let report = Arc::new(report);
 

@@ -189,7 +189,7 @@ impl AuditSource {
 /// The name under which the cluster records its use of the database; empty while it has no id.
 fn name_of(state: &State) -> String {
     let header = state.header();
-    let id = header.cluster_id.as_ref().map(ToString::to_string).unwrap_or_default();
+    let id = header.cluster_id.as_ref().map_or_default(ToString::to_string);
     match header.incarnation {
         Some(incarnation) => format!("{id}/{}", incarnation.id),
         None => id,

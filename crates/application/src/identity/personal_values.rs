@@ -156,7 +156,7 @@ fn digests(record: &NewAuditRecord) -> BTreeMap<String, Digest> {
     if !record.detail.contains(DIGESTS) {
         return BTreeMap::new();
     }
-    serde_json::from_str(&record.detail).map(|DetailDigests { personal }| personal).unwrap_or_default()
+    serde_json::from_str(&record.detail).map_or_default(|DetailDigests { personal }| personal)
 }
 
 async fn stored(
@@ -180,7 +180,7 @@ pub(crate) async fn fill(log: &dyn AuditLog, records: &mut [AuditRecord]) -> Res
         detail.remove(DIGESTS);
         for (name, digest) in digests {
             if let Some(text) = field(record, &mut detail, &name) {
-                *text = values.get(&digest).map(|found| found.value.clone()).unwrap_or_default();
+                *text = values.get(&digest).map_or_default(|found| found.value.clone());
             }
         }
         record.detail = Value::Object(detail).to_string();

@@ -200,7 +200,7 @@ impl NewestChanges {
 /// The revision of the last change to a layer or to the base of the environment.
 fn last_change(view: &View, id: &EnvironmentId) -> Revision {
     let link = view.state.environment(id).and_then(|environment| environment.links.last());
-    view.state.last_layer_change(id).max(link.map(|link| link.revision).unwrap_or_default())
+    view.state.last_layer_change(id).max(link.map_or_default(|link| link.revision))
 }
 
 fn at(revision: Revision) -> Instant {

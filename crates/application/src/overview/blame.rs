@@ -107,7 +107,7 @@ impl Overview {
             bytes += place.pointer.len();
             (bytes <= POINTER_BYTES_MAX).then(|| BlamedValue {
                 pointer: place.pointer.to_owned(),
-                preview: preview(&place.other.map(JsonNode::text).unwrap_or_default()),
+                preview: preview(&place.other.map_or_default(JsonNode::text)),
                 environment: lowest.clone(),
                 change: None,
             })

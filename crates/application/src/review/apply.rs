@@ -139,7 +139,7 @@ impl ChangeRequests {
             Command::UpdateSchema(update) => {
                 let compiled = self.engine.compile(&update.id, &update.schema, &view).await?;
                 // Plaintext that was stored before the submission was judged then.
-                let since = view.state.change(id).map(|request| request.revision).unwrap_or_default();
+                let since = view.state.change(id).map_or_default(|request| request.revision);
                 let exposed = Schemas::exposed_layers(&view, &update.id, &compiled.validator, since);
                 if compiled.uses != update.uses || !Box::pin(exposed).await?.is_empty() {
                     return Err(stale(id));

@@ -108,7 +108,7 @@ impl Policies {
                 rules.keep_members_of(old_rules);
             }
             rules.weekly_freezes = rules.weekly_freezes.or_else(|| old?.rules.weekly_freezes.clone());
-            expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
+            expected.get_or_insert(old.map_or_default(|old| old.revision));
         }
         rules.weekly_freezes.take_if(|freezes| freezes.is_empty());
 
@@ -122,7 +122,7 @@ impl Policies {
         if rules.automatic.is_none() {
             rules.automatic = Some(old.map_or(view.state.has_edits(), |old| old.rules.is_automatic()));
             if rules.is_automatic() {
-                expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
+                expected.get_or_insert(old.map_or_default(|old| old.revision));
             }
         }
         rules.automatic.take_if(|is_automatic| !*is_automatic);

@@ -121,7 +121,7 @@ impl ChangeRequests {
         }
 
         let reason = ctx.origin.message.as_ref().filter(|reason| !reason.is_empty());
-        let reason = reason.map(|reason| format!(": {}", reason.as_str())).unwrap_or_default();
+        let reason = reason.map_or_default(|reason| format!(": {}", reason.as_str()));
         let text = format!("undo change request {}{reason}", id.number);
         let message =
             Message::parse(&text[..text.floor_char_boundary(MESSAGE_BYTES_MAX)]).unwrap_or_default();
@@ -221,7 +221,7 @@ fn inverse_step(
 /// their layers keep a binding to the same schema as it is.
 fn earlier_step(view: &View, id: &ConfigId, target: &ChangeTarget, knows_pin: bool) -> Result<Step, Error> {
     let current = view.state.config(id);
-    let expected = Precondition::Version(current.map(|layer| layer.version).unwrap_or_default());
+    let expected = Precondition::Version(current.map_or_default(|layer| layer.version));
     if target.version == 0 {
         return Ok(Step::Delete { id: id.clone(), expected });
     }

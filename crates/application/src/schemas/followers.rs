@@ -109,7 +109,7 @@ impl FollowerCheck<'_> {
             yield_now().await;
         }
 
-        let version = |id: &ConfigId| state.config(id).map(|layer| layer.version).unwrap_or_default();
+        let version = |id: &ConfigId| state.config(id).map_or_default(|layer| layer.version);
         Box::new(ids.into_iter().map(move |id| (id.clone(), version(&id))))
     }
 

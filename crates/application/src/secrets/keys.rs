@@ -214,7 +214,7 @@ impl SecretKeys {
 
     async fn member_keys(&self, state: &State) -> MemberKeys {
         let status = self.members.status().await;
-        let own = self.roots.as_deref().map(|roots| report(roots, state)).unwrap_or_default();
+        let own = self.roots.as_deref().map_or_default(|roots| report(roots, state));
         let mut keys = MemberKeys { own, ..MemberKeys::default() };
         for member in status.members {
             if member.id == status.node_id {

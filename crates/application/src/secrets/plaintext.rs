@@ -35,7 +35,7 @@ impl PlainCredentials {
             let mut found = Vec::new();
             each_suspect(&id, &document, &mut |suspect| {
                 if suspect.is_credential && !unsealed.iter().any(|outer| is_within(suspect.pointer, outer)) {
-                    let line = suspect.line.map(|number| format!("line {number} of ")).unwrap_or_default();
+                    let line = suspect.line.map_or_default(|number| format!("line {number} of "));
                     let description =
                         format!("{line}{} {}", place_text(suspect.pointer), suspect.reason.text());
                     let (pointer, value) = (suspect.pointer.to_owned(), suspect.text.to_owned());

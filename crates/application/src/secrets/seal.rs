@@ -183,7 +183,7 @@ impl WriteSealer<'_> {
         let before = present(view, id, replica.merger(ctx)).await.map_err(|fault| read_error(view, fault))?;
         let before = before.and_then(|resolved| resolved.config.content);
 
-        let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
+        let mut implied = view.state.marks(id).map_or_default(|marks| marks.pointers.clone());
         implied.extend(write.sealing.marked.iter().cloned());
         implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
         let mut settled = BTreeSet::new();

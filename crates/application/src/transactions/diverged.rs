@@ -119,8 +119,7 @@ impl Transactions {
 
 /// Fails if the environment did not exist at the revision. The rollback would take that for an empty environment.
 fn require_created(view: &View, request: &RestoreEnvironment) -> Result<(), Error> {
-    let created =
-        view.state.environment(&request.id).map(|environment| environment.revision).unwrap_or_default();
+    let created = view.state.environment(&request.id).map_or_default(|environment| environment.revision);
     if created <= request.to_revision {
         return Ok(());
     }

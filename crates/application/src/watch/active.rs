@@ -24,7 +24,7 @@ impl ActiveWatch {
 
     /// The change requests whose candidates are in the last snapshot.
     pub fn candidates(&self) -> Vec<u64> {
-        self.staged.as_ref().map(StagedConfigs::numbers).unwrap_or_default()
+        self.staged.as_ref().map_or_default(StagedConfigs::numbers)
     }
 
     /// The candidates of the watcher in this view.

@@ -223,7 +223,7 @@ impl Watches {
             && let Some(candidate) =
                 self.candidates.staged(ctx, &view, &id.environment_id(), |key| *key == id.key).await?.first()
         {
-            let version = view.state.config(id).map(|config| config.version).unwrap_or_default();
+            let version = view.state.config(id).map_or_default(|config| config.version);
             let tag = ConfigTag { version, revision: Some(candidate.start), is_candidate: true };
             return Ok(candidate.view(&view).state.stack(id).exists().then_some(tag));
         }

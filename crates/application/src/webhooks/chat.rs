@@ -129,8 +129,7 @@ impl WebhookMessage {
         let texts: Vec<String> =
             data.message.iter().chain(&data.reason).map(|text| without_markup(text)).collect();
         let quoted = if texts.is_empty() { ".".to_owned() } else { format!(": {}", texts.join(" / ")) };
-        let waiting =
-            self.details.waits_for.as_ref().map(|clause| format!(", which {clause}")).unwrap_or_default();
+        let waiting = self.details.waits_for.as_ref().map_or_default(|clause| format!(", which {clause}"));
         format!("{actor} {did} {what} in {place}{waiting}{quoted}")
     }
 }

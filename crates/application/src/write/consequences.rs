@@ -279,7 +279,7 @@ fn file_marks(ctx: &RequestContext, state: &State, terms: Option<&EditTerms>) ->
     match &ctx.route {
         ChangeRoute::Undo(undo) if ctx.actor == Actor::System => {
             let edit = state.change(&undo.id).and_then(|request| request.edit.as_ref());
-            edit.map(|edit| edit.earlier_files.clone()).unwrap_or_default()
+            edit.map_or_default(|edit| edit.earlier_files.clone())
         }
         _ => terms.map_or(&ctx.write_options().files, |terms| &terms.files).clone(),
     }

@@ -67,7 +67,7 @@ fn first_repetition(
             |id: &&ConfigId| written.get(*id).is_some_and(|content| earlier.get(*id) == Some(content));
 
         if let Some(id @ ConfigId { key, environment, .. }) = request.changed_layers().find(is_repeated) {
-            let code = request.stop_code().map(|code| format!(" ({})", code.name())).unwrap_or_default();
+            let code = request.stop_code().map_or_default(|code| format!(" ({})", code.name()));
             let number = request.id.number;
             let message = format!(
                 "Guardian stopped the same change of {key} in {environment} before: see change request {number}{code}"

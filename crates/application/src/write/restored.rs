@@ -144,7 +144,7 @@ impl RestoredLayer {
         secrets: RollbackSecrets,
     ) -> Result<(), Error> {
         let id = &own.id;
-        let places = own.content.as_ref().map(Content::secrets).unwrap_or_default();
+        let places = own.content.as_ref().map_or_default(Content::secrets);
         let bases = view.state.chain(&id.environment_id());
         if places.is_empty()
             || bases.iter().skip(1).all(|base| view.state.config(&base.config(&id.key)).is_none())

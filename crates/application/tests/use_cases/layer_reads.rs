@@ -14,7 +14,7 @@ impl World {
             project: project("p"),
             name: KeyLabel::parse("reader").expect("a label"),
             permissions: [Permission::DocumentRead].into(),
-            environments: Some(names).filter(|_| !environments.is_empty()),
+            environments: (!environments.is_empty()).then_some(names),
             key_prefixes: None,
             expires_at: None,
             networks: None,

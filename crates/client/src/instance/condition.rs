@@ -103,7 +103,7 @@ impl InstanceCondition {
     /// Records a start, a restart or a reload, after which checks may fail for `limit`.
     pub fn starting(&mut self, limit: Duration) {
         if !self.is_stopping() {
-            let left = self.start.map(StartPeriod::left).unwrap_or_default();
+            let left = self.start.map_or_default(StartPeriod::left);
             self.start = Some(StartPeriod { limit: limit.max(left), began: None });
         }
     }
@@ -215,7 +215,7 @@ impl InstanceCondition {
                 continue;
             }
             if candidate.is_applied {
-                let proven = proven_until.map(|until| until - candidate.at).unwrap_or_default();
+                let proven = proven_until.map_or_default(|until| until - candidate.at);
                 let mut change = CandidateReportBody::new(*id, CandidateStateBody::Applied);
                 change.proven_ms = u64::try_from(proven.as_millis()).ok();
                 body.changes.push(change);
@@ -257,7 +257,7 @@ impl InstanceCondition {
 
 impl StartPeriod {
     fn left(self) -> Duration {
-        self.limit.saturating_sub(self.began.map(|began| began.elapsed()).unwrap_or_default())
+        self.limit.saturating_sub(self.began.map_or_default(|began| began.elapsed()))
     }
 }
 

@@ -42,7 +42,7 @@ impl CallEvaluations {
 
     /// Counts the result of the call under its route, and under these variants.
     pub(super) fn record(&self, routes: &RouteCounter, target: CallTarget<'_>, status: u16) {
-        let flags = self.0.as_ref().map(|list| std::mem::take(&mut *locked(&list.flags))).unwrap_or_default();
+        let flags = self.0.as_ref().map_or_default(|list| std::mem::take(&mut *locked(&list.flags)));
         routes.with(|table, now| table.record(FinishedCall { target, status, flags: &flags }, now));
     }
 }

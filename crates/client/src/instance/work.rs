@@ -131,7 +131,7 @@ impl WorkTally {
 
     pub(super) fn counts(&self) -> Option<WorkBody> {
         let mut counts = self.is_used.then(|| self.counts.clone())?;
-        let oldest = self.open.values().next().map(|work| work.began.elapsed()).unwrap_or_default();
+        let oldest = self.open.values().next().map_or_default(|work| work.began.elapsed());
         counts.oldest_open_ms = milliseconds(oldest.max(self.observed_oldest));
         Some(counts)
     }

@@ -113,7 +113,7 @@ impl LostRevocations {
             if let Outcome::Rejected { rejection, .. } = applied.outcome {
                 return Err(rejection);
             }
-            let events = applied.committed.map(|commit| commit.events).unwrap_or_default();
+            let events = applied.committed.map_or_default(|commit| commit.events);
             repeated.push(RepeatedRevocation { proposal, events });
         }
         Ok(repeated)

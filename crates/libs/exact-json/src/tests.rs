@@ -18,7 +18,7 @@ fn compacted(text: &str) -> String {
 
 fn patch_text(changes: &[JsonChange]) -> String {
     let operation = |change: &JsonChange| {
-        let value = change.value.as_ref().map(|value| format!(",\"value\":{value}")).unwrap_or_default();
+        let value = change.value.as_ref().map_or_default(|value| format!(",\"value\":{value}"));
         format!("{{\"op\":\"{}\",\"path\":{}{value}}}", change.op, Value::from(change.path.as_str()))
     };
     format!("[{}]", changes.iter().map(operation).collect::<Vec<_>>().join(","))

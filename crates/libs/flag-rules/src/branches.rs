@@ -28,7 +28,7 @@ pub(crate) fn kept_by_kill<'a>(rule: &'a JsonNode<'a>) -> Option<&'a JsonNode<'a
 
 /// Empty if the node is another operation.
 pub(crate) fn operands<'a>(node: &'a JsonNode<'a>, operator: &str) -> &'a [JsonNode<'a>] {
-    member(node, operator).map(items).unwrap_or_default()
+    member(node, operator).map_or_default(items)
 }
 
 pub(crate) fn member<'a>(node: &'a JsonNode<'a>, name: &str) -> Option<&'a JsonNode<'a>> {

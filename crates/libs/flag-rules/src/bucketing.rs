@@ -118,7 +118,7 @@ fn half_precision(number: f64) -> Option<u16> {
     // Every such float is a multiple of 2^-24 with at most 11 significant bits.
     let scaled = number.abs() * f64::from(1 << 24);
     let units = is_whole(scaled, 40).then(|| truncate(scaled).unsigned_abs())?;
-    let shift = (u64::BITS - units.leading_zeros()).saturating_sub(11);
+    let shift = units.bit_width().saturating_sub(11);
     let bits = (units.trailing_zeros() >= shift).then(|| (u64::from(shift) << 10) + (units >> shift))?;
     Some(sign | u16::try_from(bits).ok()?)
 }

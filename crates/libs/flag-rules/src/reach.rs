@@ -184,7 +184,7 @@ impl ReachAnalysis {
             |bucket: &RuleValue| bucket.as_list()?.first().cloned().map(PossibleResult::Exactly);
 
         let TargetingRule::List(operands) = operands else {
-            let buckets = constant(operands).map(items).unwrap_or_default();
+            let buckets = constant(operands).map_or_default(items);
             self.spend(buckets.len() * VALUE_BYTES);
             return buckets.iter().filter_map(of_constant).collect();
         };

@@ -109,7 +109,7 @@ impl<'a> FlagBranches<'a> {
                     condition,
                     form: without_copies(condition),
                     segment: copied_segment(operands(condition, "if")),
-                    result: served(Some(result)).map(JsonNode::text).unwrap_or_default(),
+                    result: served(Some(result)).map_or_default(JsonNode::text),
                     is_off: is_off(Some(result)),
                 });
             }

@@ -88,7 +88,7 @@ pub(crate) fn compiled(condition: &JsonNode<'_>) -> Option<TargetingRule> {
 }
 
 fn users(segment: &JsonNode<'_>) -> Vec<String> {
-    let listed = segment.place("/users").map(items).unwrap_or_default();
+    let listed = segment.place("/users").map_or_default(items);
     listed.iter().map(|user| string(user).unwrap_or_default()).collect()
 }
 

@@ -50,7 +50,7 @@ pub fn run(command: &IdentityKeyCommand) -> anyhow::Result<()> {
         terminal::print(format_args!("Created {}", file.display()));
     }
 
-    let example = previous.map(|name| format!(", such as \"{name}\",")).unwrap_or_default();
+    let example = previous.map_or_default(|name| format!(", such as \"{name}\","));
     terminal::print(format_args!(
         "Every member needs this file, and so does your offline copy of the cluster's folder.\n\
          Name the current key{example} in identity.secrets_in_use, and restart the members one at a time.\n\

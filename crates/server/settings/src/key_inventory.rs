@@ -34,7 +34,7 @@ impl NodeKeyInventory {
         Self {
             cluster_id: settings.cluster_id.clone(),
             secrets: settings.held_secrets.clone(),
-            backup_keys: settings.backup_keys.as_deref().map(backup_keys).unwrap_or_default(),
+            backup_keys: settings.backup_keys.as_deref().map_or_default(backup_keys),
             backup_files: settings.backup_files.clone(),
             peer_files: settings.peer_files.clone(),
             client_tls: settings.client_tls.clone(),

@@ -170,7 +170,7 @@ impl Settings {
                     log_format,
                     identity,
                     cluster_keys: secrets.as_ref().map(|secrets| secrets.cluster.clone()),
-                    held_secrets: secrets.map(|secrets| secrets.held).unwrap_or_default(),
+                    held_secrets: secrets.map_or_default(|secrets| secrets.held),
                     prometheus,
                     security_webhook,
                     root_keys,

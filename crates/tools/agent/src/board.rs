@@ -296,8 +296,8 @@ impl Board {
 /// The log line for a status.
 fn line(status: &TargetStatus) -> String {
     let TargetStatus { path, state, revision, version, reason, .. } = status;
-    let version = version.map(|version| format!(" version {version},")).unwrap_or_default();
-    let reason = reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+    let version = version.map_or_default(|version| format!(" version {version},"));
+    let reason = reason.as_ref().map_or_default(|reason| format!(": {reason}"));
     let requests: Vec<String> =
         status.change_requests.iter().map(|id| format!(", change request {id}")).collect();
     format!("{path}: {},{version} revision {revision}{}{reason}", state.name(), requests.concat())

@@ -317,7 +317,7 @@ impl CandidateJudge {
 
 /// The changes that a target lacks while it waits for another target or config, each with the reason.
 fn held_back(replica: &Replica, target: &AgentTarget, entry: &Entry) -> BTreeMap<String, String> {
-    let wanted = replica.state.as_ref().map(|state| state.select(&target.patterns)).unwrap_or_default();
+    let wanted = replica.state.as_ref().map_or_default(|state| state.select(&target.patterns));
     let written = entry.applied.clone().unwrap_or_default();
     match &entry.status.reason {
         Some(reason) if wanted != *written => {

@@ -26,7 +26,7 @@ impl HintOptions {
         let explicit = &options.explicit;
         Self {
             environment: explicit.environment.clone(),
-            project: explicit.project.clone().map(OnceLock::from).unwrap_or_default(),
+            project: explicit.project.clone().map_or_default(OnceLock::from),
             context: options.context.clone(),
             servers: (!explicit.servers.is_empty()).then(|| explicit.servers.join(",")),
         }

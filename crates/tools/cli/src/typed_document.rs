@@ -10,7 +10,7 @@ pub fn parse<T: DeserializeOwned>(json: &str, file: Option<&Path>) -> Result<T, 
     serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(json)).map_err(|error| {
         let pointer: String = error.path().iter().map_while(pointer_step).collect();
         let line = file.and_then(|file| line_of(file, &pointer));
-        let place = line.map(|line| format!("line {line}: ")).unwrap_or_default();
+        let place = line.map_or_default(|line| format!("line {line}: "));
         let field = if pointer.is_empty() { pointer } else { format!("{}: ", error.path()) };
         format!("{place}{field}{}", cause(&error))
     })

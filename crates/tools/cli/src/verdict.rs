@@ -12,7 +12,7 @@ pub fn ending(request: &ChangeRequestBody, hints: &HintOptions) -> Option<Failur
     let view = RolloutView::of(request, hints);
     let failure = |status| Failure::new(status, format!("change request {id} {}", request_status(request)));
     let stopped = |consequence: &str| {
-        let causes = view.map(RolloutView::causes).unwrap_or_default();
+        let causes = view.map_or_default(RolloutView::causes);
         let advice = format!("{consequence}; see more: guardian change show {id}");
         causes.into_iter().fold(failure(exit::ABORTED), Failure::detail).advise(advice)
     };

@@ -163,7 +163,7 @@ impl From<Error> for Failure {
             code: error.code(),
             problem: error.problem().cloned().map(Box::new),
             message,
-            details: error.problem().map(details).unwrap_or_default(),
+            details: error.problem().map_or_default(details),
             advice: advice::of(&error),
             request_id: error.request_id().map(str::to_owned),
         }
@@ -229,7 +229,7 @@ fn status_of(error: &Error) -> u8 {
 fn details(problem: &ProblemBody) -> Vec<String> {
     let mut lines: Vec<String> = problem.errors.iter().flatten().map(violation).collect();
     if let (Some(version), Some(by)) = (problem.current_version, &problem.updated_by) {
-        let when = problem.updated_at.as_deref().map(ago).unwrap_or_default();
+        let when = problem.updated_at.as_deref().map_or_default(ago);
         lines.push(format!("it has version {version}, written {when} by {by}"));
     }
     for failure in problem.failures.iter().flatten() {

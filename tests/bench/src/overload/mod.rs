@@ -198,11 +198,11 @@ fn print_row(
 ) -> Result<()> {
     let seconds = settings.seconds * float(settings.turns as u64);
     let rate = |count: fn(&Sample) -> u64| {
-        busy.map(|sample| format!("{:.0}", float(count(sample)) / seconds)).unwrap_or_default()
+        busy.map_or_default(|sample| format!("{:.0}", float(count(sample)) / seconds))
     };
-    let failed = busy.map(|sample| sample.failed.to_string()).unwrap_or_default();
-    let latency = other.map(|sample| format!("{:.1}", float(p99(sample)) / 1000.0)).unwrap_or_default();
-    let refused = other.map(|sample| sample.refused.to_string()).unwrap_or_default();
+    let failed = busy.map_or_default(|sample| sample.failed.to_string());
+    let latency = other.map_or_default(|sample| format!("{:.1}", float(p99(sample)) / 1000.0));
+    let refused = other.map_or_default(|sample| sample.refused.to_string());
     println!(
         "{name:<28} {:>9} {:>9} {:>10} {failed:>8} {latency:>12} {refused:>16} {:>10}",
         rate(|sample| sample.good),

@@ -4,7 +4,7 @@ use crate::network::NODES;
 use crate::stage::Stage;
 use crate::tool::faketime_library;
 use anyhow::Context as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 use reqwest::Method;
 use serde_json::json;
 use std::fs;

@@ -4,7 +4,7 @@ use crate::stage::Stage;
 use crate::trace::{Fault, Trace};
 use crate::wal::{self, Kind, WalRecord};
 use anyhow::Context as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 use reqwest::Method;
 use std::fs::{self, OpenOptions};
 use std::os::unix::fs::FileExt as _;

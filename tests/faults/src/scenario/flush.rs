@@ -3,7 +3,7 @@
 use crate::stage::Stage;
 use crate::trace::{Fault, Trace};
 use anyhow::Context as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};

@@ -5,7 +5,7 @@ use crate::network::NODES;
 use crate::stage::Stage;
 use anyhow::Context as _;
 use proof::{Caller as _, Request};
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

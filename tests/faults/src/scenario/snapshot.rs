@@ -3,7 +3,7 @@
 use crate::network::others;
 use crate::stage::Stage;
 use anyhow::Context as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 use std::fs::{self, OpenOptions};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};

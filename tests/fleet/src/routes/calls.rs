@@ -9,7 +9,7 @@ use crate::scenario::SECOND;
 use crate::work::add_good;
 use crate::world::{FleetEvent, World};
 use domain::EventCounts;
-use rand::Rng;
+use rand::RngExt;
 use std::collections::BTreeMap;
 
 const PROBE_INTERVAL: u32 = 10 * SECOND;

@@ -6,7 +6,7 @@ use crate::scenario::{Deployment, Disturbance, Grouping, Layout, SECOND, START, 
 use crate::workload::{LatencyShape, WorkProfile};
 use domain::{PlanStage, RolloutPlan, RouteName, UntestedRule};
 use rand::rngs::SmallRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use std::ops::Range;
 
 pub const FIRST_ROUTE_SEED: u64 = 10_000_000_000;

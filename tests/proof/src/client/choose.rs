@@ -6,7 +6,7 @@ use crate::document::{MAXIMA, digest, document, limit, schema_body};
 use crate::operation::{Bind, Freshness, Operation, Part, Precondition, SchemaRef};
 use crate::plan::{Key, Scene};
 use crate::recorder::Recorder;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::Value;
 

@@ -5,7 +5,7 @@ use super::choose::{Choice, Intent, bodiless};
 use crate::document::{MAXIMA, MAXIMUM_EVER, digest, document, schema_body};
 use crate::operation::{Bind, Freshness, Operation, Precondition};
 use crate::plan::Key;
-use rand::Rng as _;
+use rand::RngExt as _;
 
 /// Probability that a client changes the schema instead of writing a document that is bound to it.
 const NARROWS: f64 = 0.35;

@@ -13,7 +13,7 @@ use crate::recorder::Recorder;
 use crate::wire::{Caller, Request};
 use choose::{Choice, Intent};
 pub use focus::Focus;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use request::{next_page, request};
 use std::collections::VecDeque;

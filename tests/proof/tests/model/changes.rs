@@ -4,7 +4,7 @@ use super::http::{answer, problem};
 use super::reads::{config_body, schema_answer};
 use super::{Bug, Model, Row, SchemaRow};
 use proof::{Bind, Precondition, Request, Response, SchemaRef};
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::{Value, json};
 
 /// A document to write.

@@ -3,7 +3,7 @@
 use super::{Bug, Model, NODES, lock};
 use parking_lot::Mutex;
 use proof::{CallError, Caller, Request, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::{Value, json};
 use std::future::poll_fn;
 use std::sync::Arc;

@@ -14,7 +14,7 @@ pub use http::ModelCaller;
 use parking_lot::{Mutex, MutexGuard};
 use proof::{Bind, Request, Response, SchemaRef};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 use super::http::{answer, named, problem};
 use super::{Bug, Model, Row, SchemaRow};
 use proof::{Request, Response, digest};
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -4,7 +4,7 @@ use super::changes::bind;
 use super::http::{answer, named, problem};
 use super::{Bug, Model, Row};
 use proof::{Bind, Precondition, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::{Value, json};
 
 impl Model {

@@ -5,7 +5,7 @@ use crate::disk::Crash;
 use crate::node::Machine;
 use crate::operator::Order;
 use crate::trace::Trace;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

@@ -14,7 +14,7 @@ use crate::operator::OperatorLog;
 use crate::trace::Trace;
 use proof::Recorder;
 use race::Race;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use std::collections::{BTreeMap, BTreeSet};

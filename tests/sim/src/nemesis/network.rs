@@ -2,7 +2,7 @@
 
 use super::Nemesis;
 use crate::trace::Trace;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use std::time::Duration;
 use turmoil::Sim;

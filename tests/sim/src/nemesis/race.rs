@@ -4,7 +4,7 @@ use super::Nemesis;
 use crate::disk::Crash;
 use crate::trace::Trace;
 use proof::Focus;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use std::time::Duration;
 use turmoil::Sim;

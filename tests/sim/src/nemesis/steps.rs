@@ -8,7 +8,7 @@ use adapter_raft::codec::command::decode_command;
 use adapter_raft::type_config::LogEntry;
 use domain::{ChangeCommand, Command, ContractCommand, RolloutAction};
 use openraft::EntryPayload;
-use rand::Rng as _;
+use rand::RngExt as _;
 use std::ops::Range;
 use turmoil::Sim;
 

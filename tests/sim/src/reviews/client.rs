@@ -8,7 +8,7 @@ use proof::{
     CallError, Caller as _, REVIEW_KEY_CREATOR, REVIEW_PROJECT, REVIEW_TREE, Request, Response, ReviewCase,
     ReviewEdit, ReviewIntent, ReviewRoute, ReviewRules,
 };
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use serde_json::{Value, json};
@@ -285,8 +285,7 @@ impl Wish {
     }
 
     fn of_key(&self, label: &str, route: ReviewRoute) -> Request {
-        let time =
-            |name, at: Option<i64>| at.map(|at| format!("&{name}={}", Timestamp(at))).unwrap_or_default();
+        let time = |name, at: Option<i64>| at.map_or_default(|at| format!("&{name}={}", Timestamp(at)));
         let route = match route {
             ReviewRoute::Plain => String::new(),
             ReviewRoute::Emergency => format!("&emergency={label}"),

@@ -9,7 +9,7 @@ use application::ports::Clock as _;
 use futures::future::{join, join_all};
 use proof::{FreezeSpan, REVIEW_ADMINS, REVIEW_KEY_CREATOR, ReviewCase, ReviewRoute, ReviewRules};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use std::ops::Range;
 use std::rc::Rc;
 use std::time::Duration;

@@ -193,7 +193,7 @@ impl ApiSpec {
             assert!(
                 fault.is_none(),
                 "{name} without a dry run: {}",
-                fault.map(|fault| fault.to_string()).unwrap_or_default()
+                fault.map_or_default(|fault| fault.to_string())
             );
         }
     }

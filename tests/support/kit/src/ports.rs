@@ -1,6 +1,6 @@
 //! Free ports of the loopback interface. No two tests get the same port, even in different processes.
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use std::net::{TcpListener, UdpSocket};
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};

@@ -59,9 +59,7 @@ pub(super) async fn found(
             Some((&keys[at], config.content.as_ref()?))
         });
         match form {
-            KvForm::Raw => {
-                Ok(documents.next().map(|(_, document)| value(document).into_owned()).unwrap_or_default())
-            }
+            KvForm::Raw => Ok(documents.next().map_or_default(|(_, document)| value(document).into_owned())),
             KvForm::Keys { separator } => json(&listed(keys, &name, &separator), is_pretty),
             KvForm::Entry | KvForm::Entries => {
                 let entries = documents.map(|(selected, document)| entry(selected, document, &name));

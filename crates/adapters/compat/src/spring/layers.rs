@@ -43,7 +43,7 @@ impl SpringLayers {
     ) -> Result<Self, DropInError> {
         let revision = request.revision.unwrap_or(reading.revision());
         let mut layers = Self { environments: Vec::new(), are_alternatives: false, revision, bytes: 0 };
-        let readable = request.keys.first().map(|key| reading.environments_for(key)).unwrap_or_default();
+        let readable = request.keys.first().map_or_default(|key| reading.environments_for(key));
         let named = profiles::environments(reading, &request.profiles, &readable);
         if named.is_empty() {
             layers.add_default(reading, request, &readable).await?;

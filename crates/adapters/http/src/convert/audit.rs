@@ -41,7 +41,7 @@ pub(crate) const CSV_HEAD: &str = "number,created_at,actor,address,user_agent,ac
 /// Appends the record as a row (RFC 4180).
 pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
     let number = body.number.to_string();
-    let revision = body.revision.map(|revision| revision.to_string()).unwrap_or_default();
+    let revision = body.revision.map_or_default(|revision| revision.to_string());
     let detail = body.detail.to_string();
     let cells = [
         &number,

@@ -71,7 +71,7 @@ impl Drop for RequestObserver {
             operation: self.operation.map(|known| known.id.as_str()),
             status: self.status,
             code: self.problem.as_ref().map(|problem| problem.code().as_str()),
-            limit: self.problem.as_ref().map(Problem::limit).unwrap_or_default(),
+            limit: self.problem.as_ref().map_or_default(Problem::limit),
             dry_run: self.dry_run,
             seconds: self.since.elapsed().as_secs_f64(),
         });

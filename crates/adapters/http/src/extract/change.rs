@@ -120,7 +120,7 @@ fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, Problem> {
         return Err(refused("must appear only once"));
     }
 
-    let text = first.to_str().ok().map(str::trim).unwrap_or_default();
+    let text = first.to_str().ok().map_or_default(str::trim);
     let visible = text.bytes().all(|byte| byte.is_ascii_graphic());
     if text.is_empty() || text.len() > IDEMPOTENCY_KEY_BYTES_MAX || !visible {
         return Err(refused(&format!("must have 1 to {IDEMPOTENCY_KEY_BYTES_MAX} visible ASCII characters")));

@@ -34,7 +34,7 @@ impl Class {
     pub(crate) fn of_operation(method: &Method, operation: Option<&OperationInfo>) -> Self {
         match operation {
             Some(known) if matches!(known.id.as_str(), "report_instance" | "delete_instance") => Self::Report,
-            _ => Self::of(method, operation.map(|known| known.handling).unwrap_or_default()),
+            _ => Self::of(method, operation.map_or_default(|known| known.handling)),
         }
     }
 

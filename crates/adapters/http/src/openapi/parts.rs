@@ -9,7 +9,7 @@ pub(super) const RETRY_ADVICE: &str = "Where or when a retry can succeed: `next-
 /// The word with its first letter in upper case.
 pub(super) fn capitalised(word: &str) -> String {
     let mut letters = word.chars();
-    letters.next().map(|first| first.to_ascii_uppercase().to_string() + letters.as_str()).unwrap_or_default()
+    letters.next().map_or_default(|first| first.to_ascii_uppercase().to_string() + letters.as_str())
 }
 
 pub(super) fn header(description: &str, kind: Type) -> RefOr<Header> {

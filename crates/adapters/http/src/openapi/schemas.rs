@@ -384,8 +384,7 @@ fn rename(document: &mut Value) {
     });
     if let Some(schemas) = schemas(document) {
         let before = std::mem::take(schemas);
-        let renamed =
-            |(key, schema): (Value, Value)| (key.as_str().map(name).unwrap_or_default().into(), schema);
+        let renamed = |(key, schema): (Value, Value)| (key.as_str().map_or_default(name).into(), schema);
         schemas.extend(before.into_iter().map(renamed));
         sort(schemas);
     }

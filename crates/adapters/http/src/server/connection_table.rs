@@ -119,7 +119,7 @@ impl ConnectionState {
     /// has been idle longest. `None` while a request is pending.
     fn eviction_priority(&self) -> Option<(u32, Duration)> {
         // Only the binary magnitude of the count matters, so the idle time decides between connections of similar use.
-        let used = usize::BITS - self.requests.load(Ordering::Acquire).leading_zeros();
+        let used = self.requests.load(Ordering::Acquire).bit_width();
         self.idle().map(|idle| (u32::MAX - used, idle))
     }
 }

@@ -110,7 +110,7 @@ async fn begin(
     let ImportTarget { project, mode, change_bases, message } = asked;
     api.app.transfer.may_import(ctx, &project).await?;
     let first = lines.first().await?;
-    let text = first.map(|(_, text)| text).unwrap_or_default();
+    let text = first.map_or_default(|(_, text)| text);
     let source = lines.threads.work(text.len(), move || header(&text)).await??;
     let slot = api.transfer_slots.import(&project).await?;
     Ok((

@@ -100,7 +100,7 @@ async fn create_schema(
     let converted = bytes.convert(|body: NewSchema| {
         let id = SchemaId { project: path.project, name: SchemaName::parse(&body.name)? };
         let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX)?;
-        Ok(CreateSchema { id, schema, mode: body.mode.map(schema_mode).unwrap_or_default() })
+        Ok(CreateSchema { id, schema, mode: body.mode.map_or_default(schema_mode) })
     });
     let request = converted.await?;
     let outcome =

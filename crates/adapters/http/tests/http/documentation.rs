@@ -112,7 +112,7 @@ fn codes(description: &str) -> BTreeSet<&str> {
 
 /// Whether the general codes under this heading of the introduction apply to the operation.
 fn is_covered(heading: &str, path: &str, operation: &Value) -> bool {
-    let parameters = operation["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let parameters = operation["parameters"].as_array().map_or_default(Vec::as_slice);
     match heading {
         "every operation" => true,
         "operations on users, sessions and the audit" => {

@@ -231,7 +231,7 @@ async fn token(
     let Some(asked) = form.get("code").and_then(|code| set.codes.remove(code)) else {
         return error(StatusCode::BAD_REQUEST, "invalid_grant");
     };
-    let verifier = form.get("code_verifier").map(String::as_bytes).unwrap_or_default();
+    let verifier = form.get("code_verifier").map_or_default(String::as_bytes);
     let challenge = URL_SAFE_NO_PAD.encode(Digest::of(&[verifier]).0);
     if asked["code_challenge"] != challenge
         || asked["code_challenge_method"] != "S256"

@@ -85,7 +85,11 @@ mod tests {
 
     #[test]
     fn the_generated_code_is_up_to_date() {
-        let hash = format!("{:x}", Sha256::digest(include_bytes!("../../proto/peer.proto")));
+        let hash = Sha256::digest(include_bytes!("../../proto/peer.proto"))
+            .iter()
+            .map(|byte| format!("{byte:02x}"))
+            .collect::<Vec<_>>()
+            .concat();
         let code = include_str!("../../proto/peer.rs");
         let header = code.lines().next().expect("a header");
         assert!(header.contains(&hash), "peer.proto has changed: run scripts/protocol");

@@ -83,7 +83,7 @@ impl LiveArchive {
     fn read_changes(&self, wanted: &ChangeQuery<'_>) -> io::Result<Changes> {
         // A later checkpoint may have removed changes that this state still retains.
         let view = self.0.engine.view()?;
-        let on_disk = tables::header(&*view)?.map(|header| changes_from(&header)).unwrap_or_default();
+        let on_disk = tables::header(&*view)?.map_or_default(|header| changes_from(&header));
         let first = changes_from(self.0.state.header()).max(on_disk);
         let last_pruned = first.0.checked_sub(1).map(Revision);
         if last_pruned.is_some_and(|pruned| wanted.after < ChangePosition::end_of(pruned)) {

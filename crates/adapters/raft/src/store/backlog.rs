@@ -45,7 +45,7 @@ impl Rows {
 
     /// The versions of a config before `before`, in order.
     pub(super) fn config_history(&self, id: &ConfigId, before: Version) -> &[Arc<ConfigRevision>] {
-        let versions = self.configs.get(id).map(Vec::as_slice).unwrap_or_default();
+        let versions = self.configs.get(id).map_or_default(Vec::as_slice);
         &versions[..versions.partition_point(|row| row.version < before)]
     }
 

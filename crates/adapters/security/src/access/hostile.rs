@@ -70,7 +70,7 @@ fn tokens_with_other_keys_or_algorithms_are_refused() {
     {
         let header = json!({"typ": "at+jwt", "alg": "HS256", "kid": kid}).to_string();
         let token = sign(&header, &body, |message| {
-            let key = EncodingKey::from_secret(secret);
+            let key = EncodingKey::from_secret(secret).expect("a key");
             jsonwebtoken::crypto::sign(message, &key, Algorithm::HS256).expect("signed")
         });
         forge.refused("HS256 with the public key", &token, "algorithm");

@@ -33,7 +33,7 @@ pub struct SecretSource {
 impl SecretSource {
     /// A secret from a file.
     pub fn file(setting: &str, path: &Path) -> Self {
-        let id = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
+        let id = path.file_stem().map_or_default(|stem| stem.to_string_lossy().into_owned());
         Self {
             setting: format!("{setting} ({})", path.display()),
             id,
@@ -106,7 +106,7 @@ impl SecretSources {
         let mut names: Vec<(u64, PathBuf)> = Vec::new();
         for entry in fs::read_dir(folder)? {
             let path = entry?.path();
-            let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
+            let stem = path.file_stem().map_or_default(|stem| stem.to_string_lossy().into_owned());
             let number = stem.rsplit_once('-').and_then(|(_, number)| number.parse().ok());
             names.push((number.unwrap_or(0), path));
         }

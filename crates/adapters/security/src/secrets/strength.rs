@@ -39,7 +39,9 @@ fn bytes(text: &str) -> Option<Vec<u8>> {
         let digit = |byte: u8| char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
         return text
             .as_bytes()
-            .chunks_exact(2)
+            .as_chunks::<2>()
+            .0
+            .iter()
             .map(|two| Some(digit(two[0])? * 16 + digit(two[1])?))
             .collect();
     }

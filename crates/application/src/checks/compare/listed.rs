@@ -45,7 +45,7 @@ impl Comparison<'_> {
         let mut bytes = 0;
         for id in &self.changed {
             yield_now().await;
-            let version = |view: &View| view.state.config(id).map(|layer| layer.version).unwrap_or_default();
+            let version = |view: &View| view.state.config(id).map_or_default(|layer| layer.version);
             let before = self.document_before(id).await?;
             let after = self.document_after(id).await?;
             let unbound = self.unbound.contains(id);

@@ -330,7 +330,7 @@ impl<'a> Comparison<'a> {
 
         let mut violations = violations.to_vec();
         self.checks.replica.withhold_rules(self.ctx, self.before, &id.project, &mut violations);
-        let version = self.before.state.config(&id).map(|config| config.version).unwrap_or_default();
+        let version = self.before.state.config(&id).map_or_default(|config| config.version);
         let layers = stack.layers.iter().map(|layer| LayerRef::from(*layer)).collect();
         self.breaks.failures.push(DocumentFailure { id, version, layers, violations });
     }

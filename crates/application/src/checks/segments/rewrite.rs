@@ -133,7 +133,7 @@ impl SegmentCheck<'_> {
 
     fn invalid(&self, flag: &ConfigId, violations: &[Violation]) -> Error {
         let cause = violations.first().filter(|_| self.may(Permission::DocumentRead, flag));
-        let cause = cause.map(|first| format!(": {}", first.message)).unwrap_or_default();
+        let cause = cause.map_or_default(|first| format!(": {}", first.message));
         SegmentRefusal::Unusable(format!(
             "{} would be invalid with its segments{cause}",
             self.flag_name(flag)

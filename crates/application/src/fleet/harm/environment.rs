@@ -183,7 +183,7 @@ impl ReaderKind {
 
     /// Alerts store it, so it never changes.
     fn tag(&self) -> CohortTag {
-        let credential = self.credential.as_ref().map(ToString::to_string).unwrap_or_default();
+        let credential = self.credential.as_ref().map_or_default(ToString::to_string);
         let mut lines = vec![self.service.as_deref().unwrap_or_default(), &credential];
         lines.extend(self.reads.keys().iter().map(domain::ConfigKey::as_str));
         lines.push("*");

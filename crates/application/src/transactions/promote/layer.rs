@@ -106,7 +106,7 @@ impl PromotedLayer<'_> {
         }
 
         // The merge is only right for this version of the target. Version 0 requires that it still has no layer.
-        let expected = target.map(|target| target.version).unwrap_or_default();
+        let expected = target.map_or_default(|target| target.version);
         Ok(Some(Step::Put {
             id: self.to.clone(),
             content: with_seals(content, &seals),

@@ -14,7 +14,7 @@ pub(super) fn secret_pointers(state: &State, from: &ConfigId, to: &ConfigId) -> 
 
 /// The pointers that are marked in the source's layer, but neither in the target nor in its bases.
 pub(super) fn missing_seals(state: &State, from: &ConfigId, to: &ConfigId) -> BTreeSet<String> {
-    let mut pointers = state.marks(from).map(|marks| marks.pointers.clone()).unwrap_or_default();
+    let mut pointers = state.marks(from).map_or_default(|marks| marks.pointers.clone());
     for below in state.chain(&to.environment_id()) {
         if let Some(marks) = state.marks(&below.config(&to.key)) {
             pointers.retain(|pointer| !marks.pointers.iter().any(|outer| is_within(pointer, outer)));

@@ -34,7 +34,7 @@ impl AbortScope {
         changed: &ChangeResult<Receipt>,
     ) -> Vec<ChangeWarning> {
         let after = changed.state_after(replica).await;
-        after.map(|after| self.warnings_at(&after, changed.revision)).unwrap_or_default()
+        after.map_or_default(|after| self.warnings_at(&after, changed.revision))
     }
 
     /// The warnings about the change that has this revision in the state.

@@ -82,11 +82,9 @@ impl ExaminedChange<'_> {
                 && state.may_read_change(self.ctx.principal(), request, self.now)
                 && state.require_undoable(request).is_ok()
         });
-        let advice = undoable
-            .map(|request| {
-                format!("; `guardian change undo {}` restores all of them at once", request.id.number)
-            })
-            .unwrap_or_default();
+        let advice = undoable.map_or_default(|request| {
+            format!("; `guardian change undo {}` restores all of them at once", request.id.number)
+        });
         let message =
             format!("this restores only some configs of the last change, so it takes stages{advice}");
         ChangeWarning::new(WarningCode::PartialRollback, message)

@@ -103,7 +103,7 @@ impl OfferFollower {
                 let mut instance =
                     InstanceClient::start(environment.clone(), options.clone(), snapshot, reporter);
                 let mut running = RunningConfigs::new(options, selection, DocumentSet::default());
-                running.fallbacks = cache.read().map(|cached| cached.fallbacks()).unwrap_or_default();
+                running.fallbacks = cache.read().map_or_default(|cached| cached.fallbacks());
                 guardian = Guardian::new(running, signals);
                 *locked(&guardian.core.cache) = Some(cache);
                 self.take(&guardian.core, instance.next().await).await;
@@ -274,7 +274,7 @@ impl FleetLink {
     }
 
     pub(super) fn status(&self) -> GuardianStatus {
-        let status = self.instance.upgrade().map(|link| link.ledger.borrow().status()).unwrap_or_default();
+        let status = self.instance.upgrade().map_or_default(|link| link.ledger.borrow().status());
         let candidates = status.changes.into_iter().filter_map(|(id, verdict)| Some((id, verdict.err()?)));
         GuardianStatus {
             revision: status.revision,

@@ -31,7 +31,7 @@ impl OutageStart {
                 ));
                 let configs = SnapshotState::of_stale(stale);
                 let mut running = RunningConfigs::new(options, selection, DocumentSet::of(&configs));
-                running.fallbacks = self.cached.map(|cached| cached.fallbacks()).unwrap_or_default();
+                running.fallbacks = self.cached.map_or_default(|cached| cached.fallbacks());
                 running.note_state(&configs);
                 running.left_out = running.values.withheld.clone();
                 return Ok((running, ConfigSource::Stale));

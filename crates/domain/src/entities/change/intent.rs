@@ -29,6 +29,6 @@ pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     } else {
         Vec::new()
     };
-    let duration = request.duration_ms().map(|duration| format!("for {duration}")).unwrap_or_default();
+    let duration = request.duration_ms().map_or_default(|duration| format!("for {duration}"));
     Digest::of(&[b"change request\0", &text, &terms, duration.as_bytes()])
 }

@@ -228,7 +228,7 @@ impl ChangeRequest {
             waive: self.waive.clone(),
             retries: self.retries,
             direction: self.direction.unwrap_or_default(),
-            start: self.edit.as_ref().map(|edit| edit.terms.start).unwrap_or_default(),
+            start: self.edit.as_ref().map_or_default(|edit| edit.terms.start),
             edit: self.edit.as_ref().map(|edit| edit.terms.clone()),
         }
     }

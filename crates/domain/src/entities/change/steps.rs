@@ -45,7 +45,7 @@ impl Submission {
     }
 
     pub(super) fn start(&self) -> RequestStart {
-        self.edit.as_ref().map(|terms| terms.start).unwrap_or_default()
+        self.edit.as_ref().map_or_default(|terms| terms.start)
     }
 
     fn builds_on_queue(&self) -> bool {

@@ -66,7 +66,7 @@ impl Decision<'_> {
         let mut request = ChangeRequest {
             // Decides the command once more, this time with the author's own permissions.
             is_by_writer: self.events(command).is_ok(),
-            comments: replaced.map(|old| old.comments.clone()).unwrap_or_default(),
+            comments: replaced.map_or_default(|old| old.comments.clone()),
             follows,
             edit: submission.edit.as_deref().map(edit).map(Box::new),
             ..self.new_request(submission, &project, targets, plan)

@@ -317,7 +317,7 @@ impl Decision<'_> {
         Err(Rejection::VersionConflict {
             id: id.clone(),
             expected: expected.version(),
-            current: current.map(|config| config.version).unwrap_or_default(),
+            current: current.map_or_default(|config| config.version),
             updated_by: current.map(|config| config.updated_by.clone()),
             updated_at: current.map(|config| config.updated_at),
         })

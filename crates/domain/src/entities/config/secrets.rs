@@ -172,7 +172,7 @@ impl State {
             return;
         }
 
-        let before = self.marks(&new.id).map(|marks| marks.pointers.clone()).unwrap_or_default();
+        let before = self.marks(&new.id).map_or_default(|marks| marks.pointers.clone());
         let sealed = || new.content.secrets().iter().map(|place| place.pointer.clone());
         let kept = before.iter().filter(|pointer| !new.unsealed.contains(pointer)).cloned();
         let mut pointers: BTreeSet<String> = kept.chain(sealed()).chain(new.marked.iter().cloned()).collect();
@@ -185,7 +185,7 @@ impl State {
         if pointers.is_empty() {
             self.unmark(&new.id);
         } else if pointers != before || is_created {
-            let dates = self.marks(&new.id).map(|marks| marks.dates.clone()).unwrap_or_default();
+            let dates = self.marks(&new.id).map_or_default(|marks| marks.dates.clone());
             self.secret_marks.insert(new.id.clone(), SecretMarks { pointers, revision, dates });
         }
     }

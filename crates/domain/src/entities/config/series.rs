@@ -28,6 +28,6 @@ impl State {
         if let Some(config) = self.config(id) {
             return (config.version, config.gaps.clone());
         }
-        self.retired_config(id).map(|retired| (retired.version, retired.gaps)).unwrap_or_default()
+        self.retired_config(id).map_or_default(|retired| (retired.version, retired.gaps))
     }
 }

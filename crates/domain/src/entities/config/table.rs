@@ -139,7 +139,7 @@ impl State {
         let config = Arc::new(config);
         let before = self.configs.insert(id.clone(), config.clone());
         self.count_layer(Some(&config), before.as_deref());
-        let before = before.map(|config| ConfigUsage::by(&config, above)).unwrap_or_default();
+        let before = before.map_or_default(|config| ConfigUsage::by(&config, above));
         self.count(&id.project, &now, &before);
     }
 
@@ -148,7 +148,7 @@ impl State {
         let project = id.project.clone();
         let now = ConfigUsage::by_retired(&retired);
         let before = self.retired_configs.insert(id, retired);
-        let before = before.map(|before| ConfigUsage::by_retired(&before)).unwrap_or_default();
+        let before = before.map_or_default(|before| ConfigUsage::by_retired(&before));
         self.count(&project, &now, &before);
     }
 

@@ -181,7 +181,7 @@ impl State {
     /// The entity tag of the effective document; `None` if the config does not exist.
     pub fn layer_tag(&self, id: &ConfigId) -> Option<LayerTag> {
         let stack = self.stack(id);
-        let version = self.config(id).map(|config| config.version).unwrap_or_default();
+        let version = self.config(id).map_or_default(|config| config.version);
         stack.exists().then_some(LayerTag { version, revision: stack.revision })
     }
 

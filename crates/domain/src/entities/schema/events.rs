@@ -81,7 +81,7 @@ impl<'a> EntityEvent<'a> for SchemaEvents<'a> {
 fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion) {
     let NewSchemaVersion { id, version, first, dialect, mode, uses, schema: content } = new;
     let earlier = state.schemas.get(id).filter(|_| !first);
-    let mut all_uses = earlier.map(|schema| schema.uses.clone()).unwrap_or_default();
+    let mut all_uses = earlier.map_or_default(|schema| schema.uses.clone());
     all_uses.extend(uses.iter().map(|used| used.name.clone()));
     let bytes = earlier.map_or(0, |schema| schema.bytes).saturating_add(content.as_str().len() as u64);
 

@@ -173,7 +173,7 @@ proptest! {
             Ok(())
         })?;
         prop_assert!(verifies(&entries));
-        let head = entries.last().map(|entry| entry.head).unwrap_or_default();
+        let head = entries.last().map_or_default(|entry| entry.head);
         prop_assert_eq!(head, state.header().audit_head);
 
         if entries.is_empty() {

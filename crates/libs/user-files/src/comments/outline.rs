@@ -72,7 +72,7 @@ impl ValueOutline {
 
     /// Records where the parts went. The first value on a line decides for that line.
     fn follow(&self, new: Option<&Self>, moves: &mut BTreeMap<usize, Option<usize>>) {
-        let others = new.map(|new| new.parts.as_slice()).unwrap_or_default();
+        let others = new.map_or_default(|new| new.parts.as_slice());
         let mut equal = grouped(others, |part| Some(part.identity()));
         let old_similar = grouped(&self.parts, Self::first_part);
         let new_similar = grouped(others, Self::first_part);

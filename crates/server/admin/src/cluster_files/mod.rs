@@ -16,8 +16,8 @@ use domain::limits::MEMBERS_MAX;
 use guardian_settings::{
     ALLOW_PLAINTEXT, IdentitySection, MemberEntry, PeerSection, Settings, SettingsError, load_with, node_id,
 };
-use rand::TryRngCore as _;
-use rand::rngs::OsRng;
+use rand::TryRng as _;
+use rand::rngs::SysRng;
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::SocketAddr;
@@ -62,7 +62,7 @@ pub struct MemberPlan {
 
 /// A cluster id from the prefix and 32 random bits.
 pub fn random_cluster_id(prefix: &str) -> anyhow::Result<ClusterId> {
-    let random = OsRng.try_next_u32().context("cannot get random numbers from the OS")?;
+    let random = SysRng.try_next_u32().context("cannot get random numbers from the OS")?;
     Ok(ClusterId::parse(&format!("{prefix}-{random:08x}"))?)
 }
 
@@ -99,7 +99,7 @@ fn unfinished_name(dir: &Path) -> anyhow::Result<PathBuf> {
     let mut name = dir.file_name().context("the folder has no name")?.to_owned();
     name.push(format!(
         ".unfinished-{:08x}",
-        OsRng.try_next_u32().context("cannot get random numbers from the OS")?
+        SysRng.try_next_u32().context("cannot get random numbers from the OS")?
     ));
     Ok(dir.with_file_name(name))
 }

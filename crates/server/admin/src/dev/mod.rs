@@ -160,5 +160,5 @@ async fn console_link(folder: &DevFolder, client: &AdminClient, leader: Option<&
         Some(admin) if is_local => client.sign_in_code(&node.url, admin).await.ok(),
         _ => None,
     };
-    Some(format!("{}/ui/{}", node.public_url, code.map(|code| format!("#code={code}")).unwrap_or_default()))
+    Some(format!("{}/ui/{}", node.public_url, code.map_or_default(|code| format!("#code={code}"))))
 }

@@ -79,7 +79,7 @@ fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
     };
     EnvironmentStatus {
         name: name.to_owned(),
-        cluster_id: replica.state.as_ref().map(|state| state.origin.cluster_id.clone()).unwrap_or_default(),
+        cluster_id: replica.state.as_ref().map_or_default(|state| state.origin.cluster_id.clone()),
         revision: replica.state.as_ref().map_or(0, |state| state.revision),
         source: replica.state.is_some().then(|| source_name(replica).to_owned()),
         stale_for_ms: replica.age().map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),

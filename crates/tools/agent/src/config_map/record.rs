@@ -103,7 +103,7 @@ impl WorkloadRecord {
             return self.wait(format!("a pod has crashed in the last {} s", CALM_TIME.as_secs()));
         }
 
-        let waited = self.waiting_since.take().map(|since| since.elapsed()).unwrap_or_default();
+        let waited = self.waiting_since.take().map_or_default(|since| since.elapsed());
         if self.healthy_generation.replace(generation) != Some(generation) {
             self.recovery_limit = self.recovery_limit.max(waited * 2);
         }
@@ -118,7 +118,7 @@ fn describe(pod: &UnreadyPod) -> String {
         Some(restarts) => format!("has crashed {} times", restarts.saturating_add(1)),
         None => "is not ready".to_owned(),
     };
-    let cause = pod.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
+    let cause = pod.cause.as_ref().map_or_default(|cause| format!(" ({cause})"));
     format!("the pod {} {state}{cause}", pod.name)
 }
 

@@ -95,7 +95,7 @@ impl StagedContent {
     /// The fingerprint that the path is expected to have with this content. `before` is that of the old content when
     /// this one was staged.
     pub fn fingerprint(&self, before: Fingerprint) -> Fingerprint {
-        let own = self.path().map(Fingerprint::of).unwrap_or_default();
+        let own = self.path().map_or_default(Fingerprint::of);
         match self {
             // Another process may have changed a file that both folders share. A fingerprint that does not match makes
             // the next inspection compare the contents.

@@ -67,7 +67,7 @@ fn render(source: &str, configs: &ConfigsByKey) -> Result<String, Error> {
 
 /// The line and the kind of an error, which quote no value.
 fn summary(error: &Error) -> String {
-    let line = error.line().map(|line| format!("line {line}: ")).unwrap_or_default();
+    let line = error.line().map_or_default(|line| format!("line {line}: "));
     format!("{line}{}", error.kind())
 }
 
@@ -76,8 +76,8 @@ fn bare_reason(error: &Error) -> String {
 }
 
 fn reason(error: &Error) -> String {
-    let detail = error.detail().map(|detail| format!(": {detail}")).unwrap_or_default();
-    let cause = error.source().map(|cause| format!(": {cause}")).unwrap_or_default();
+    let detail = error.detail().map_or_default(|detail| format!(": {detail}"));
+    let cause = error.source().map_or_default(|cause| format!(": {cause}"));
     format!("{}{detail}{cause}", summary(error))
 }
 

@@ -44,7 +44,7 @@ impl BundleWriter<'_> {
             return Ok((*boolean).to_owned());
         }
         // The schema's own definitions come first, so that they keep their names.
-        for (name, _) in member(root, keyword).map(children).unwrap_or_default() {
+        for (name, _) in member(root, keyword).map_or_default(children) {
             self.reference_to(top.child(keyword).child(&name));
         }
         let mut members = vec![pair("$schema", &quoted(self.index.dialect()))];

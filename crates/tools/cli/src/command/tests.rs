@@ -7,7 +7,7 @@ fn without_example(command: &clap::Command) -> Vec<String> {
     if command.has_subcommands() {
         return command.get_subcommands().flat_map(without_example).collect();
     }
-    let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    let help = command.get_after_help().map_or_default(ToString::to_string);
     if help.starts_with("Example") { Vec::new() } else { vec![command.get_name().to_owned()] }
 }
 

@@ -63,12 +63,9 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         .column("BY", |line| {
             line.change
                 .as_ref()
-                .map(|change| author(&change.item, change.created_by_name.as_ref()))
-                .unwrap_or_default()
+                .map_or_default(|change| author(&change.item, change.created_by_name.as_ref()))
         })
-        .column("MESSAGE", |line| {
-            line.change.as_ref().map(|change| change.item.message.clone()).unwrap_or_default()
-        });
+        .column("MESSAGE", |line| line.change.as_ref().map_or_default(|change| change.item.message.clone()));
     let reviewed = |line: &BlameLine| review(line.change.as_ref().and_then(|change| change.review.as_ref()));
     let table = if changes.iter().any(|change| change.review.is_some()) {
         table.column("REVIEW", reviewed)

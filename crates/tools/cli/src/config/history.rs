@@ -126,8 +126,7 @@ async fn one_version(
             let review = member
                 .review
                 .as_ref()
-                .map(|outcome| format!("\nReview: {}", review(Some(outcome))))
-                .unwrap_or_default();
+                .map_or_default(|outcome| format!("\nReview: {}", review(Some(outcome))));
             format!("Version {}, {} {}{review}\n\n{document}", item.version, kind(item), circumstances(item))
         },
     )

@@ -75,9 +75,7 @@ pub async fn name_approvers_in_projects<'a>(
         {
             let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
             // The request may have been removed since.
-            names.extend(
-                call.json::<ChangeRequestBody>().await.map(|request| request.names).unwrap_or_default(),
-            );
+            names.extend(call.json::<ChangeRequestBody>().await.map_or_default(|request| request.names));
         }
         for user in &mut review.approved_by {
             *user = actor_name(&names, user);

@@ -60,7 +60,7 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     }
     let table = ListTable::new("matches", "KEY", |hit: &Hit| hit.key.clone())
         .column("AT", |hit| hit.pointer.clone())
-        .column_if_used(&hits, "LINE", |hit| hit.line.map(|line| line.to_string()).unwrap_or_default())
+        .column_if_used(&hits, "LINE", |hit| hit.line.map_or_default(|line| line.to_string()))
         .column("VALUE", |hit| hit.preview.clone());
     invocation.out.list(&hits, &table)
 }
@@ -94,7 +94,7 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
     for InProject { project, item } in call.pages().all().await? {
         let SearchItem { key, key_matches, environments, matches, more } = item;
         if more {
-            let place = project.as_ref().map(|name| format!(" in {name}")).unwrap_or_default();
+            let place = project.as_ref().map_or_default(|name| format!(" in {name}"));
             note(&format!("{key}{place} has more matches than are shown."));
         }
         let hit = |environments, pointer, line, preview| ProjectHit {
@@ -122,7 +122,7 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
         .column_if_used(&hits, "PROJECT", |hit| hit.project.clone().unwrap_or_default())
         .column("ENVIRONMENTS", |hit| hit.environments.join(","))
         .column("AT", |hit| hit.pointer.clone().unwrap_or_default())
-        .column_if_used(&hits, "LINE", |hit| hit.line.map(|line| line.to_string()).unwrap_or_default())
+        .column_if_used(&hits, "LINE", |hit| hit.line.map_or_default(|line| line.to_string()))
         .column("VALUE", |hit| hit.preview.clone().unwrap_or_default());
     invocation.out.list(&hits, &table)
 }

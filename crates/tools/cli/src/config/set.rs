@@ -121,7 +121,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
     let ExpectedArgs { if_version, create } = args.expected;
     marks.warn_ahead(invocation, &environment, key, change).await;
     let suspects = content.as_ref().filter(|_| seals_suspects && args.pointer.is_none());
-    let sealed = suspects.map(|content| sealable(&suspect::find(key, content))).unwrap_or_default();
+    let sealed = suspects.map_or_default(|content| sealable(&suspect::find(key, content)));
     let changed = match (content, &args.pointer) {
         (None, _) => Box::pin(set_stored::run(invocation, key, marks, if_version, change)).await,
         (Some(content), None) => write(invocation, &args, content).await,

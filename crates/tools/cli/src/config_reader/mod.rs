@@ -115,7 +115,7 @@ impl KeyTrace {
         }
         let call = environment.call(Method::GET, &["configs", key]).query("reveal", false);
         let config = unless_unavailable(Box::pin(call.json::<ConfigBody>()).await)?;
-        Ok(config.as_ref().map(Self::of).unwrap_or_default())
+        Ok(config.as_ref().map_or_default(Self::of))
     }
 
     /// The config after a write with this binding.

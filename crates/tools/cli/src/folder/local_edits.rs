@@ -59,7 +59,7 @@ impl ReplacedFile<'_> {
     }
 
     fn has_plaintext(&self, pointer: &str) -> bool {
-        let found = at(self.content, pointer).map(|value| leaves(&value, true)).unwrap_or_default();
+        let found = at(self.content, pointer).map_or_default(|value| leaves(&value, true));
         found.iter().any(|leaf| {
             !leaf.is_null() && !is_ciphertext(&leaf.json) && !exact_json::is_placeholder(&leaf.plain())
         })

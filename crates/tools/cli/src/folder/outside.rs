@@ -130,7 +130,7 @@ fn described(last: &Authored<HistoryItem>, is_temporary: bool) -> String {
         _ => "changed",
     };
     let reason = emergency.or(Some(message).filter(|message| !message.is_empty()));
-    let reason = reason.map(|reason| format!(" ({reason})")).unwrap_or_default();
+    let reason = reason.map_or_default(|reason| format!(" ({reason})"));
     format!(
         "was {verb} by {}, {}{reason}",
         last.created_by_name.as_ref().unwrap_or(created_by),

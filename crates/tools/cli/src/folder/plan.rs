@@ -192,7 +192,7 @@ impl Plan {
 
             let mark = marks.get(key);
             let marked = mark.and_then(|mark| mark.digest.as_deref());
-            let mut sealed = configs.traces.get(key).map(|trace| trace.secrets.clone()).unwrap_or_default();
+            let mut sealed = configs.traces.get(key).map_or_default(|trace| trace.secrets.clone());
             sealed.extend(file.iter().flat_map(|file| file.content.secrets()).cloned());
             let stored = before.map(|before| marks::digest(&before.content, before.mode, &sealed));
             let digest = file.map(|file| marks::digest(&file.content, file.mode, &sealed));

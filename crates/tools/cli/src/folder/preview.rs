@@ -58,7 +58,7 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
     .await;
     let failure = checked.as_ref().err().filter(|failure| !failure.is_silent());
     let reported = failure.filter(|_| is_markdown || args.annotations.is_wanted());
-    let faults = reported.map(|failure| FileFault::behind(failure, &args.folder)).unwrap_or_default();
+    let faults = reported.map_or_default(|failure| FileFault::behind(failure, &args.folder));
     let written = args.annotations.write(&faults);
     let printed = if is_markdown { invocation.out.text(&comment.markdown(&faults)) } else { Ok(()) };
     if failure.is_some() { checked } else { written.and(checked).and(printed) }

@@ -104,8 +104,7 @@ impl PulledProject {
             match marks::marked_configs(project, name, matches!(settings.base, BaseField::Named(_))).await? {
                 Some((configs, marked)) => {
                     for (key, config) in &configs.own {
-                        let sealed =
-                            configs.traces.get(key).map(|trace| trace.secrets.clone()).unwrap_or_default();
+                        let sealed = configs.traces.get(key).map_or_default(|trace| trace.secrets.clone());
                         let mark = marked.get(key).and_then(|mark| mark.digest.as_ref());
                         if mark
                             .is_none_or(|mark| *mark != marks::digest(&config.content, config.mode, &sealed))
@@ -205,11 +204,7 @@ impl PulledProject {
                             key,
                             mode: folder.mode,
                             content,
-                            secrets: configs
-                                .traces
-                                .get(key)
-                                .map(|trace| trace.secrets.clone())
-                                .unwrap_or_default(),
+                            secrets: configs.traces.get(key).map_or_default(|trace| trace.secrets.clone()),
                             mark: marks.and_then(|marks| marks.get(key)?.digest.as_deref()),
                         };
                         if file.is_stored(&environment).await? {

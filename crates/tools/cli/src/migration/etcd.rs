@@ -93,7 +93,7 @@ fn export(path: &Path) -> Result<Vec<EtcdPair>> {
 async fn download(url: &str, prefix: &str) -> Result<Vec<EtcdPair>> {
     let url = format!("{}/v3/kv/range", url.trim_end_matches('/'));
     let failed = |error: reqwest::Error| {
-        let cause = std::error::Error::source(&error).map(|cause| format!(": {cause}")).unwrap_or_default();
+        let cause = std::error::Error::source(&error).map_or_default(|cause| format!(": {cause}"));
         let failure = Failure::new(exit::UNAVAILABLE, format!("{url}: {error}{cause}"));
         failure.advise(format!("if etcd needs TLS or a login, import the output of: {EXPORT_COMMAND}"))
     };

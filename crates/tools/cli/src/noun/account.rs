@@ -137,7 +137,7 @@ async fn security_key(invocation: &Invocation, command: SecurityKeyCommand) -> R
                 invocation.call(Method::GET, &["auth", "security-keys"])?.json().await?;
             let table = ListTable::new("security keys", "ID", |key: &SecurityKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
-                .column("LAST USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default());
+                .column("LAST USED", |key| key.last_used_at.as_deref().map_or_default(ago));
             invocation.out.list(&factors.security_keys, &table)
         }
         SecurityKeyCommand::Remove { id } => {

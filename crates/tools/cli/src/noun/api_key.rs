@@ -190,8 +190,8 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 .await?;
             let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
-                .minor_column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
-                .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default());
+                .minor_column("USED", |key| key.last_used_at.as_deref().map_or_default(ago))
+                .column("EXPIRES", |key| key.expires_at.as_deref().map_or_default(ago));
             let table = with_limits(table, &keys).column("PERMISSIONS", permissions);
             invocation.out.list(&keys, &table)
         }

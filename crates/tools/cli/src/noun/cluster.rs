@@ -300,7 +300,7 @@ fn table() -> ListTable<MemberBody> {
     ListTable::new("members", "NAME", |member: &MemberBody| member.name.clone())
         .column("ROLE", |member| role(member).to_owned())
         .column("REACHABLE", |member| if member.reachable { "yes" } else { "no" }.to_owned())
-        .column("BEHIND", |member| member.lag.map(|lag| lag.to_string()).unwrap_or_default())
+        .column("BEHIND", |member| member.lag.map_or_default(|lag| lag.to_string()))
         .column("RELEASE", |member| member.release.clone().unwrap_or_default())
         .column("URL", |member| member.api_url.clone())
         .column("ID", |member| member.id.clone())

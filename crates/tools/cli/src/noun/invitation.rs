@@ -53,11 +53,10 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
             let table = ListTable::new("open invitations", "ID", |item: &InvitationBody| item.id.clone())
                 .column("EMAIL", |item| item.email.clone())
                 .column("EXPIRES", |item| ago(&item.expires_at))
-                .column("ROLE", |item| item.role.as_ref().map(|role| role.role.clone()).unwrap_or_default())
+                .column("ROLE", |item| item.role.as_ref().map_or_default(|role| role.role.clone()))
                 .column("IN", |item| {
                     let role = item.role.as_ref();
-                    role.map(|role| place(role.project.as_deref(), role.organisation.as_deref()))
-                        .unwrap_or_default()
+                    role.map_or_default(|role| place(role.project.as_deref(), role.organisation.as_deref()))
                 });
             out.list(&open.items, &table)
         }

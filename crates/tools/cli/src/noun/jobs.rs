@@ -15,7 +15,7 @@ pub async fn list(invocation: &Invocation, all: bool) -> Result {
     let table = ListTable::new("jobs", "JOB", |job: &JobBody| job.name.clone())
         .column("MEMBER", |job| job.member.clone())
         .column("STATE", state)
-        .column("LAST RUN", |job| job.last_run.as_ref().map(|run| ago(&run.started_at)).unwrap_or_default())
+        .column("LAST RUN", |job| job.last_run.as_ref().map_or_default(|run| ago(&run.started_at)))
         .column("NEXT RUN", next_run)
         .column("RESULT", |job| match &job.last_run {
             Some(run) => run
@@ -33,7 +33,7 @@ pub async fn list(invocation: &Invocation, all: bool) -> Result {
 
 fn state(job: &JobBody) -> String {
     let Some(progress) = &job.progress else { return job.state.clone() };
-    let total = progress.total.map(|total| format!(" of {total}")).unwrap_or_default();
+    let total = progress.total.map_or_default(|total| format!(" of {total}"));
     format!("{}: {}{total} {}", job.state, progress.done, progress.unit)
 }
 

@@ -145,7 +145,7 @@ async fn at_provider(client: &Client, provider: &str) -> Result<SignInResultBody
     note(&format!("Open this page in a browser and sign in:\n\n{location}\n"));
     note("The last page says that the sign-in was refused. This is expected: copy its address.");
     let address = prompt::pasted_secret("Address of the last page")?;
-    let query = address.expose().split_once('?').map(|(_, query)| query).unwrap_or_default().to_owned();
+    let query = address.expose().split_once('?').map_or_default(|(_, query)| query).to_owned();
     if !query.contains("code=") || !query.contains("state=") {
         return Err(Failure::usage(
             "the address has no code: copy the whole address, including the part after the question mark",
@@ -224,7 +224,7 @@ fn api_key(key: &ApiKeyCallerBody) -> String {
 
 fn scope(environments: Option<&[String]>, prefixes: Option<&[String]>) -> String {
     let part = |what: &str, names: Option<&[String]>| {
-        names.map(|names| format!(", {what} {}", names.join(", "))).unwrap_or_default()
+        names.map_or_default(|names| format!(", {what} {}", names.join(", ")))
     };
     part("environments", environments) + &part("keys that begin with", prefixes)
 }

@@ -239,7 +239,7 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             .column_if_used(&policies, "AUTOMATIC", |policy| {
                 if policy.automatic { "yes" } else { "" }.to_owned()
             })
-            .column("MINIMUM PLAN", |policy| policy.min_plan.as_ref().map(stages_text).unwrap_or_default());
+            .column("MINIMUM PLAN", |policy| policy.min_plan.as_ref().map_or_default(stages_text));
             invocation.out.list(&policies, &table)
         }
         PolicyVerb::Show(protected) => {
@@ -450,7 +450,7 @@ pub(super) fn plan_lines(plan: &RolloutPlanBody) -> Vec<String> {
 
 pub(super) fn describe(policy: &PolicyBody) -> String {
     let approvals = approvals_text(policy.approvals);
-    let from = approvers(policy).map(|names| format!(" from {names}")).unwrap_or_default();
+    let from = approvers(policy).map_or_default(|names| format!(" from {names}"));
     let freezes = policy.freezes.iter().map(|freeze| {
         format!("Frozen from {} until {}: {}", freeze.from, freeze.until, inert(&freeze.reason))
     });

@@ -113,7 +113,7 @@ fn long_length(from: &str, until: &str) -> Option<String> {
 pub(super) fn describe(policy: &PolicyBody) -> impl Iterator<Item = String> {
     let rules = policy.weekly_freezes.iter().zip(1..).map(|(freeze, number)| {
         let WeeklyFreezeBody { from, until, time_zone, reason, .. } = freeze;
-        let length = long_length(from, until).map(|length| format!("\n  {length}")).unwrap_or_default();
+        let length = long_length(from, until).map_or_default(|length| format!("\n  {length}"));
         format!("Weekly freeze {number}, from {from} until {until} in {time_zone}: {}{length}", inert(reason))
     });
     let next = policy.next_weekly_freeze.iter();

@@ -207,7 +207,7 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
             versions: changed(versions, keep_versions),
             age_days: changed(age_days, keep_days),
         };
-        body.retention = Some(retention).filter(|_| keep_versions.is_some() || keep_days.is_some());
+        body.retention = (keep_versions.is_some() || keep_days.is_some()).then_some(retention);
     }
     let call = call.body(&body);
     let done = |_: &ProjectBody| Confirmation::new(&name, format!("Changed the project {name}."));

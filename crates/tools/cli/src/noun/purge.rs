@@ -65,7 +65,7 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
     let impact = tried.impact()?;
     let count = format!("{}{}", if plan.body.more { "more than " } else { "" }, deleted(plan.body.purged));
     if change.dry_run {
-        let demands = impact.as_ref().map(impact_lines).unwrap_or_default();
+        let demands = impact.as_ref().map_or_default(impact_lines);
         return invocation.out.value(&ImpactAnswer { body: &plan, impact }, &name, || {
             let names = plan.dry_run.effects.iter().map(|effect| format!("would purge {}", effect.name));
             let loss = if plan.body.purged > 0 { format!(" {LOSS}") } else { String::new() };

@@ -201,7 +201,7 @@ fn read_export(args: &ImportArgs) -> Result<String> {
 fn require_end(text: &str) -> Result {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     let json = |line: &str| serde_json::from_str::<Value>(line).unwrap_or_default();
-    let first = lines.next().map(json).unwrap_or_default();
+    let first = lines.next().map_or_default(json);
     let last = lines.next_back().unwrap_or("{}");
     // The server explains what is wrong with a file that is no export, and compares the counts.
     let Some(header) = first.get("export").filter(|_| json(last).get("end").is_none()) else { return Ok(()) };

@@ -40,7 +40,7 @@ impl LiveStatus {
         // A line that wraps or scrolls away could not be erased.
         let (rows, columns) = terminal.size();
         // The first line is a sentence, which must be read to its end.
-        let first = block.first().map(|line| wrapped(line, columns.into())).unwrap_or_default();
+        let first = block.first().map_or_default(|line| wrapped(line, columns.into()));
         let shown = first.iter().chain(block.iter().skip(1)).take(usize::from(rows).saturating_sub(1).max(1));
         let lines: Vec<_> = shown.map(|line| truncate_str(line, usize::from(columns), "…")).collect();
         note(&lines.join("\n"));

@@ -21,7 +21,7 @@ pub fn measure_table(group: &CohortGroupBody) -> Vec<String> {
         .column("STABLE", |measure| course(measure, measure.stable, |point| point.stable))
         .column("BEFORE", |measure| amount(measure, measure.earlier));
     let seconds = group.measures.iter().filter_map(|measure| seconds_of(&measure.history)).max();
-    let time = seconds.map(|seconds| format!(", over {}", span(seconds))).unwrap_or_default();
+    let time = seconds.map_or_default(|seconds| format!(", over {}", span(seconds)));
 
     let mut lines = vec![format!("Measures of {}{time}:", place(group))];
     lines.extend(table.render(&group.measures, None).lines().map(|line| format!("  {line}")));

@@ -78,10 +78,9 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         // The cluster ends most rollouts, and its name adds nothing to the reason.
         let is_named = |actor: &&String| request.rollout.is_none() || *actor != "system";
         let by = request.closed_by.as_ref().filter(|_| request.state != "expired").filter(is_named);
-        let by = by.map(|actor| format!(" by {}", actor_name(&request.names, actor))).unwrap_or_default();
+        let by = by.map_or_default(|actor| format!(" by {}", actor_name(&request.names, actor)));
         let reason = request.reason.as_deref().filter(|reason| !reason.is_empty());
-        let reason =
-            reason.map(|reason| format!(": {}", inert(reason.trim_end_matches('.')))).unwrap_or_default();
+        let reason = reason.map_or_default(|reason| format!(": {}", inert(reason.trim_end_matches('.'))));
         return match request.applied_revision {
             Some(revision) if request.rollout.as_ref().is_some_and(|rollout| rollout.skipped_bakes) => {
                 format!(
@@ -89,7 +88,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
                 )
             }
             Some(revision) => {
-                let guard = request.guard.as_ref().map(guard_text).unwrap_or_default();
+                let guard = request.guard.as_ref().map_or_default(guard_text);
                 format!("was applied{by} at revision {revision}{guard}")
             }
             None if request.state == "expired" => format!("expired at {}", request.expires_at),
@@ -168,12 +167,12 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
     let mut facts = vec![
         ("Message", inert(&request.message)),
         ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
-        ("Assistant", request.assistant.as_ref().map(|assistant| inert(&assistant.name)).unwrap_or_default()),
+        ("Assistant", request.assistant.as_ref().map_or_default(|assistant| inert(&assistant.name))),
         ("Reaches", request.impact.environments.join(", ")),
         ("Approvers", listed.collect::<Vec<_>>().join("; ")),
         ("Approved", approvers.join(", ")),
         ("Starts", if starts_when_ready { "by itself, once it is ready".to_owned() } else { String::new() }),
-        ("Lasts", request.for_seconds.map(span).unwrap_or_default()),
+        ("Lasts", request.for_seconds.map_or_default(span)),
         ("Ends", ended.collect::<Vec<_>>().join(", ")),
         (
             "Expires",
@@ -183,7 +182,7 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
                 String::new()
             },
         ),
-        ("Replaces", request.replaces.map(|id| id.to_string()).unwrap_or_default()),
+        ("Replaces", request.replaces.map_or_default(|id| id.to_string())),
     ];
     facts.extend(request.plan.iter().flat_map(plan_facts));
     facts.push(("Waives", inert(&request.waive.join(", "))));

@@ -116,8 +116,8 @@ impl<'a> RolloutView<'a> {
             let has_begun_or_will = stage.state != "pending" || self.request.state == "rolling";
             [
                 (at + 1).to_string(),
-                planned(at).map(cohort).unwrap_or_default(),
-                planned(at).map(|stage| span(stage.bake_seconds.into())).unwrap_or_default(),
+                planned(at).map_or_default(cohort),
+                planned(at).map_or_default(|stage| span(stage.bake_seconds.into())),
                 if has_begun_or_will { stage.expected.to_string() } else { String::new() },
                 inert(&stage.state),
             ]
@@ -231,7 +231,7 @@ impl<'a> RolloutView<'a> {
             self.rollout.instances.iter().filter(|instance| states.contains(&instance.state.as_str()));
         let mut lines: Vec<String> = found
             .map(|instance| {
-                let reason = instance.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+                let reason = instance.reason.as_ref().map_or_default(|reason| format!(": {reason}"));
                 inert(&format!("{} in {}: {}{reason}", instance.id, instance.environment, instance.state))
             })
             .collect();

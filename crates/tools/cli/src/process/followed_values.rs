@@ -57,7 +57,7 @@ impl FollowedValues {
         // Use the copy only if it has the same keys and prefixes: another command may have written it.
         let names: Vec<String> = patterns.iter().map(ToString::to_string).collect();
         let copy = copy.filter(|((copied, _), _)| *copied == names).map(|((_, state), age)| (state, age));
-        let replica = copy.map(|(state, age)| Replica::from_copy(state, age)).unwrap_or_default();
+        let replica = copy.map_or_default(|(state, age)| Replica::from_copy(state, age));
         let earlier = replica.stable().cloned();
         let proven = watch::Sender::new(earlier.clone().filter(|_| instance.is_some()));
         let (replica, mut receiver) = watch::channel(replica);

@@ -32,7 +32,7 @@ impl Journal {
         };
         let folder = StateFolder::open(path).map_err(failed)?;
         let handled: BTreeMap<String, _> =
-            folder.read(&file).map_err(failed)?.map(|(handled, _)| handled).unwrap_or_default();
+            folder.read(&file).map_err(failed)?.map_or_default(|(handled, _)| handled);
         // A previous run may have selected other configs. They are not in this run's snapshot, but they still exist.
         let unseen = handled.keys().filter(|key| selects(selection, key)).cloned().collect();
         Ok(Self { folder, file, handled, unseen })

@@ -202,8 +202,8 @@ async fn execute(
     let (input, writer) = io::pipe().map_err(failed)?;
     let mut writer = pipe::Sender::from_owned_fd(writer.into()).map_err(failed)?;
     let revision = change.revision.to_string();
-    let version = change.version.map(|version| version.to_string()).unwrap_or_default();
-    let request = change.request.map(|id| id.to_string()).unwrap_or_default();
+    let version = change.version.map_or_default(|version| version.to_string());
+    let request = change.request.map_or_default(|id| id.to_string());
     let variables = vec![
         ("GUARDIAN_CHANGE_REQUEST", request.as_str()),
         ("GUARDIAN_EVENT", change.event),

@@ -54,7 +54,7 @@ impl WatchedChange {
                 vec![Self::deletion(deleted.key, deleted.revision, deleted.deleted_by)]
             }
             WatchUpdate::Synced { revision, .. } => {
-                let missing = journal.as_mut().map(Journal::missing).unwrap_or_default();
+                let missing = journal.as_mut().map_or_default(Journal::missing);
                 missing.into_iter().map(|key| Self::deletion(key, revision, None)).collect()
             }
         }
@@ -64,7 +64,7 @@ impl WatchedChange {
     pub fn line(&self, format: Option<Format>) -> Result<String> {
         match format {
             None | Some(Format::Table | Format::Markdown) => {
-                let version = self.version.map(|version| format!(" version {version}")).unwrap_or_default();
+                let version = self.version.map_or_default(|version| format!(" version {version}"));
                 let content = self.content.as_ref().map(|content| format!(" {}", compact(content.as_str())));
                 Ok(format!("{} {}{version}{}", self.event, self.key, content.unwrap_or_default()))
             }

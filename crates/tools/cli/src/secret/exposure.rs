@@ -68,7 +68,7 @@ pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> 
 
 /// Whether the document has something at the pointer that is neither ciphertext nor a placeholder.
 pub fn has_plaintext(document: &Document, pointer: &str) -> bool {
-    let found = document::at(document, pointer).map(|value| leaves(&value, true)).unwrap_or_default();
+    let found = document::at(document, pointer).map_or_default(|value| leaves(&value, true));
     found.iter().any(|leaf| {
         leaf.json == WITHHELD
             || !leaf.is_null()

@@ -100,7 +100,7 @@ pub fn passwords(key: &str) -> PasswordMask<'_> {
 
 /// A JSON text without its passwords.
 pub fn without_passwords(key: &str, json: &str) -> String {
-    exact_json::parse(&compact(json)).map(|document| passwords(key).document(&document)).unwrap_or_default()
+    exact_json::parse(&compact(json)).map_or_default(|document| passwords(key).document(&document))
 }
 
 /// A JSON text, which may be cut off, with `(secret)` in place of each ciphertext.

@@ -6,7 +6,7 @@ use super::{BOUND, EXTRA, KEYS, MOVES, ON, TREE, layer_scene, schema};
 use crate::client::Step;
 use crate::plan::Scene;
 use crate::wire::{Caller, Request, Response};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 

@@ -76,6 +76,6 @@ impl Block {
 
     /// The key of the last row, which is the key of this block in the index.
     pub(super) fn last_key(&self) -> &[u8] {
-        self.rows().last().map(|(key, _)| key).unwrap_or_default()
+        self.rows().last().map_or_default(|(key, _)| key)
     }
 }

@@ -9,6 +9,7 @@
 )]
 
 use crate::disk::PacedFile;
+use redb::BackendError;
 use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::FileExt as _;
@@ -40,25 +41,25 @@ impl DataFile {
 }
 
 impl redb::StorageBackend for DataFile {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.paced.file.metadata()?.len())
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.paced.file.read_exact_at(out, offset)
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
+        Ok(self.paced.file.read_exact_at(out, offset)?)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
-        wait_for_space(self.space_timeout, || self.paced.file.set_len(len))
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
+        Ok(wait_for_space(self.space_timeout, || self.paced.file.set_len(len))?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
-        self.paced.sync_data()
+    fn sync_data(&self) -> Result<(), BackendError> {
+        Ok(self.paced.sync_data()?)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         wait_for_space(self.space_timeout, || self.paced.file.write_all_at(data, offset))?;
-        self.paced.wrote(data.len())
+        Ok(self.paced.wrote(data.len())?)
     }
 }
 
@@ -103,7 +104,8 @@ mod tests {
         let timeout = 2 * RETRY_INTERVAL;
         let began = Instant::now();
         let file = DataFile::open(Path::new("/dev/full"), timeout).expect("the device exists");
-        assert_eq!(file.write(0, b"x").expect_err("no space").kind(), ErrorKind::StorageFull);
+        let error = io::Error::from(file.write(0, b"x").expect_err("no space"));
+        assert_eq!(error.kind(), ErrorKind::StorageFull);
         assert!(began.elapsed() >= timeout);
     }
 }

@@ -56,7 +56,7 @@ fn check(view: &dyn EngineView, model: &Model, range: (Bound<u8>, Bound<u8>)) {
             expected.reverse();
         }
         for key in 0..32 {
-            assert!(view.get(table, &[key]).expect("reads").as_ref() == model.get(&(table, vec![key])));
+            assert_eq!(view.get(table, &[key]).expect("reads").as_ref(), model.get(&(table, vec![key])));
         }
     }
 }

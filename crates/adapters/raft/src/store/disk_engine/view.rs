@@ -3,7 +3,7 @@
 use super::index::{BlockLocation, RowLayout, existing, other};
 use super::segments::Segments;
 use crate::store::engine::{EngineView, Table, Visit};
-use redb::{ReadOnlyTable, ReadTransaction};
+use redb::{ReadOnlyTable, ReadTransaction, ReadableTable as _};
 use std::collections::BTreeMap;
 use std::io;
 use std::ops::{Bound, RangeBounds};
@@ -51,7 +51,7 @@ impl EngineView for DiskView {
     fn keys(&self, table: Table, range: (Bound<&[u8]>, Bound<&[u8]>)) -> io::Result<Vec<Vec<u8>>> {
         let Some(index) = self.tables.get(&table) else { return Ok(Vec::new()) };
         if table.layout() != RowLayout::Packed {
-            let entries = index.range::<&[u8]>(range).map_err(other)?;
+            let entries = index.range(range).map_err(other)?;
             return entries.map(|entry| Ok(entry.map_err(other)?.0.value().to_vec())).collect();
         }
         let mut keys = Vec::new();
@@ -84,7 +84,7 @@ impl EngineView for DiskView {
             if RangeBounds::<[u8]>::contains(&range, key) { visit(key, value) } else { Ok(true) }
         };
 
-        let mut entries = index.range::<&[u8]>((range.0, end)).map_err(other)?;
+        let mut entries = index.range((range.0, end)).map_err(other)?;
         while let Some(entry) = if reverse { entries.next_back() } else { entries.next() } {
             let (key, value) = entry.map_err(other)?;
             let Some(at) = BlockLocation::decode(value.value()) else {

@@ -255,7 +255,7 @@ impl CommandRecipe {
             4 => Some(top),
             _ => None,
         };
-        let current = state.environment(&id).map(|environment| environment.version).unwrap_or_default();
+        let current = state.environment(&id).map_or_default(|environment| environment.version);
         let expected = if self.aimed { current } else { Version(u64::from(self.detail)) };
         let is_abstract = self.binding == 1;
         let description = crate::Description::default();

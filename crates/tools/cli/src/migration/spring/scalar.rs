@@ -122,7 +122,7 @@ fn float(text: &str) -> Option<SpringScalar> {
     let in_base_60 = || sexagesimal(whole).filter(|_| exponent.is_empty()).map(|number| number.to_string());
     let whole = digits(whole, 10).or_else(in_base_60).filter(|_| has_digit)?;
     let whole = whole.trim_start_matches('0');
-    let fraction = fraction.map(|fraction| format!(".{fraction:0<1}")).unwrap_or_default();
+    let fraction = fraction.map_or_default(|fraction| format!(".{fraction:0<1}"));
     let json = format!("{sign}{whole:0>1}{fraction}{exponent}");
     // This also checks the exponent.
     let is_finite = json.parse::<f64>().ok()?.is_finite();

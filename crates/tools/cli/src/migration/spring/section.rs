@@ -27,7 +27,7 @@ pub struct SpringSection {
 impl SpringSection {
     /// Sorts the properties of a document into values and instructions for Spring.
     pub fn new(properties: Vec<FlatProperty>, findings: &mut Findings) -> Result<Self> {
-        let place = properties.first().map(|first| first.place.clone()).unwrap_or_default();
+        let place = properties.first().map_or_default(|first| first.place.clone());
         let mut section = Self { place, ..Self::default() };
         let mut conditions = Vec::new();
         for property in properties {
@@ -36,8 +36,7 @@ impl SpringSection {
             let mut ids: Vec<String> = property.name.iter().map(NameElement::id).collect();
             let is_item = property.name.last().is_some_and(|last| last.form == ElementForm::Index);
             ids.truncate(ids.len() - usize::from(is_item));
-            let text =
-                property.json.as_deref().filter(|json| *json != "[]").map(unquoted).unwrap_or_default();
+            let text = property.json.as_deref().filter(|json| *json != "[]").map_or_default(unquoted);
             match ids.iter().map(String::as_str).collect::<Vec<_>>()[..] {
                 ["spring", "config", "activate", "onprofile"] | ["spring", "profiles"] => {
                     for expression in profiles(&text, place)? {

@@ -108,7 +108,7 @@ impl PropertyTree {
     pub fn merge(&mut self, mut upper: Self, kind: SourceKind, findings: &mut Findings) -> Result {
         self.match_lists(&mut upper, findings)?;
         if let Some(mut value) = upper.value {
-            let earlier = self.value.as_ref().map(|earlier| earlier.kind).unwrap_or_default();
+            let earlier = self.value.as_ref().map_or_default(|earlier| earlier.kind);
             // The shared config is served too, so a name of the shared files and one of the application's both stay.
             if self.value.is_none() || (kind.is_own && !earlier.is_own) {
                 self.written = upper.written;

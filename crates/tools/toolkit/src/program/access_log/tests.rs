@@ -16,7 +16,7 @@ fn read(text: &str) -> (Vec<String>, SourceNews) {
     let news = log.read(|request| {
         let route = request.path.map_or("no route".to_owned(), |path| format!("{} {path}", request.method));
         let status = request.status.map_or("left".to_owned(), |status| status.to_string());
-        let took = request.duration.map(|took| format!(" in {} ms", took.as_millis())).unwrap_or_default();
+        let took = request.duration.map_or_default(|took| format!(" in {} ms", took.as_millis()));
         requests.push(format!("{route}: {status}{took}"));
     });
     (requests, news)
