@@ -10,20 +10,24 @@ from pathlib import Path
 
 
 def library(fingerprint: Path) -> Path:
-    """The compiled library of a fingerprint, which is .fingerprint/PACKAGE-HASH/lib-CRATE."""
-    crate, suffix = fingerprint.name.removeprefix("lib-"), fingerprint.parent.name.rpartition("-")[2]
-    return fingerprint.parents[2] / "deps" / f"lib{crate}-{suffix}.rlib"
+    """The compiled library of a fingerprint, which is build/PACKAGE/HASH/fingerprint/lib-CRATE."""
+    unit = fingerprint.parents[1]
+    return unit / "out" / f"lib{fingerprint.name.removeprefix('lib-')}-{unit.name}.rlib"
 
 
 def main(build: Path, package: str) -> None:
-    fingerprints = [path for path in build.glob(".fingerprint/*/lib-*") if not path.suffix and library(path).exists()]
-    own = [path for path in fingerprints if path.parent.name.rpartition("-")[0] == package]
+    fingerprints = [path for path in build.glob("build/*/*/fingerprint/lib-*") if not path.suffix]
+    # Each dependency has a folder of its own, also a macro, which has no such library.
+    for path in fingerprints:
+        print(f"-Ldependency={library(path).parent}")
+
+    fingerprints = [path for path in fingerprints if library(path).exists()]
+    own = [path for path in fingerprints if path.parents[2].name == package]
     if not own:
         sys.exit(f"compatibility: {build} has no build of {package}; run scripts/build")
     newest = max(own, key=lambda path: library(path).stat().st_mtime)
 
     by_value = {path.read_text(): path for path in fingerprints}
-    print(f"-Ldependency={build / 'deps'}")
     for _, name, _, value in json.loads(newest.with_suffix(".json").read_text())["deps"]:
         dependency = by_value.get(value.to_bytes(8, "little").hex())
         if dependency is None:

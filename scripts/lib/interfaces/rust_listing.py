@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 # The version of rustdoc's JSON for which this file is written.
-FORMAT_VERSION = 57
+FORMAT_VERSION = 61
 # No program can call `Drop`, and stable Rust cannot name the others.
 UNLISTED_TRAITS = {"core::Drop", "core::Freeze", "core::UnsafeUnpin", "core::StructuralPartialEq", "core::TrivialClone"}
 Node = dict[str, Any]
@@ -28,6 +28,9 @@ class Crate:
     def path(self, number: int) -> str:
         """The crate and the name. The modules between them are private, and may change."""
         path = self.paths[str(number)]["path"]
+        # Rust moves the types of `std::io` into `core` and `alloc` one by one. Programs still name them in `std`.
+        if path[0] in ("core", "alloc") and path[1] == "io":
+            return f"std::{path[-1]}"
         return f"{path[0]}::{path[-1]}"
 
     def text(self, node: Any) -> str:

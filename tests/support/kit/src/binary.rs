@@ -35,12 +35,12 @@ fn build() -> PathBuf {
 }
 
 /// The folder `target/<profile>`, derived from the path of this program. A test program is in
-/// `target/<profile>/deps`; any other program is directly in `target/<profile>`.
+/// `target/<profile>/build/<package>/<hash>/out`; any other program is directly in `target/<profile>`.
 fn profile_dir() -> PathBuf {
     let own = std::env::current_exe().expect("the path of this program");
     let folder = own.parent().expect("a program is in a folder");
-    let deps = folder.file_name().is_some_and(|name| name == "deps");
-    let profile = if deps { folder.parent().expect("deps is in the folder of the profile") } else { folder };
+    let profile =
+        if folder.ends_with("out") { folder.ancestors().nth(4).expect("it is below target") } else { folder };
     profile.to_owned()
 }
 
