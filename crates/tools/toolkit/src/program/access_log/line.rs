@@ -8,8 +8,11 @@ use std::time::Duration;
 const CALLER_LEFT: u16 = 499;
 /// A higher number of seconds is a time of day, and no duration.
 const DURATION_MAX: Duration = Duration::from_hours(24);
-/// Caddy 2.6 logs the status 0 both for an empty response and for a caller that left. Only the time tells them apart.
-const EMPTY_RESPONSE_TIME: Duration = Duration::from_secs(1);
+/// Caddy logs the status 0 both for an empty response and for a caller that left. Only the time tells them apart.
+const EMPTY_RESPONSE_TIME: Duration = Duration::from_millis(100);
+/// Stands for a request whose connection the program has closed without a response.
+const ABORTED: u16 = 500;
+pub(super) const UPGRADED: u16 = 101;
 
 /// The places of the fields in the JSON of Caddy, nginx, Envoy and Traefik.
 const STATUS_FIELDS: &[&str] = &["/status", "/status_code", "/response_code", "/DownstreamStatus"];
@@ -34,7 +37,7 @@ pub(super) struct LogLine<'a> {
     pub(super) method: Cow<'a, str>,
     /// The path with its query. It may be anything if the request was malformed.
     pub(super) target: Cow<'a, str>,
-    /// `None` if the line does not have that field.
+    /// `None` if the line has no value for it.
     pub(super) user_agent: Option<Cow<'a, str>>,
     pub(super) duration: Option<Duration>,
 }
@@ -77,14 +80,19 @@ impl<'a> LogLine<'a> {
 
         let referrer = fields.next_if(|field| field.is_quoted);
         let user_agent = referrer.and_then(|_| fields.next_if(|field| field.is_quoted));
+        // Quoted fields are headers, which callers choose.
+        let (time, duration) = fields
+            .filter(|field| !field.is_quoted)
+            .find_map(|field| Some((field.text, text_duration(field.text)?)))
+            .unzip();
+        let is_traefik = time.is_some_and(|time| time.ends_with("ms"));
         Some(Self {
             format: if user_agent.is_some() { LineFormat::Combined } else { LineFormat::Common },
-            status: answered(status),
+            status: if is_traefik { traefik_status(status) } else { answered(status) },
             method: method.into(),
             target: target.into(),
-            user_agent: user_agent.map(|field| field.text.into()),
-            // Quoted fields are headers, which callers choose.
-            duration: fields.filter(|field| !field.is_quoted).find_map(|field| text_duration(field.text)),
+            user_agent: user_agent.map(|field| field.text).filter(|agent| has_value(agent)).map(Cow::from),
+            duration,
         })
     }
 
@@ -106,14 +114,21 @@ impl<'a> LogLine<'a> {
             .iter()
             .find_map(|field| number(line.pointer(field)?))
             .filter(|number| is_status(*number))?;
-        let is_empty_response =
-            is_caddy && status == 0 && duration.is_some_and(|took| took < EMPTY_RESPONSE_TIME);
+        let status = if is_caddy {
+            caddy_status(status, duration, line)
+        } else if line.get("DownstreamStatus").is_some() {
+            traefik_status(status)
+        } else {
+            answered(status)
+        };
         Some(Self {
             format: LineFormat::Json,
-            status: if is_empty_response { Some(200) } else { answered(status) },
+            status,
             method: method.unwrap_or_default().to_owned().into(),
             target: target.unwrap_or_default().to_owned().into(),
-            user_agent: text(USER_AGENT_FIELDS).map(|agent| agent.to_owned().into()),
+            user_agent: text(USER_AGENT_FIELDS)
+                .filter(|agent| has_value(agent))
+                .map(|agent| agent.to_owned().into()),
             duration,
         })
     }
@@ -202,4 +217,24 @@ fn is_status(number: u16) -> bool {
 /// The status, unless it says that the caller has left.
 fn answered(status: u16) -> Option<u16> {
     (!matches!(status, 0 | CALLER_LEFT)).then_some(status)
+}
+
+/// Caddy's status 0 has four meanings. The directive `abort` logs no time at all.
+fn caddy_status(status: u16, duration: Option<Duration>, line: &Value) -> Option<u16> {
+    match (status, duration) {
+        (0, _) if line.pointer("/resp_headers/Upgrade").is_some() => Some(UPGRADED),
+        (0, Some(Duration::ZERO)) => Some(ABORTED),
+        (0, Some(took)) if took < EMPTY_RESPONSE_TIME => Some(200),
+        _ => answered(status),
+    }
+}
+
+/// Traefik logs an upgraded connection with the status 0, and a caller that has left with 499.
+fn traefik_status(status: u16) -> Option<u16> {
+    if status == 0 { Some(UPGRADED) } else { answered(status) }
+}
+
+/// Traefik writes `-` for each header that it is not told to log.
+fn has_value(field: &str) -> bool {
+    !matches!(field, "" | "-")
 }

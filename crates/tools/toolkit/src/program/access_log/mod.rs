@@ -7,7 +7,7 @@ mod tests;
 
 use super::source::SourceNews;
 use guardian_client::ObservedRequest;
-use line::LogLine;
+use line::{LogLine, UPGRADED};
 use reqwest::Url;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -93,6 +93,6 @@ fn request_of<'a>(line: &'a LogLine<'_>) -> ObservedRequest<'a> {
     request.path = line.path();
     request.user_agent = line.user_agent.as_deref();
     // An upgraded connection is logged with its whole lifetime.
-    request.duration = line.duration.filter(|_| line.status != Some(101));
+    request.duration = line.duration.filter(|_| line.status != Some(UPGRADED));
     request
 }

@@ -60,6 +60,33 @@ fn a_failure_of_caddy_counts_once_and_its_status_0_has_two_meanings() {
 }
 
 #[test]
+fn the_status_0_of_caddy_is_a_success_only_if_the_empty_response_was_quick() {
+    let line = |duration: &str, headers: &str| {
+        let request = r#""request":{"method":"GET","uri":"/a"}"#;
+        read(&format!("{{{request},\"duration\":{duration},\"status\":0,\"resp_headers\":{{{headers}}}}}\n"))
+            .0
+    };
+    assert_eq!(line("0.000012", ""), ["GET /a: 200 in 0 ms"]);
+    assert_eq!(line("0", ""), ["GET /a: 500 in 0 ms"]);
+    assert_eq!(line("0.3005", ""), ["GET /a: left in 300 ms"]);
+    assert_eq!(line("900.5", r#""Upgrade":["websocket"]"#), ["GET /a: 101"]);
+}
+
+#[test]
+fn traefik_logs_an_upgrade_with_the_status_0_and_no_user_agent() {
+    let text = |path: &str, status: u16| {
+        let end = r#"0 "-" "-" 17 "web@file" "http://10.0.0.1" 9000ms"#;
+        read(&format!("::1 - - [1/Jan/2027:00:00:00 +0000] \"GET {path} HTTP/1.1\" {status} {end}\n")).0
+    };
+    assert_eq!(text("/a", 0), ["GET /a: 101"]);
+    assert_eq!(text("/a", 499), ["GET /a: left in 9000 ms"]);
+    assert_eq!(text("/empty", 200), [""; 0], "the health check");
+
+    let json = r#"{"RequestMethod":"GET","RequestPath":"/a","DownstreamStatus":0,"Duration":9000000000}"#;
+    assert_eq!(read(&format!("{json}\n")).0, ["GET /a: 101"]);
+}
+
+#[test]
 fn each_program_has_its_own_unit_of_time() {
     let json = |line: &str, expected| check(&format!("{line}\n"), "JSON lines with durations", &[expected]);
     json(r#"{"method":"GET","path":"/a?b","response_code":503,"duration":250}"#, "GET /a: 503 in 250 ms");

@@ -6,6 +6,8 @@ use std::collections::HashMap;
 
 /// Go derives the start of its process from the time of the boot, which wavers.
 const START_TOLERANCE_SECONDS: f64 = 1.5;
+/// A new process may well have served fewer by itself, and counting them twice does no harm.
+const CARRIED_EVENTS_MIN: f64 = 20.0;
 
 /// How a scrape relates to the one before.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -30,6 +32,9 @@ impl CounterMemory {
     /// Sets the growth of each counter in `scrape`, and remembers their values.
     pub(super) fn advance(&mut self, scrape: &mut MetricsScrape) -> ScrapeContinuity {
         let mut continuity = self.compare_process(scrape);
+        if continuity == ScrapeContinuity::Reset && self.may_be_carried_over(scrape) {
+            continuity = ScrapeContinuity::Baseline;
+        }
         if continuity != ScrapeContinuity::Continued {
             self.values.clear();
         }
@@ -51,6 +56,15 @@ impl CounterMemory {
             }
         }
         continuity
+    }
+
+    /// A new process of `HAProxy` can continue the counters of the old one, from its `stats-file`. That file may be a
+    /// little older than the last scrape, so the counters need not have reached their old values.
+    fn may_be_carried_over(&self, scrape: &MetricsScrape) -> bool {
+        let counters = scrape.series.iter().filter(|series| series.is_counter);
+        let known = counters.filter_map(|series| Some((*self.values.get(&series.id)?, series.value)));
+        let (old, kept) = known.fold((0.0, 0.0), |(old, kept), (was, is)| (old + was, kept + is.min(was)));
+        scrape.named(HAPROXY_START).next().is_some() && old >= CARRIED_EVENTS_MIN && kept > old / 2.0
     }
 
     /// Only the start time shows a new process whose counters have already passed those of the old one.

@@ -137,6 +137,22 @@ fn haproxy_shows_backends_hangs_and_reloads_but_no_probe_scraper_or_stream() {
 }
 
 #[test]
+fn the_counters_that_haproxy_carries_over_a_reload_are_no_new_work() {
+    // The file has all of them, or was written a little before the last scrape.
+    for missing in [0, 20] {
+        let mut program = Program::after_baseline(HAPROXY);
+        program.respond("5xx", 300);
+        assert_eq!(program.scrape(), "300x 500");
+
+        program.add("haproxy_process_start_time_seconds", 15);
+        program.respond("5xx", -missing);
+        assert_eq!(program.scrape(), "");
+        program.respond("5xx", 2);
+        assert_eq!(program.scrape(), "2x 500");
+    }
+}
+
+#[test]
 fn old_caddy_counts_a_request_once_with_errors_and_callers_that_leave() {
     let expected = ["1x 200 1.5s", "1x 404, 1x 500", "1 open", "1 open, 1 overdue, 1 s old", "1x left late"];
     check(OLD_CADDY, "/metrics", &expected);
