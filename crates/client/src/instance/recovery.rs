@@ -13,7 +13,10 @@ const READING_PAUSE: Duration = Duration::from_secs(1);
 /// They span a minute. Readings are counted instead of time, so that a process that was suspended can reconnect first.
 const READINGS: usize = 61;
 const WORK_MIN: u64 = 5;
-const REASON: &str = "the instance has reached no node for 60 s, and most of its work has failed or is stuck";
+/// The share of bad work is clearly higher than before if it exceeds twice the earlier share and this.
+const BAD_SHARE_MARGIN: f64 = 0.05;
+const REASON: &str =
+    "the instance has reached no node for 60 s, and much more of its work has failed or is stuck than before";
 
 /// The work of the last minute, the oldest reading first.
 #[derive(Default)]
@@ -35,8 +38,9 @@ impl InstanceLink {
             let mut minute = MinuteOfWork::default();
             while !ledger.borrow().offer.candidates.is_empty() {
                 minute.add(Instant::now(), signals.work().progress());
-                if minute.is_broken_without_contact(environment.transport.nodes.endpoints.last_contact())
-                    && let Some(request) = signals.routes().with(|table, _| table.suspect())
+                let last_contact = environment.transport.nodes.endpoints.last_contact();
+                if let Some((request, earlier_share)) = signals.routes().with(|table, _| table.suspect())
+                    && minute.is_broken_without_contact(last_contact, earlier_share)
                     && ledger.borrow().offer.candidates.contains(&request)
                 {
                     options
@@ -59,13 +63,16 @@ impl MinuteOfWork {
         self.0.push_back((now, progress));
     }
 
-    fn is_broken_without_contact(&self, last_contact: Instant) -> bool {
+    #[expect(clippy::cast_precision_loss, reason = "shares are estimates")]
+    fn is_broken_without_contact(&self, last_contact: Instant, earlier_share: f64) -> bool {
         let (Some((began, first)), Some((_, last))) = (self.0.front(), self.0.get(READINGS - 1)) else {
             return false;
         };
         let total = last.finished - first.finished + last.stuck;
         let bad = last.failed - first.failed + last.stuck;
-        last_contact <= *began && total >= WORK_MIN && bad * 2 > total
+        let is_worse =
+            bad >= WORK_MIN && bad as f64 > total as f64 * (2.0 * earlier_share + BAD_SHARE_MARGIN);
+        last_contact <= *began && total >= WORK_MIN && (bad * 2 > total || is_worse)
     }
 }
 
@@ -76,7 +83,7 @@ mod tests {
     use tokio::time::advance;
 
     /// The first second in which the application counts as broken. The work begins, and the contact ends, at the given
-    /// seconds. Work without an outcome stays open.
+    /// seconds. Work without an outcome stays open. A tenth of the work failed before.
     async fn broken_at(work_at: u64, outcomes: &[Option<WorkOutcome>], contact_at: u64) -> Option<u64> {
         let last_contact = Instant::now() + Duration::from_secs(contact_at);
         let mut tally = WorkTally::default();
@@ -89,7 +96,7 @@ mod tests {
                 }
             }
             minute.add(Instant::now(), tally.progress());
-            if minute.is_broken_without_contact(last_contact) {
+            if minute.is_broken_without_contact(last_contact, 0.1) {
                 return Some(second);
             }
             advance(READING_PAUSE).await;
@@ -98,12 +105,15 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn most_work_of_a_minute_without_contact_must_fail_or_be_stuck() {
+    async fn the_work_of_a_minute_without_contact_must_be_clearly_worse_than_before() {
         let good = Some(WorkOutcome::Good);
         let failed = Some(WorkOutcome::Failed);
         assert_eq!(broken_at(30, &[good, good, failed, failed, failed], 5).await, Some(65));
         assert_eq!(broken_at(100, &[good, good, failed, None, None], 5).await, Some(110));
+        let of_twenty = |failures| [vec![failed; failures], vec![good; 20 - failures]].concat();
+        assert_eq!(broken_at(30, &of_twenty(6), 5).await, Some(65));
 
+        assert_eq!(broken_at(30, &of_twenty(5), 5).await, None);
         assert_eq!(broken_at(30, &[good, good, good, failed, failed, None], 5).await, None);
         assert_eq!(broken_at(30, &[failed; 4], 5).await, None);
         assert_eq!(broken_at(30, &[failed; 5], 30).await, None);

@@ -49,6 +49,7 @@ pub(super) struct SignalsAndWork {
 }
 
 /// A request or a job, which is counted when this is dropped. A panic is a failure.
+#[derive(Debug)]
 pub(super) struct WorkTimer {
     signals: InstanceSignals,
     /// `None` for a probe, of which only a failure counts.

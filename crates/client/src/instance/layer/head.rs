@@ -6,6 +6,8 @@ use axum::extract::MatchedPath;
 use http::header::{CONTENT_TYPE, USER_AGENT};
 use http::uri::PathAndQuery;
 use http::{HeaderMap, HeaderName, Method, Request};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// How the `User-Agent` of probes and scrapers begins. Their requests would make an idle instance look busy.
 const PROBES: [&str; 12] = [
@@ -25,6 +27,9 @@ const PROBES: [&str; 12] = [
 const GRPC_HEALTH_SERVICE: &str = "/grpc.health.v1.Health/";
 const GRPC_HEALTH_CHECK: &str = "/grpc.health.v1.Health/Check";
 static GRPC_STATUS: HeaderName = HeaderName::from_static("grpc-status");
+static GRPC_TIMEOUT: HeaderName = HeaderName::from_static("grpc-timeout");
+/// Covers the race between the server's timer and a caller that gives up at its deadline.
+const DEADLINE_MARGIN: Duration = Duration::from_millis(20);
 
 #[derive(Debug)]
 pub(super) struct CountedHead {
@@ -34,6 +39,7 @@ pub(super) struct CountedHead {
     pattern: Option<MatchedPath>,
     pub(super) is_probe: bool,
     pub(super) is_grpc: bool,
+    deadline: Option<Instant>,
 }
 
 /// How a call has ended, as far as that is known.
@@ -56,7 +62,14 @@ impl CountedHead {
             is_probe: is_probe(request.headers())
                 || (is_grpc && request.uri().path().starts_with(GRPC_HEALTH_SERVICE)),
             is_grpc,
+            deadline: grpc_timeout(request.headers())
+                .filter(|_| is_grpc)
+                .and_then(|timeout| Instant::now().checked_add(timeout)),
         }
+    }
+
+    pub(super) fn has_missed_deadline(&self) -> bool {
+        self.deadline.is_some_and(|deadline| Instant::now() + DEADLINE_MARGIN >= deadline)
     }
 
     pub(super) fn target(&self, status: u16) -> CallTarget<'_> {
@@ -117,4 +130,19 @@ pub(crate) fn is_probe_agent(user_agent: &[u8]) -> bool {
 fn is_grpc(headers: &HeaderMap) -> bool {
     let rest = headers.get(CONTENT_TYPE).and_then(|value| value.as_bytes().strip_prefix(b"application/grpc"));
     matches!(rest, Some([] | [b'+' | b';', ..]))
+}
+
+fn grpc_timeout(headers: &HeaderMap) -> Option<Duration> {
+    let text = headers.get(&GRPC_TIMEOUT)?.to_str().ok()?;
+    let (number, unit) = text.split_at(text.len().checked_sub(1)?);
+    let unit = match unit {
+        "H" => Duration::from_hours(1),
+        "M" => Duration::from_mins(1),
+        "S" => Duration::from_secs(1),
+        "m" => Duration::from_millis(1),
+        "u" => Duration::from_micros(1),
+        "n" => Duration::from_nanos(1),
+        _ => return None,
+    };
+    unit.checked_mul(number.parse().ok()?)
 }

@@ -92,22 +92,25 @@ where
     }
 
     fn call(&mut self, request: Request<RequestBody>) -> Self::Future {
-        let mut counted = CountedRequest::new(self.layer.signals.clone(), CountedHead::of(&request));
-        let timer = if counted.head.is_probe {
-            WorkTimer::of_probe(&counted.signals, SIGNAL)
+        let signals = &self.layer.signals;
+        let head = CountedHead::of(&request);
+        let timer = if head.is_probe {
+            WorkTimer::of_probe(signals, SIGNAL)
         } else {
-            WorkTimer::begin(&counted.signals, SIGNAL, Some(self.layer.slow_after))
+            WorkTimer::begin(signals, SIGNAL, Some(self.layer.slow_after))
         };
+        let mut counted = CountedRequest::new(signals.clone(), head, timer);
 
         let handling = self.inner.call(request);
         Box::pin(async move {
             let mut handling = pin!(handling);
             let result =
                 poll_fn(|context| counted.evaluations.within(|| handling.as_mut().poll(context))).await;
-            timer.end(match &result {
+            let outcome = match &result {
                 Ok(response) => counted.respond(response.status(), response.headers()),
                 Err(_) => counted.fail(),
-            });
+            };
+            counted.end_work(outcome);
 
             let request = counted.has_started.then_some(counted);
             Ok(result?.map(|inner| CountedBody { inner, request }))

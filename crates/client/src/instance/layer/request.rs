@@ -4,7 +4,7 @@ use super::SIGNAL;
 use super::head::{CallEnd, CountedHead};
 use crate::instance::evaluations::CallEvaluations;
 use crate::instance::routes::FAILED;
-use crate::instance::signals::InstanceSignals;
+use crate::instance::signals::{InstanceSignals, WorkTimer};
 use crate::instance::work::WorkOutcome;
 use http::{HeaderMap, StatusCode};
 
@@ -18,12 +18,20 @@ pub(super) struct CountedRequest {
     pub(super) end: CallEnd,
     /// Whether a response has started that may still be cut off. Until then, its timer counts in the signal.
     pub(super) has_started: bool,
+    /// `None` once the handler has returned.
+    timer: Option<WorkTimer>,
 }
 
 impl CountedRequest {
-    pub(super) fn new(signals: InstanceSignals, head: CountedHead) -> Self {
+    pub(super) fn new(signals: InstanceSignals, head: CountedHead, timer: WorkTimer) -> Self {
         let evaluations = CallEvaluations::new(signals.routes());
-        Self { signals, head, evaluations, end: CallEnd::NoResult, has_started: false }
+        Self { signals, head, evaluations, end: CallEnd::NoResult, has_started: false, timer: Some(timer) }
+    }
+
+    pub(super) fn end_work(&mut self, outcome: WorkOutcome) {
+        if let Some(timer) = self.timer.take() {
+            timer.end(outcome);
+        }
     }
 
     /// Takes the head of the response, and returns what it means for the work.
@@ -60,8 +68,10 @@ impl Drop for CountedRequest {
             if is_cut_off && !self.head.is_probe {
                 self.signals.work().cut_off();
             }
-        } else if std::thread::panicking() {
-            self.fail();
+        } else if std::thread::panicking() || (self.timer.is_some() && self.head.has_missed_deadline()) {
+            // tonic enforces a deadline outside this layer, by dropping the handler.
+            let failed = self.fail();
+            self.end_work(failed);
         }
 
         if let CallEnd::Status(status) = self.end {

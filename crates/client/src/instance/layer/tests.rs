@@ -164,3 +164,37 @@ async fn tonic_is_counted_by_method_and_status() -> TestResult {
     assert_eq!(reading.signals[SIGNAL].bad, 4);
     Ok(())
 }
+
+#[tokio::test]
+async fn a_grpc_call_that_misses_its_deadline_has_failed() -> TestResult {
+    let signals = signals();
+    let (arrived, mut arrivals) = tokio::sync::mpsc::unbounded_channel();
+    let hanging = service_fn(move |_: Request<tonic::body::Body>| {
+        // The sender is dropped together with the handler.
+        let (running, dropped) = tokio::sync::oneshot::channel::<()>();
+        arrived.send(dropped).expect("the test waits");
+        async move {
+            let _running = running;
+            std::future::pending::<Result<Response<tonic::body::Body>, Infallible>>().await
+        }
+    });
+    let incoming = TcpIncoming::bind("127.0.0.1:0".parse()?)?;
+    let url = format!("http://{}", incoming.local_addr()?);
+    tokio::spawn(Server::builder().layer(signals.layer()).serve_with_incoming(hanging, incoming));
+    let channel = Endpoint::from_shared(url)?.connect().await?;
+
+    // The first caller leaves long before its deadline.
+    for (timeout, leaves, failed) in [("1H", true, 0), ("300m", false, 1)] {
+        let head = Request::post("/shop.Cart/Add").header("content-type", "application/grpc");
+        let request = head.header("grpc-timeout", timeout).body(tonic::body::Body::empty())?;
+        let call = tokio::spawn(channel.clone().oneshot(request));
+        let dropped = arrivals.recv().await.ok_or("the server has stopped")?;
+        if leaves {
+            call.abort();
+        }
+        dropped.await.expect_err("the handler never ends");
+        assert_eq!(signals.read().work.ok_or("no work")?.failed, failed, "{timeout}");
+    }
+    assert_eq!(signals.routes().lines(), ["* [0, 0, 0, 1]"]);
+    Ok(())
+}

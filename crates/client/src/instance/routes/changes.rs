@@ -84,10 +84,12 @@ impl RecentChanges {
         self.flags.retain(|_, at| now.saturating_sub(*at) < WATCH_MS);
     }
 
-    /// The newest candidate, if most work had succeeded before it.
-    pub(super) fn suspect(&self) -> Option<u64> {
+    /// The newest candidate, if most work had succeeded before it, with the share that had failed.
+    #[expect(clippy::cast_precision_loss, reason = "shares are estimates")]
+    pub(super) fn suspect(&self) -> Option<(u64, f64)> {
         let (id, candidate) = self.candidates.iter().max_by_key(|(_, candidate)| candidate.taken_at)?;
         let ResultTotals { results, failures } = candidate.before;
-        (results >= EARLIER_RESULTS_MIN && failures < results.div_ceil(2)).then_some(*id)
+        (results >= EARLIER_RESULTS_MIN && failures < results.div_ceil(2))
+            .then(|| (*id, failures as f64 / results as f64))
     }
 }

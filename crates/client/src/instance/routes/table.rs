@@ -70,8 +70,8 @@ impl RouteTable {
         self.changes.is_watched(flag, now)
     }
 
-    /// The change request of the newest candidate, if most work had succeeded before it.
-    pub(crate) fn suspect(&self) -> Option<u64> {
+    /// The change request of the newest candidate, if most work had succeeded before it, with the share that had failed.
+    pub(crate) fn suspect(&self) -> Option<(u64, f64)> {
         self.changes.suspect()
     }
 

@@ -269,7 +269,7 @@ fn only_the_newest_candidate_of_an_application_that_worked_is_suspected() {
         test.change(candidates(&[7]));
         test.change(candidates(&[3, 7]));
         test.call(MAIL, 500, 50);
-        assert_eq!(test.table.suspect(), suspect);
+        assert_eq!(test.table.suspect().map(|(request, _)| request), suspect);
     }
 }
 
@@ -295,7 +295,7 @@ async fn a_successor_continues_the_table_for_30_minutes() -> Result<(), Box<dyn 
         let report = next.with(|table, now| {
             table.take_change(RunningChange { has_other_documents: false, ..candidates(&[7]) }, now);
             table.record(FinishedCall { target: get("/orders/1", None), status: 500, flags: &[] }, now);
-            assert_eq!(table.suspect(), expected.and(Some(7)));
+            assert_eq!(table.suspect().map(|(request, _)| request), expected.and(Some(7)));
             table.report(now)
         });
         let route = report.items.into_iter().find(|item| item.name == "GET /orders/{id}");
