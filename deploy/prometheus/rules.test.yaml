@@ -642,6 +642,21 @@ tests:
               runbook: docs/alerts.md#guardianuntestedguard
       - {eval_time: 12m, alertname: GuardianUntestedGuard, exp_alerts: []}
 
+  - name: a project has the alert guard_crash
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="guard_crash"}'
+        values: 0x1 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianGuardCrash
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has a change during whose guard an instance has crashed
+              runbook: docs/alerts.md#guardianguardcrash
+      - {eval_time: 12m, alertname: GuardianGuardCrash, exp_alerts: []}
+
   - name: a scheduled change cannot be applied
     interval: 1m
     input_series:

@@ -358,6 +358,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has a change whose readers have had no work since its guard"
           runbook: docs/alerts.md#guardianuntestedguard
+      - alert: GuardianGuardCrash
+        expr: max by (job) (guardian_alerts_open{kind="guard_crash"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a change during whose guard an instance has crashed"
+          runbook: docs/alerts.md#guardianguardcrash
       - alert: GuardianRolloutPaused
         expr: max by (job) (guardian_alerts_open{kind="rollout_paused"}) > 0
         labels: {severity: info}

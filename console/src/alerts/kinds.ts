@@ -47,6 +47,7 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
     harm_after_change: id ? lead(harm, change, 'Open the request') : lead(harm, fleet(), 'Show the instances'),
     shared_failure: lead('Stable instances fail too since a rollout began', change, 'Open the rollout'),
     untested_guard: lead('The readers of a change have no work any more', change, 'Open the rollout'),
+    guard_crash: lead('An instance has crashed during a guard', change, 'Open the rollout'),
     rollout_paused: lead('A rollout has been paused for a day', change, 'Resume or abort'),
     contract_suspended: lead('A contract is suspended', page('activity', { env }), 'Find and undo the change'),
     join_token_reused: lead('A join token was used again', page('access', { tab: 'enrolment' }), 'Check the token'),

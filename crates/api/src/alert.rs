@@ -16,7 +16,7 @@ pub struct AlertBody {
     /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
     /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
     /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
-    /// `harm_after_change`, `shared_failure`, `audit_stopped` or `untested_guard`. Later releases may add kinds.
+    /// `harm_after_change`, `shared_failure`, `audit_stopped`, `untested_guard` or `guard_crash`. Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.
     pub state: String,

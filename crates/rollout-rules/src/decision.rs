@@ -51,8 +51,13 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     // Judge each service group, then the stage.
     let groups = memory.judge_groups(&survey, moment);
     let evidence = StageEvidence { moment, leader, survey: &survey, groups: &groups };
-    let mut stage =
-        judge_stage(&evidence, memory.stage.watched_since, &memory.stage.checks, &mut memory.waits);
+    let mut stage = judge_stage(
+        &evidence,
+        memory.stage.watched_since,
+        &memory.stage.checks,
+        &mut memory.stage.crashes,
+        &mut memory.waits,
+    );
     for instance in stage.tolerated {
         memory.instances.mark_stuck(instance);
     }

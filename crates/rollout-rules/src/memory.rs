@@ -2,7 +2,7 @@
 
 use crate::choosing::StepMemory;
 use crate::judging::{
-    ActivityMemory, CheckMemory, GroupJudgement, GroupMemory, GuardOrderMemory, WaitMemory,
+    ActivityMemory, CheckMemory, CrashMemory, GroupJudgement, GroupMemory, GuardOrderMemory, WaitMemory,
 };
 use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
 use crate::survey::{FleetSurvey, InstanceMemory};
@@ -37,6 +37,7 @@ pub(crate) struct StageMemory {
     pub(crate) checks: Vec<CheckMemory>,
     pub(crate) steps: StepMemory,
     pub(crate) guard_order: GuardOrderMemory,
+    pub(crate) crashes: CrashMemory,
 }
 
 impl RolloutMemory {
@@ -143,6 +144,7 @@ impl RolloutMemory {
             checks: checks.map(|(index, check)| CheckMemory::new(index, check)).collect(),
             steps: StepMemory::new(moment.now),
             guard_order: GuardOrderMemory::default(),
+            crashes: CrashMemory::default(),
         };
 
         self.instances.begin_stage();

@@ -77,6 +77,8 @@ faults! {
     OutageBlamed,
     /// The crashes of an instance count although it crashed without the change too.
     OwnCrashesCounted,
+    /// One crash during the guard undoes the change.
+    SingleCrashUndoes,
     /// A signal is shown as passing although it is above its limit.
     StageRateHidden,
     /// One slow moment of the stable instances excuses a slow cohort.

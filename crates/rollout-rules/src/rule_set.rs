@@ -57,6 +57,15 @@ impl RuleSet {
         self.is_free_of(RolloutFault::OwnCrashesCounted)
     }
 
+    pub(crate) fn tolerates_single_crash(self) -> bool {
+        self.is_free_of(RolloutFault::SingleCrashUndoes)
+    }
+
+    /// An undo or a rollback may be what the victims need.
+    pub(crate) fn spares_last_healthy(self) -> bool {
+        !self.is_way_back
+    }
+
     pub(crate) fn shows_stage_rate(self) -> bool {
         self.is_free_of(RolloutFault::StageRateHidden)
     }

@@ -91,6 +91,8 @@ pub enum HoldReason {
     GuardingAfresh,
     /// The guard's time is over, but instances fail under a newer candidate.
     GuardingBesideRollout,
+    /// This instance has crashed once. See the rule `single_crash`.
+    GuardingAfterCrash(InstanceName),
     /// The guard has found a failure. See the rule `newest_guard_first`.
     NewerGuard,
     /// A manual stage is healthy, and somebody must advance it.
@@ -151,6 +153,8 @@ pub enum Obstacle {
     BusyInstances,
     /// See the rule `bake_begins`.
     NoHealthyInstance,
+    /// These instances still fail from an earlier change. See the rule `last_healthy_instance`.
+    FailingVictims(NameSample<InstanceName>),
     /// See the rule `empty_cohort`.
     EmptyCohort(EmptyCohort),
     /// See the rule `check_after_bake`.
@@ -274,9 +278,11 @@ impl HoldReason {
             Self::AwaitingReaders => "awaiting_readers",
             Self::Admitting => "admitting",
             Self::Baking | Self::BakingUntested | Self::ConfirmingBake => "baking",
-            Self::Guarding | Self::ConfirmingGuard | Self::GuardingAfresh | Self::GuardingBesideRollout => {
-                "guarding"
-            }
+            Self::Guarding
+            | Self::ConfirmingGuard
+            | Self::GuardingAfresh
+            | Self::GuardingAfterCrash(_)
+            | Self::GuardingBesideRollout => "guarding",
             Self::NewerGuard => "newer_guard",
             Self::Manual => "manual",
             Self::NextStepNeedsNode => "unheard_node",
@@ -304,7 +310,9 @@ impl Obstacle {
             Self::NoHealthReport(_) => "no_health_report",
             Self::NoWholeBake { .. } => "no_whole_bake",
             Self::TooFewEvents { .. } | Self::NoSignals => "too_few_events",
-            Self::BusyInstances | Self::NoHealthyInstance => "no_instance_available",
+            Self::BusyInstances | Self::NoHealthyInstance | Self::FailingVictims(_) => {
+                "no_instance_available"
+            }
             Self::EmptyCohort(_) => "empty_cohort",
             Self::Check(..) => "awaiting_check",
         }
@@ -325,7 +333,11 @@ impl Obstacle {
     pub(crate) fn needs_admission(&self) -> bool {
         matches!(
             self,
-            Self::NoWholeBake { .. } | Self::BusyInstances | Self::NoHealthyInstance | Self::EmptyCohort(_)
+            Self::NoWholeBake { .. }
+                | Self::BusyInstances
+                | Self::NoHealthyInstance
+                | Self::FailingVictims(_)
+                | Self::EmptyCohort(_)
         )
     }
 }

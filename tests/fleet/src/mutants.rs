@@ -2,7 +2,7 @@
 
 use crate::fixed::RARE_WORK_SEEDS;
 use crate::routes::{FIRST_ROUTE_SEED, RouteCase};
-use crate::scenario::{HarmKind, SECOND, Scenario};
+use crate::scenario::{Disturbance, HarmKind, SECOND, Scenario};
 use crate::summary::SeedRun;
 use crate::workload::WorkDisturbanceKind;
 use crate::world::Recording;
@@ -79,6 +79,11 @@ fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
         RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
         RolloutFault::IdleCohortKept => {
             is_calm_with(None) && scenario.is_disturbed_by(WorkDisturbanceKind::BlueToGreen)
+        }
+        RolloutFault::SingleCrashUndoes => {
+            scenario.harm.is_none()
+                && scenario.plan.guard_seconds.is_some()
+                && scenario.has(Disturbance::SpotLosses)
         }
         RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
         RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),

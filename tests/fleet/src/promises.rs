@@ -57,6 +57,8 @@ pub enum Excuse {
     OtherChangeBlamed,
     /// At twice the rate of the group's ordinary ends, as many have a chance above 0.1 %.
     BackgroundExplains,
+    /// One crash only prolongs a guard.
+    SingleCrash,
     /// Only three goodbyes abort, two of them of young processes; from the last stage on, three of young ones.
     FewGoodbyes,
     /// One instance does not decide for three or more members by its numbers.
@@ -115,6 +117,7 @@ impl World<'_> {
             {
                 Some(Excuse::BackgroundExplains)
             }
+            Symptom::Death if stage.is_guard && self.oracle.victims.len() == 1 => Some(Excuse::SingleCrash),
             Symptom::Complaint | Symptom::Death => None,
             Symptom::Goodbye => {
                 let needed = if stage.stages == self.scenario.plan.stages.len() { 3 } else { 2 };

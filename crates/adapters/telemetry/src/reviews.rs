@@ -24,6 +24,7 @@ const ALERT_KINDS: &[&str] = &[
     "shared_failure",
     "audit_stopped",
     "untested_guard",
+    "guard_crash",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

@@ -40,6 +40,7 @@ impl RolloutPhase {
             | HoldReason::Guarding
             | HoldReason::ConfirmingGuard
             | HoldReason::GuardingAfresh
+            | HoldReason::GuardingAfterCrash(_)
             | HoldReason::GuardingBesideRollout => Self::Baking,
             HoldReason::Manual => Self::Manual,
             HoldReason::Paused => Self::Paused,

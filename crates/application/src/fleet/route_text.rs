@@ -1,6 +1,6 @@
 //! The clauses about a broken route that rollouts and alerts share.
 
-use domain::{FailedRoute, RouteId, RunKind};
+use domain::{EventCounts, FailedRoute, RouteId, RunKind};
 
 /// Such as "POST /checkout failed 14 times in a row". Not everyone who reads it may know the key of a flag.
 pub(crate) fn route_run(failed: &FailedRoute, names_flag: bool) -> String {
@@ -21,12 +21,21 @@ pub(crate) fn route_run(failed: &FailedRoute, names_flag: bool) -> String {
 
 /// Such as "Before, 2 of 1,830 calls failed".
 pub(crate) fn route_past(failed: &FailedRoute) -> String {
-    let verb = match failed.kind {
+    past("calls", failed.kind, failed.earlier)
+}
+
+/// The same for all routes together.
+pub(crate) fn service_past(kind: RunKind, earlier: EventCounts) -> String {
+    past("calls of the service", kind, earlier)
+}
+
+fn past(calls: &str, kind: RunKind, earlier: EventCounts) -> String {
+    let verb = match kind {
         RunKind::Failure => "failed",
         RunKind::ClientError => "were refused",
         RunKind::Redirect => "were redirected",
     };
-    format!("Before, {} of {} calls {verb}", grouped(failed.earlier.bad), grouped(failed.earlier.total))
+    format!("Before, {} of {} {calls} {verb}", grouped(earlier.bad), grouped(earlier.total))
 }
 
 fn subject(route: &RouteId, names_flag: bool) -> String {

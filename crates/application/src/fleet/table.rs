@@ -10,7 +10,9 @@ use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, InstanceRow};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::request::Env;
-use domain::{Actor, ChangeRequestId, CohortTag, Ending, EnvironmentId, InstanceName, Revision, State};
+use domain::{
+    Actor, ChangeRequest, ChangeRequestId, CohortTag, Ending, EnvironmentId, InstanceName, Revision, State,
+};
 use parking_lot::{Mutex, MutexGuard};
 use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RuleSet, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
@@ -110,10 +112,9 @@ impl FleetTable {
             let request = state.change(&ChangeRequestId { project: environment.project.clone(), number });
             request.and_then(|request| request.end.as_ref()).is_none_or(|end| end.ending != Ending::Applied)
         };
-        let was_taken_back = |number| {
+        let taken_back = |number| {
             let request = state.change(&ChangeRequestId { project: environment.project.clone(), number });
-            request
-                .is_some_and(|request| request.is_undone() || (request.end.is_some() && was_aborted(number)))
+            request.filter(|request| request.is_undone() || (request.end.is_some() && was_aborted(number)))
         };
         let undone_at = state
             .harmful_changes(&environment.project)
@@ -148,10 +149,12 @@ impl FleetTable {
                 is_node_unheard: is_unheard,
                 known_until: node_heard.copied().unwrap_or(now),
                 work: row.record.work.clone(),
-                is_victim: false,
+                harmful_keys: Vec::new(),
             };
-            history.is_victim =
-                attempts.keys().any(|number| was_taken_back(*number) && history.is_harmed_by(*number));
+            let tried = attempts.keys().filter_map(|number| taken_back(*number));
+            let harmful = tried.filter(|request| history.is_harmed_by(request.id.number));
+            history.harmful_keys =
+                harmful.flat_map(ChangeRequest::changed_layers).map(|layer| layer.key.clone()).collect();
             Some(history)
         })
     }

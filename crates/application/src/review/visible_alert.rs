@@ -111,9 +111,12 @@ fn reduced_message(alert: &Alert) -> Option<String> {
     let start = match alert.cause.kind {
         K::EmergencyChange => "an emergency change was made",
         K::ContractSuspended => "a contract is suspended",
-        K::RolloutAborted | K::ChangeUndone | K::UndoFailed | K::ScheduleMissed | K::UntestedGuard => {
-            message.split_once(": ")?.0
-        }
+        K::RolloutAborted
+        | K::ChangeUndone
+        | K::UndoFailed
+        | K::ScheduleMissed
+        | K::UntestedGuard
+        | K::GuardCrash => message.split_once(": ")?.0,
         K::HarmAfterChange => return without_route(message),
         K::WebhookDisabled
         | K::JoinTokenReused

@@ -3,12 +3,12 @@
 //! `candidates`, and what users see in `cohorts`.
 
 mod actions;
+mod alerts;
 mod blocker;
 mod controller;
 mod metric_queries;
 mod reporting;
 mod service;
-mod shared_failure;
 mod watched;
 
 pub use service::Rollouts;

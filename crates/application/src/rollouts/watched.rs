@@ -1,11 +1,11 @@
 //! One rollout that this node watches as the leader: the way from the reports to a decision, and on to its effects.
 
 use super::actions::ControllerAction;
+use super::alerts::{SharedFailureAlert, guard_crash_alert};
 use super::blocker::blocker;
 use super::metric_queries::MetricQueries;
 use super::reporting::VerdictReporter;
 use super::service::Rollouts;
-use super::shared_failure::SharedFailureAlert;
 use crate::candidates::AffectedKeys;
 use crate::cohorts::Cohorts;
 use domain::State;
@@ -81,6 +81,7 @@ impl WatchedRollout {
             self.queries.send(*query, rollouts.metrics.as_ref(), &decision.survey, &moment);
         }
         let alert = self.shared_failure.follow(&decision.verdict, state, &moment);
+        let alert = alert.or_else(|| guard_crash_alert(&decision.verdict, state, &moment));
         let action = ControllerAction::of(&decision, &moment, rollouts.replica.now())
             .or(alert.map(ControllerAction::Alert));
 

@@ -62,7 +62,7 @@ pub(super) fn decide_as(
             ended.extend(state.overtaken_guards(&events));
             ended.extend(state.ended_pauses(&events));
             // This includes the guards that `overtaken_guards` has just ended.
-            ended.extend(state.ended_shared_failures(events.iter().chain(&ended)));
+            ended.extend(state.ended_rollout_alerts(events.iter().chain(&ended)));
         }
         if !ended.is_empty() {
             // The review outcome must stay the last event, because `review_outcome` looks only there.

@@ -4,7 +4,7 @@ use super::group_facts::GroupFacts;
 use super::group_verdict::GroupVerdict;
 use super::restarts::CohortEnd;
 use crate::observations::RolloutMoment;
-use crate::survey::{CohortPlaces, awaited};
+use crate::survey::{CohortPlaces, awaited, names_of};
 use crate::thresholds::restarts::{HANG_DETECTION_TIME, REPETITIONS_MAX, SUCCESSOR_WAIT};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
@@ -167,6 +167,8 @@ impl BakeMemory {
 pub(super) fn vacancy(places: &CohortPlaces<'_>) -> GroupVerdict {
     if places.vacant > 0 && !places.eligible.is_empty() {
         GroupVerdict::Admitting
+    } else if !places.victims.is_empty() {
+        GroupVerdict::Waiting(Obstacle::FailingVictims(names_of(&places.victims)))
     } else if places.expects_more {
         GroupVerdict::Waiting(Obstacle::BusyInstances)
     } else {

@@ -1,6 +1,6 @@
 //! Counts the failed instances of the cohort against the plan's `abort_after_failures`.
 
-use super::restarts::UnusualCrashes;
+use super::restarts::{CohortEnd, UnusualCrashes};
 use crate::observations::EndKind;
 use crate::rule_set::RuleSet;
 use crate::survey::{ClassifiedInstance, CohortRole, ServiceGroup, names_of};
@@ -12,6 +12,8 @@ use std::collections::BTreeSet;
 pub(super) struct GroupFailures<'a> {
     /// It can be lower than the lists suggest: the usual restart rate explains a number of crashes, not certain ones.
     pub(super) count: usize,
+    /// All crashes, if any of them is unexplained.
+    pub(super) crashes: Vec<CohortEnd<'a>>,
     rejected: Vec<&'a ClassifiedInstance>,
     duplicate: Vec<&'a ClassifiedInstance>,
     crashed: Vec<&'a ClassifiedInstance>,
@@ -38,6 +40,7 @@ impl<'a> GroupFailures<'a> {
             return failures;
         }
 
+        failures.crashes.clone_from(&crashes.ends);
         for crash in crashes.ends.iter().filter(|crash| listed.insert(crash.instance.tag())) {
             if crash.kind == EndKind::CrashAndRestart {
                 failures.crashed.push(crash.instance);
@@ -56,6 +59,12 @@ impl<'a> GroupFailures<'a> {
         self.crashed.extend(&other.crashed);
         self.lost.extend(&other.lost);
         self
+    }
+
+    pub(super) fn without_crashes(self) -> Self {
+        let listed: BTreeSet<_> =
+            self.rejected.iter().chain(&self.duplicate).map(|instance| instance.tag()).collect();
+        Self { count: listed.len(), rejected: self.rejected, duplicate: self.duplicate, ..Self::default() }
     }
 
     /// The instances that the rollout has `tolerated` count towards the limit too.

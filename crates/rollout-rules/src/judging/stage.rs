@@ -7,6 +7,7 @@ use super::failed_instances::GroupFailures;
 use super::group_verdict::GroupVerdict;
 use super::metric_checks::CheckMemory;
 use super::newer_guards::{awaits_newer_rollout, judges_afresh};
+use super::single_crash::{CrashMemory, ToleratedCrash};
 use super::timeout::WaitMemory;
 use crate::observations::RolloutMoment;
 use crate::time::{SteadyTime, seconds};
@@ -28,6 +29,7 @@ const STAGE_RULES: &[StageRule] = &[
     |facts, _| facts.wait.clone().map(HoldReason::Waiting).map(Hold),
     |facts, _| facts.evidence.leader.may_lack_instances.then_some(Hold(HoldReason::NewLeader)),
     |facts, _| is_admitting(facts.evidence).then_some(Hold(HoldReason::Admitting)),
+    |facts, _| guards_after_crash(facts).map(Hold),
     |facts, _| unfinished_bake(facts).map(Hold),
     |facts, _| judges_afresh(facts.evidence).then_some(Hold(HoldReason::GuardingAfresh)),
     |facts, _| awaits_newer_rollout(facts.evidence).then_some(Hold(HoldReason::GuardingBesideRollout)),
@@ -44,6 +46,7 @@ struct StageFacts<'a> {
     /// The most serious obstacle of a service group, or else of the stage.
     wait: Option<StageWait>,
     is_bake_over: bool,
+    crash: Option<ToleratedCrash>,
 }
 
 #[derive(Debug)]
@@ -70,18 +73,20 @@ pub(crate) fn judge_stage(
     evidence: &StageEvidence<'_>,
     watched_since: SteadyTime,
     checks: &[CheckMemory],
+    crashes: &mut CrashMemory,
     waits: &mut WaitMemory,
 ) -> StageJudgement {
-    let bake_end = bake_end(evidence, watched_since);
+    let crash = crashes.tolerate(evidence);
+    let bake_end = bake_end(evidence, watched_since).max(crash.as_ref().map(|crash| crash.guard_end));
+    let failures =
+        evidence.groups.iter().fold(GroupFailures::default(), |sum, group| sum.plus(&group.failures));
     let facts = StageFacts {
         evidence,
         checks,
-        failures: evidence
-            .groups
-            .iter()
-            .fold(GroupFailures::default(), |sum, group| sum.plus(&group.failures)),
+        failures: if crash.is_some() { failures.without_crashes() } else { failures },
         wait: wait_for_groups(evidence).or_else(|| wait_of_stage(evidence, checks, bake_end)),
         is_bake_over: bake_end.is_some_and(|end| end <= evidence.moment.now),
+        crash,
     };
 
     let verdict = STAGE_RULES.iter().find_map(|rule| rule(&facts, waits)).unwrap_or(StageVerdict::Pass);
@@ -127,6 +132,11 @@ fn timeout(facts: &StageFacts<'_>, waits: &mut WaitMemory) -> Option<AbortReason
 
 fn is_admitting(evidence: &StageEvidence<'_>) -> bool {
     evidence.moment.is_before_first_stage() || evidence.any_group_is(&GroupVerdict::Admitting)
+}
+
+fn guards_after_crash(facts: &StageFacts<'_>) -> Option<HoldReason> {
+    let crash = facts.crash.as_ref().filter(|_| !facts.is_bake_over)?;
+    Some(HoldReason::GuardingAfterCrash(crash.instance.clone()))
 }
 
 fn unfinished_bake(facts: &StageFacts<'_>) -> Option<HoldReason> {

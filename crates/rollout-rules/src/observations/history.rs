@@ -19,8 +19,8 @@ pub struct InstanceHistory {
     pub earlier_counters: Option<Arc<SignalCounts>>,
     /// `None` if it reports no measures.
     pub work: Option<Arc<WorkHistory>>,
-    /// Whether an aborted or undone change still harms it.
-    pub is_victim: bool,
+    /// The keys of the aborted or undone changes that still harm it.
+    pub harmful_keys: Vec<ConfigKey>,
     /// Whether it fell silent together with its node, so that it may still report there.
     pub is_node_unheard: bool,
     /// Later news of it may be missing. This is when its node was last heard; after a shutdown, it is the earliest such
@@ -92,6 +92,10 @@ impl InstanceHistory {
             && !self.process().holds_a_candidate()
             && self.is_present()
             && self.work.as_ref().is_some_and(|work| work.is_worse_than_before(candidate))
+    }
+
+    pub fn is_victim(&self) -> bool {
+        !self.harmful_keys.is_empty()
     }
 
     /// Whether its latest reports have any finished work. Signals do not count, because some go on without traffic.

@@ -30,7 +30,7 @@ pub(super) fn symptom(instance: &InstanceHistory, now: SteadyTime) -> Option<Sic
 /// Whether it works with the config before one that it rejects or that has harmed it. It is unhealthy, yet a restart takes
 /// it away.
 pub(crate) fn serves_earlier_configs(instance: &InstanceHistory) -> bool {
-    is_serving(instance) && (instance.is_victim || !instance.report().rejected.is_empty())
+    is_serving(instance) && (instance.is_victim() || !instance.report().rejected.is_empty())
 }
 
 /// Whether it still counts as restarting, but serves now.

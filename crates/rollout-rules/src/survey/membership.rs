@@ -71,7 +71,7 @@ impl CohortMembership {
             remembered
                 .or(symptom(instance, moment.now))
                 // Rule `victims`: an instance that an aborted change still harms would excuse the retry of that change.
-                .or(instance.is_victim.then_some(Sickness::Failing))
+                .or(instance.is_victim().then_some(Sickness::Failing))
                 .or(is_stuck.then_some(Sickness::Stuck))
         };
 

@@ -74,5 +74,5 @@ impl OtherChanges {
 fn still_hangs(instance: &InstanceHistory, stop: ChangeStop) -> bool {
     let open_ms = instance.work.as_ref().map_or(0, |work| work.total().work.oldest_open_ms);
     let opened = instance.process().last_report - Duration::from_millis(open_ms);
-    instance.is_victim && !instance.has_work() && open_ms > 0 && opened < stop.recovered_at
+    instance.is_victim() && !instance.has_work() && open_ms > 0 && opened < stop.recovered_at
 }

@@ -7,7 +7,7 @@ use crate::observations::RolloutMoment;
 use crate::thresholds::instances::{CRASH_LOOP_PAUSE_MAX, OVERDUE};
 use crate::thresholds::restarts::SUCCESSOR_AGE_MAX;
 use crate::thresholds::stages::PLACE_KEPT_FOR;
-use domain::PlanStage;
+use domain::{ConfigKey, PlanStage};
 use std::time::Duration;
 
 #[derive(Debug, Default)]
@@ -24,6 +24,8 @@ pub(crate) struct CohortPlaces<'a> {
     pub(crate) eligible: Vec<&'a ClassifiedInstance>,
     /// Whether further ones will be eligible, once they have caught up or are heard again.
     pub(crate) expects_more: bool,
+    /// The instances for whose recovery the last healthy one is kept back.
+    pub(crate) victims: Vec<&'a ClassifiedInstance>,
     /// Whether there are new processes, and none of them is eligible yet.
     pub(crate) expects_successor: bool,
     /// Whether a place is kept for an instance that is stopping or has shut down.
@@ -47,6 +49,7 @@ impl<'a> CohortPlaces<'a> {
 
         let mut places = Self { share, ..Self::default() };
         places.find_eligible(group, stage, moment);
+        places.spare_last_healthy(group, moment);
         let taken_by_selected = places.find_taken(group, stage, moment);
 
         // Rule `late_group`: a service group that appears during the rollout gets one instance, until that has baked.
@@ -92,6 +95,28 @@ impl<'a> CohortPlaces<'a> {
         }
 
         self.expects_successor = has_new_process && !takes_all && !self.eligible.iter().copied().any(is_new);
+    }
+
+    /// Rule `last_healthy_instance`: while an earlier change of the same keys still harms instances, the last healthy one
+    /// does not test the next. Repeated attempts would otherwise break a whole service, one instance at a time.
+    fn spare_last_healthy(&mut self, group: &'a ServiceGroup, moment: &RolloutMoment<'_>) {
+        let is_victim = |instance: &&ClassifiedInstance| {
+            let is_changed = |key: &ConfigKey| moment.request.changed_layers().any(|layer| layer.key == *key);
+            !instance.is_healthy_by_itself() && instance.history.harmful_keys.iter().any(is_changed)
+        };
+        let mut healthy =
+            group.instances.iter().filter(|instance| instance.is_healthy_by_itself() && !instance.is_gone);
+        let is_one_left =
+            healthy.next().is_some_and(|first| !first.is_in_cohort()) && healthy.next().is_none();
+        if !is_one_left || self.eligible.is_empty() || !moment.rules.spares_last_healthy() {
+            return;
+        }
+
+        self.victims = group.instances.iter().filter(is_victim).collect();
+        if !self.victims.is_empty() {
+            self.eligible.clear();
+            self.expects_more = true;
+        }
     }
 
     /// Returns how many of the taken places count towards the share of this stage.

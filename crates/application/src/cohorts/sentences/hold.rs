@@ -69,6 +69,11 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
              one up, and have run for a minute without it."
                 .to_owned()
         }
+        HoldReason::GuardingAfterCrash(instance) => format!(
+            "The change is applied, and {instance} has crashed once, so the guard watches for longer. A second crash undoes \
+             the change; {} does so now.",
+            command("change undo")
+        ),
         HoldReason::GuardingBesideRollout => {
             "The guard's time is over, but instances fail during a newer rollout. It goes on until that shows which change \
              is the cause."

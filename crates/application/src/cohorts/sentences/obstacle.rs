@@ -56,6 +56,9 @@ pub(super) fn awaited(wait: &StageWait) -> String {
             "instances that are busy with another change, or whose node the leader does not hear".to_owned()
         }
         Obstacle::NoHealthyInstance => "an instance that is healthy and ready to take the change".to_owned(),
+        Obstacle::FailingVictims(names) => {
+            instances(names, "to recover from an earlier change of these keys")
+        }
         Obstacle::EmptyCohort(cause) => awaited_instance(cause),
         Obstacle::Check(name, obstacle) => awaited_result(name, obstacle),
     };
@@ -115,6 +118,10 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
         Obstacle::NoSignals => "Send traffic, or make the instances report signals.".to_owned(),
         Obstacle::BusyInstances | Obstacle::NoHealthyInstance => {
             "If this lasts, see `guardian instance list`.".to_owned()
+        }
+        Obstacle::FailingVictims(_) => {
+            "Until then, the last healthy instance does not get the change. A restart may end their failures."
+                .to_owned()
         }
         Obstacle::EmptyCohort(EmptyCohort::OnlyUnhealthy) => "Start or restart one.".to_owned(),
         Obstacle::EmptyCohort(EmptyCohort::NoneSelected) => {

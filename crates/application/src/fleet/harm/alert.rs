@@ -2,7 +2,7 @@
 //! alerts than configs.
 
 use super::timeline::bad_share;
-use crate::fleet::route_text::{route_past, route_run};
+use crate::fleet::route_text::{route_past, route_run, service_past};
 use domain::limits::CHANGES_PER_ALERT_MAX;
 use domain::{ChangeHarm, FailedRoute, HarmSymptom, RateRise, SuspectChange};
 use std::cmp::Reverse;
@@ -56,11 +56,15 @@ pub(super) fn message(
         count => format!("{sentence}; {count} service groups are affected"),
     };
 
-    let route = if let HarmSymptom::FailedRoute(failed) = symptom { Some(failed) } else { explaining };
-    match route {
-        Some(failed) => format!("{sentence}: {}. {}", route_run(failed, false), route_past(failed)),
-        None => sentence,
-    }
+    let (failed, past) = match (symptom, explaining) {
+        (HarmSymptom::FailedRoute(failed), _) => (failed, route_past(failed)),
+        // A route that fails only sometimes has had bad results with the change before its run, so its own past has them.
+        (HarmSymptom::FailedWork { rise, .. } | HarmSymptom::ClientErrors(rise), Some(failed)) => {
+            (failed, service_past(failed.kind, rise.before))
+        }
+        _ => return sentence,
+    };
+    format!("{sentence}: {}. {past}", route_run(failed, false))
 }
 
 fn listed(singular: &str, plural: &str, numbers: &BTreeSet<impl ToString>) -> Option<String> {
@@ -71,4 +75,25 @@ fn listed(singular: &str, plural: &str, numbers: &BTreeSet<impl ToString>) -> Op
 
 fn rose(rise: RateRise) -> String {
     format!("rose from {:.1}% to {:.1}%", 100.0 * bad_share(rise.before), 100.0 * bad_share(rise.after))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::{EventCounts, LabelName, RouteId, RouteName, RunKind};
+
+    #[test]
+    fn failures_since_the_change_are_not_told_as_earlier_ones() {
+        let counts = |bad, total| EventCounts { total, bad };
+        let route = RouteId { name: RouteName::parse("GET /").expect("a name"), variant: None };
+        let failed = FailedRoute { route, kind: RunKind::Failure, results: 4, earlier: counts(438, 13_079) };
+        let rise = RateRise { before: counts(0, 12_000), after: counts(442, 712) };
+        let symptom = HarmSymptom::FailedWork { signal: LabelName::parse("http").expect("a name"), rise };
+
+        let told = message(&ChangeHarm::default(), Some("web"), &symptom, Some(&failed), false);
+        assert!(
+            told.ends_with("4 times in a row. Before, 0 of 12,000 calls of the service failed"),
+            "{told}"
+        );
+    }
 }

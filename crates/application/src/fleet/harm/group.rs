@@ -134,9 +134,9 @@ impl WatchedGroup {
         }
 
         // An instance that once had an aborted candidate looks like a victim at any later harm too.
-        let victims = instances
-            .iter()
-            .filter(|instance| instance.is_victim && (follows_abort || self.victims.contains(&instance.tag)));
+        let victims = instances.iter().filter(|instance| {
+            instance.is_victim() && (follows_abort || self.victims.contains(&instance.tag))
+        });
         self.victims = victims.map(|instance| instance.tag).collect();
 
         for (candidates, work) in self.new_work(instances, requests, last_at) {

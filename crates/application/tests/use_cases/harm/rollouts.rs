@@ -28,7 +28,7 @@ async fn rolling(verdict: CandidateVerdict) -> Campus {
 }
 
 fn has_alert(campus: &Campus) -> bool {
-    campus.world.test.node.state().shared_failure_alert(&first()).is_some()
+    campus.world.test.node.state().rollout_alert(&first(), domain::AlertKind::SharedFailure).is_some()
 }
 
 async fn warnings(campus: &Campus, ctx: &RequestContext, text: &str) -> Vec<String> {

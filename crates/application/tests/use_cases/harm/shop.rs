@@ -197,6 +197,11 @@ impl Shop {
         self.harm_alerts().await.iter().map(|shown| shown.alert.state).collect()
     }
 
+    pub async fn state_of(&self, kind: AlertKind) -> AlertState {
+        let alerts = self.alerts_for(&self.world.test.admin).await;
+        alerts.iter().find(|shown| shown.alert.cause.kind == kind).expect("such an alert").alert.state
+    }
+
     pub async fn harm(&self) -> VisibleHarm {
         self.harm_alerts().await.remove(0).harm.expect("an alert about harm")
     }

@@ -2,7 +2,7 @@
 
 use super::shop::{Conduct, Shop, is_billing};
 use crate::world::{at, follow};
-use domain::AlertKind::{ChangeUndone, HarmAfterChange, RolloutAborted, SharedFailure};
+use domain::AlertKind::{ChangeUndone, GuardCrash, HarmAfterChange, RolloutAborted, SharedFailure};
 use domain::AlertState::{Open, Resolved};
 use domain::{Ending, GuardState, Measure, Permission, PlanStage, Precondition, RolloutPlan};
 
@@ -91,6 +91,27 @@ async fn what_a_guard_undoes_has_no_second_alert_even_beside_an_earlier_change()
             [ChangeUndone].into_iter().chain(waited).collect::<Vec<_>>(),
             "{conduct:?}"
         );
+    }
+}
+
+#[tokio::test]
+async fn one_crash_during_a_guard_has_an_alert_until_the_guard_ends() {
+    for (second, ending) in
+        [(Conduct::Works, GuardState::Passed), (Conduct::ReportsCrash, GuardState::Undone)]
+    {
+        let mut shop = applied(guarded(300)).await;
+        for (name, conduct) in [("web-1", Conduct::ReportsCrash), ("web-2", second)] {
+            assert_eq!(shop.guard(1), GuardState::Watching);
+            shop.pass_each(
+                20,
+                |one| if one.identity.name.as_str() == name { conduct } else { Conduct::Works },
+            )
+            .await;
+            assert_eq!(shop.state_of(GuardCrash).await == Open, shop.guard(1) == GuardState::Watching);
+        }
+
+        shop.pass(300, Conduct::Works).await;
+        assert_eq!((shop.guard(1), shop.state_of(GuardCrash).await), (ending, Resolved));
     }
 }
 

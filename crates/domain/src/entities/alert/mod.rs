@@ -70,6 +70,8 @@ pub enum AlertKind {
     SharedFailure,
     AuditStopped,
     UntestedGuard,
+    /// From format version 7.
+    GuardCrash,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -95,7 +97,7 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 20] = [
+    pub const ALL: [Self; 21] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -116,6 +118,7 @@ impl AlertKind {
         Self::SharedFailure,
         Self::AuditStopped,
         Self::UntestedGuard,
+        Self::GuardCrash,
     ];
 
     /// The name in the API.
@@ -141,6 +144,7 @@ impl AlertKind {
             Self::SharedFailure => "shared_failure",
             Self::AuditStopped => "audit_stopped",
             Self::UntestedGuard => "untested_guard",
+            Self::GuardCrash => "guard_crash",
         }
     }
 }

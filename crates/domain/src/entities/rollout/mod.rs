@@ -1,6 +1,7 @@
 //! Rollouts: change requests that reach the instances stage by stage. Until the last stage ends, the stable configs stay
 //! as they are, and the change is only a candidate. The rollout is a part of the row of its request.
 
+mod alerts;
 mod candidate;
 pub(crate) mod cohort;
 pub(crate) mod commands;
@@ -14,7 +15,6 @@ pub(crate) mod pause;
 pub(crate) mod plan;
 pub(crate) mod progress;
 pub(crate) mod route;
-mod shared_failure;
 pub(crate) mod stop_code;
 mod table;
 pub(crate) mod untested;

@@ -36,6 +36,8 @@ struct InstanceWindow {
     /// The total of the last report that was counted.
     reading: WorkSample,
     past: Option<Arc<WorkSample>>,
+    /// All that its process had done by the first report that was counted.
+    lifetime: WorkSample,
     /// With the times of their arrival, the oldest first.
     samples: VecDeque<(SteadyTime, WorkSample)>,
 }
@@ -58,8 +60,9 @@ impl WorkWindows {
 
             // A new window begins at this report, so the work around the switch belongs to neither side.
             let has_room = known.len() + kept.len() < MEASURED_INSTANCES_MAX;
-            let window =
-                known.remove(&instance.tag()).or_else(|| has_room.then(|| InstanceWindow::new(work, moment)));
+            let window = known
+                .remove(&instance.tag())
+                .or_else(|| has_room.then(|| InstanceWindow::new(instance, work, moment)));
             let Some(mut window) = window else { continue };
 
             if let Some(mut sample) = window.take_new_work(work) {
@@ -99,6 +102,8 @@ impl WorkWindows {
                 if !group.has_several_services {
                     self.add_peers(&mut comparison, since);
                 }
+                comparison.usual =
+                    comparison.usual.take().or_else(|| work_before_hang(part, &comparison.cohort));
 
                 let has_older =
                     part.iter().any(|window| window.samples.front().is_some_and(|(at, _)| *at <= since));
@@ -157,10 +162,11 @@ impl GroupPast {
 }
 
 impl InstanceWindow {
-    fn new(work: &WorkHistory, moment: &RolloutMoment<'_>) -> Self {
+    fn new(instance: &ClassifiedInstance, work: &WorkHistory, moment: &RolloutMoment<'_>) -> Self {
         Self {
             reading: work.total().clone(),
             past: work.without(moment.candidate()),
+            lifetime: WorkSample::since_start(instance.report()).unwrap_or_default(),
             samples: VecDeque::new(),
         }
     }
@@ -210,6 +216,16 @@ fn own_comparison(windows: &[&InstanceWindow], since: SteadyTime) -> WorkCompari
         own_past,
         ..WorkComparison::default()
     }
+}
+
+/// The nodes lose the recent past when they all restart. If open work then never finishes, the counters since the start of
+/// each process still show how much work is usual, and how long it takes.
+fn work_before_hang(windows: &[&InstanceWindow], cohort: &WorkSample) -> Option<WorkSample> {
+    if cohort.work.finished > 0 || cohort.work.oldest_open_ms == 0 {
+        return None;
+    }
+    Some(windows.iter().fold(WorkSample::default(), |sum, window| sum.plus(&window.lifetime)))
+        .filter(has_work)
 }
 
 pub(super) fn has_work(sample: &WorkSample) -> bool {

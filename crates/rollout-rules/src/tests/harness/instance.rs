@@ -6,7 +6,7 @@ use super::work::{FakeLoad, FakeWork};
 use crate::{
     CandidateAttempt, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
     InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan,
-    RouteReports, SteadyTime,
+    RouteReports, SteadyTime, WorkHistory,
 };
 use domain::{Actor, ChangeRequest, CohortTag, KeyFilter, Revision};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,6 +58,8 @@ pub(crate) enum InstanceEvent {
     Counts(u64, u64),
     /// Its work from now on. The first one before the rollout is also that of the last minutes.
     Serves(FakeLoad),
+    /// All nodes have restarted, and know only its reports from now on.
+    LosesPast,
     LeavesUnused(&'static str),
     /// Its client reports routes, and lists none.
     CountsRoutes,
@@ -190,6 +192,7 @@ impl FakeInstance {
                 self.contact = Contact::ShutDown;
             }
             Serves(load) => self.work.get_or_insert_with(|| FakeWork::new(load, report, now)).load = load,
+            LosesPast => self.work.as_mut().expect("it serves").history = WorkHistory::default(),
             LeavesUnused(key) => report.vitals.unused.extend([name(key)]),
             CountsRoutes => report.vitals.routes = Some(Box::default()),
             Calls(route) => self.route = Some(route),
@@ -284,9 +287,10 @@ impl FakeInstance {
             is_node_unheard: self.contact == Contact::NodeUnheard && silent >= OVERDUE,
             known_until: self.known_until.unwrap_or(now),
             work: self.work.as_ref().map(|work| work.history.clone().into()),
-            is_victim: false,
+            harmful_keys: Vec::new(),
         };
-        InstanceHistory { is_victim: history.is_harmed_by(OTHER_CANDIDATE), ..history }
+        let harmful_keys = history.is_harmed_by(OTHER_CANDIDATE).then(|| name("db")).into_iter().collect();
+        InstanceHistory { harmful_keys, ..history }
     }
 
     fn record_contact(&mut self, at: SteadyTime) {

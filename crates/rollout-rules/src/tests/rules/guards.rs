@@ -12,15 +12,32 @@ fn working() -> Scenario {
 }
 
 #[test]
+fn single_crash() {
+    let killed = |size, guard| web(size).guard(guard).at(30).named("web-1", Crashes);
+    let lost = |size| web(size).timeout(600).guard(100).at(30).named("web-1", FallsSilent);
+    cases! {
+        "it prolongs the guard": killed(3, 300).end() => Passed(330);
+        "also under a new leader": killed(3, 300).at(100).elect_leader().end() => Passed(330);
+        "a second one of the same instance": killed(3, 300).at(320).named("web-1", Crashes).end() => Aborted("crashed", 320);
+        "or of another": killed(3, 300).at(320).named("web-2", Crashes).end() => Aborted("crashed", 320);
+        "or much later in a long guard": killed(3, 3000).at(2000).named("web-2", Crashes).end() => Aborted("crashed", 2000);
+        "a single instance that restarts": killed(1, 300).end() => Passed(330);
+        "one of several is lost": lost(3).end() => Passed(155);
+        "the only one stays away": lost(1).end() => Aborted("lost", 175);
+        "in a stage, one crash counts": web(3).percent(100).at(30).named("web-1", Crashes).end() => Aborted("crashed", 30);
+    }
+}
+
+#[test]
 fn newer_candidate() {
     let older = || web(2).all(TakesOtherCandidate).guard(100).at(10);
     let newer = || web(2).guard(100).at(5).all(TakesOtherCandidate).at(10);
     let erring = |guard: Scenario| guard.at(5).all(TakesOtherCandidate).all(Serves(FAILING));
     let applied = erring(working()).at(100).all(DropsOtherCandidate);
     cases! {
-        "a crash with an older one": older().named("web-1", Crashes).end() => Aborted("crashed", 10);
+        "a crash with an older one": older().all(Crashes).end() => Aborted("crashed", 10);
         "a failed check with an older one": older().named("web-1", FailsHealthCheck).end() => Aborted("rejected", 10);
-        "a crash with a newer one": newer().named("web-1", Crashes).end() => Passed(100);
+        "a crash with a newer one": newer().all(Crashes).end() => Passed(100);
         "errors with a newer one prolong the guard until its timeout": erring(working()).end() => Passed(400);
         "a newer one without errors": working().at(5).all(TakesOtherCandidate).end() => Passed(300);
         "they outlast it": applied.end() => Aborted("error_rate", 116);
@@ -66,7 +83,7 @@ fn stopped_change() {
         "a crash after the recovery": undo_at(yielding(), 20).at(50).all(Crashes).end() => Aborted("crashed", 60);
         "a check still fails just after an abort": aborted(FailsHealthCheck).at(49).all(Recovers).end() => Passed(300);
         "it keeps failing": aborted(FailsHealthCheck).end() => Aborted("rejected", 50);
-        "an instance without that change fails": aborted(Recovers).named("web-2", Crashes).end() => Aborted("crashed", 20);
+        "an instance without that change fails": aborted(Recovers).named("web-2", FailsHealthCheck).end() => Aborted("rejected", 20);
         "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 100);
         "work still hangs after an abort": hung.all(DropsOtherCandidate).end() => Passed(600);
         "it still hangs after an undo": undo_at(yielding().all(Serves(stuck)), 50).end() => Aborted("hang", 271);

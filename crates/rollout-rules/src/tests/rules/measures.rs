@@ -26,7 +26,10 @@ fn one_in(period: Second) -> FakeLoad {
 fn hang() {
     let long_polls = FakeLoad { duration_ms: 45_000, ..NORMAL };
     let stuck_before = serving(FakeLoad { has_open_work: true, ..NORMAL }).at(0);
+    let restarted = |hung: Scenario| hung.all(Serves(BLOCKED)).at(10).all(LosesPast).elect_leader().end();
     cases! {
+        "all nodes restart in the guard": restarted(serving(NORMAL).guard(300).all(RunsItAsStable)) => Aborted("hang", 191);
+        "or in the stage of a single instance": restarted(web(1).timeout(600).all(Serves(NORMAL)).at(0)) => Aborted("hang", 190);
         "work starts and never ends": changed(NORMAL, HUNG).end() => Aborted("hang", 180);
         "all threads are blocked": changed(NORMAL, BLOCKED).end() => Aborted("hang", 180);
         "a tenth still finishes": changed(NORMAL, FakeLoad { good: 2, ..HUNG }).end() => Passed(60);
@@ -234,6 +237,23 @@ fn shared_failure() {
         "it begins with the change": failing_from(0).by(10) => Held("shared_failure");
         "it lasts": failing_from(0).end() => Aborted("shared_failure", 121);
         "it begins later": failing_from(40).by(300) => Held("shared_errors");
+    }
+}
+
+#[test]
+fn last_healthy_instance() {
+    let broken = |size| {
+        let tried = web(size).all(Serves(NORMAL)).pause().named("web-1", TakesOtherCandidate).at(1);
+        let aborted = tried.named("web-1", Serves(FAILING)).at(20).named("web-1", DropsOtherCandidate);
+        aborted.at(30).rollout(|rollout| rollout.is_paused = false)
+    };
+    cases! {
+        "one is left": broken(2).by(100) => Held("no_instance_available");
+        "it does not get the change": broken(2).size() => 0;
+        "nor in a stage for all": broken(2).percent(100).size() => 0;
+        "two are left": broken(3).size() => 1;
+        "the victim recovers": broken(2).at(40).all(Serves(NORMAL)).at(60).size() => 1;
+        "an undo or a rollback": broken(2).way_back().size() => 1;
     }
 }
 

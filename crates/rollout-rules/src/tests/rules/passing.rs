@@ -89,6 +89,6 @@ fn reports_after_guard() {
         "all report": web(2).guard(30).end() => Passed(30);
         "one has not reported since the end": at_29(FallsSilent).by(40) => Held("guarding");
         "it reports": at_29(FallsSilent).at(40).all(Recovers).end() => Passed(40);
-        "it never does": at_29(FallsSilent).end() => Aborted("lost", 29 + 45);
+        "it never does, which is one crash": at_29(FallsSilent).end() => Passed(29 + 25 + 30);
     }
 }

@@ -1,6 +1,6 @@
-//! Keeps the alert `shared_failure` open while a rollout is held for that reason. The end of the rollout also resolves it.
+//! Keeps the alerts about a held rollout up to date. The end of the rollout or its guard also resolves them.
 
-use domain::{AlertCommand, State};
+use domain::{AlertCommand, AlertKind, State};
 use rollout_rules::{HoldReason, Obstacle, RolloutMoment, StageVerdict, SteadyTime};
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ impl SharedFailureAlert {
         }
         let absent_for = moment.now.since(*self.seen_at.get_or_insert(moment.now));
 
-        let cause = match state.shared_failure_alert(&moment.request.id) {
+        let cause = match state.rollout_alert(&moment.request.id, AlertKind::SharedFailure) {
             None if is_simultaneous => moment.request.simultaneous_failure_cause(),
             None if is_present => moment.request.shared_failure_cause(),
             Some(alert) if absent_for >= RESOLVED_AFTER => alert.cause.clone(),
@@ -40,4 +40,23 @@ impl SharedFailureAlert {
         };
         Some(AlertCommand::Warn { project: moment.request.id.project.clone(), cause, is_present })
     }
+}
+
+/// The command that opens the alert about a crash during the guard, unless it is open.
+pub(super) fn guard_crash_alert(
+    verdict: &StageVerdict,
+    state: &State,
+    moment: &RolloutMoment<'_>,
+) -> Option<AlertCommand> {
+    let StageVerdict::Hold(HoldReason::GuardingAfterCrash(instance)) = verdict else { return None };
+    let request = moment.request;
+
+    // Members of the previous release cannot read this kind of alert.
+    (state.has_edits() && state.rollout_alert(&request.id, AlertKind::GuardCrash).is_none()).then(|| {
+        AlertCommand::Warn {
+            project: request.id.project.clone(),
+            cause: request.guard_crash_cause(instance),
+            is_present: true,
+        }
+    })
 }

@@ -1,10 +1,13 @@
-//! The alert about a rollout whose instances fail together, as in an outage. The leader opens it.
+//! The alerts about trouble that has not stopped a change yet. The leader opens them, and the end of the rollout or the
+//! guard resolves them.
 
 use super::events::RolloutStep;
 use crate::{
     Alert, AlertCause, AlertEvent, AlertKind, AlertState, ChangeEvent, ChangeRequest, ChangeRequestId, Event,
-    State,
+    InstanceName, State,
 };
+
+const KINDS: [AlertKind; 2] = [AlertKind::SharedFailure, AlertKind::GuardCrash];
 
 impl ChangeRequest {
     pub fn shared_failure_cause(&self) -> AlertCause {
@@ -25,20 +28,29 @@ impl ChangeRequest {
         );
         self.alert_cause(AlertKind::SharedFailure, message)
     }
+
+    pub fn guard_crash_cause(&self, instance: &InstanceName) -> AlertCause {
+        let number = self.id.number;
+        let message = format!(
+            "an instance has crashed during the guard of change request {number}, and a second crash undoes the change: \
+             {instance}"
+        );
+        self.alert_cause(AlertKind::GuardCrash, message)
+    }
 }
 
 impl State {
     /// `None` unless it is open or acknowledged.
-    pub fn shared_failure_alert(&self, id: &ChangeRequestId) -> Option<&Alert> {
+    pub fn rollout_alert(&self, id: &ChangeRequestId, kind: AlertKind) -> Option<&Alert> {
         self.alerts(&id.project).rfind(|alert| {
-            alert.cause.kind == AlertKind::SharedFailure
+            alert.cause.kind == kind
                 && alert.cause.change == Some(id.number)
                 && alert.state != AlertState::Resolved
         })
     }
 
     /// The events that resolve the alerts of the rollouts and guards that these events end.
-    pub(crate) fn ended_shared_failures<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Vec<Event> {
+    pub(crate) fn ended_rollout_alerts<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Vec<Event> {
         let ended = events.filter_map(|event| match event {
             Event::Rollout(event) if matches!(event.step, RolloutStep::GuardEnded { .. }) => {
                 Some(&event.label.id)
@@ -49,7 +61,7 @@ impl State {
             _ => None,
         });
         ended
-            .filter_map(|id| self.shared_failure_alert(id))
+            .flat_map(|id| KINDS.into_iter().filter_map(|kind| self.rollout_alert(id, kind)))
             .map(|alert| {
                 Event::Alert(AlertEvent::Resolved { id: alert.id.clone(), cause: alert.cause.clone() })
             })
