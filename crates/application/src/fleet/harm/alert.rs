@@ -88,7 +88,8 @@ mod tests {
         let route = RouteId { name: RouteName::parse("GET /").expect("a name"), variant: None };
         let failed = FailedRoute { route, kind: RunKind::Failure, results: 4, earlier: counts(438, 13_079) };
         let rise = RateRise { before: counts(0, 12_000), after: counts(442, 712) };
-        let symptom = HarmSymptom::FailedWork { signal: LabelName::parse("http").expect("a name"), rise };
+        let symptom =
+            HarmSymptom::FailedWork { signal: LabelName::parse("responses").expect("a name"), rise };
 
         let told = message(&ChangeHarm::default(), Some("web"), &symptom, Some(&failed), false);
         assert!(

@@ -168,11 +168,11 @@ async fn tonic_is_counted_by_method_and_status() -> TestResult {
 #[tokio::test]
 async fn a_grpc_call_that_misses_its_deadline_has_failed() -> TestResult {
     let signals = signals();
-    let (arrived, mut arrivals) = tokio::sync::mpsc::unbounded_channel();
+    let (arrived, mut arrivals) = tokio::sync::mpsc::channel(1);
     let hanging = service_fn(move |_: Request<tonic::body::Body>| {
         // The sender is dropped together with the handler.
         let (running, dropped) = tokio::sync::oneshot::channel::<()>();
-        arrived.send(dropped).expect("the test waits");
+        arrived.try_send(dropped).expect("the test waits");
         async move {
             let _running = running;
             std::future::pending::<Result<Response<tonic::body::Body>, Infallible>>().await

@@ -173,7 +173,7 @@ fn json_may_have_comments_only_in_files() {
         "line 2, column 1: duplicate key \"a\": it is also on line 1",
     );
     refuse(Json, "{“a”: 1}", "typographic quote");
-    refuse(Json, "[\"a\tb\"]", "line 1, column 2");
+    refuse(Json, "[\"a\tb\"]", "line 1, column 4");
     for text in ["{'a': 1}", "{a: 1}", "[1 2]", "[01]", "[NaN]", "{} {}", "{\"a\": ", "[,]", "[1,,2]", "-"] {
         refuse(Json, text, "not JSON: line 1");
     }
