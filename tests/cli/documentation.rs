@@ -168,8 +168,21 @@ pub fn run_at(page: &str, url: &str, shell: &Shell) -> BTreeSet<(String, String)
             wrong.push(format!("{commands}\nprinted:\n{printed}{errors}\n\nthe page says:\n{expected}"));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(wrong.is_empty(), "{}\n{}", wrong.join("\n"), logs_of_nodes(shell));
     operations
+}
+
+/// The last lines that each node of a page has logged, apart from its requests.
+fn logs_of_nodes(shell: &Shell) -> String {
+    let files =
+        fs::read_dir(shell.path("")).expect("the folder").map(|entry| entry.expect("an entry").path());
+    let logs =
+        files.filter(|path| path.extension().is_some_and(|extension| extension == "log")).map(|path| {
+            let text = fs::read_to_string(&path).expect("a log");
+            let lines: Vec<_> = text.lines().filter(|line| !line.contains("\"request_id\"")).collect();
+            format!("{}:\n{}", path.display(), lines[lines.len().saturating_sub(20)..].join("\n"))
+        });
+    logs.collect::<Vec<_>>().join("\n")
 }
 
 #[tokio::test]

@@ -22,6 +22,10 @@ fn the_page_leads_from_nothing_to_a_cluster() {
     let path = format!("{}:{}", shell.path("").display(), std::env::var("PATH").unwrap_or_default());
     std::os::unix::fs::symlink(guardian(), shell.path("guardian")).expect("a link");
     let shell = shell.with("PATH", &path).with("DATABASE_URL", &postgres_fixture::Server::shared().empty());
+    // On a busy machine, the default limits let elections and database connections time out again and again.
+    let shell = shell
+        .with("GUARDIAN__RAFT__ELECTION_TIMEOUT_MS", "2000")
+        .with("GUARDIAN__HTTP__REQUEST_TIMEOUT_MS", "120000");
     run_at("docs/production.md", "", &shell);
     assert!(shell.path("prod-2/node1/data/identity.json").exists(), "the page ends with a restore");
 }

@@ -113,6 +113,8 @@ impl UpgradedNode {
         command.args(["--set", "identity.database_file=database"]);
         // The upgrade step for the settings of the first release, which listen on all addresses.
         command.args(["--set", "http.allow_plaintext=true"]);
+        // It also prolongs the wait for a database connection, which a busy machine needs.
+        command.args(["--set", "http.request_timeout_ms=120000"]);
         command
     }
 
