@@ -99,8 +99,8 @@ pub use thresholds::instances::{LOST_AFTER, OVERDUE};
 pub use thresholds::stages::CHECK_FAILURES_MAX;
 pub use time::{ClockOffset, SteadyTime};
 pub use verdict::{
-    AbortReason, AwaitedInstances, Blocker, CheckObstacle, EmptyCohort, FailedInstances, HoldReason,
-    NameSample, Obstacle, StageVerdict, StageWait,
+    AbortReason, AwaitedInstances, Blocker, CheckObstacle, ComparedCalls, EmptyCohort, FailedInstances,
+    HoldReason, NameSample, Obstacle, StageVerdict, StageWait,
 };
 
 #[cfg(test)]

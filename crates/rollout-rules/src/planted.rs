@@ -111,6 +111,14 @@ faults! {
     IgnoredRouteJudged,
     /// The abort for an error rate does not name the broken route.
     RouteUnnamed,
+    /// The calls of the cohort are not compared with those of the stable instances.
+    NoControl,
+    /// A burst of failed calls in the cohort aborts the rollout.
+    BurstsCounted,
+    /// The refused calls of a scanner count as those of users.
+    ScannerCounted,
+    /// A route aborts the rollout while the signals still wait for the end of an outage.
+    RouteCutsOutageShort,
 }
 
 #[cfg(any(test, feature = "testing"))]

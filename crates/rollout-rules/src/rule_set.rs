@@ -53,6 +53,22 @@ impl RuleSet {
         self.is_free_of(RolloutFault::OutageBlamed)
     }
 
+    pub(crate) fn lets_routes_wait_out_outage(self) -> bool {
+        self.is_free_of(RolloutFault::RouteCutsOutageShort)
+    }
+
+    pub(crate) fn compares_with_control(self) -> bool {
+        self.is_free_of(RolloutFault::NoControl)
+    }
+
+    pub(crate) fn ignores_bursts(self) -> bool {
+        self.is_free_of(RolloutFault::BurstsCounted)
+    }
+
+    pub(crate) fn tells_scanners_from_users(self) -> bool {
+        self.is_free_of(RolloutFault::ScannerCounted)
+    }
+
     pub(crate) fn excuses_own_crashes(self) -> bool {
         self.is_free_of(RolloutFault::OwnCrashesCounted)
     }

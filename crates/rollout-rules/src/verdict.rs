@@ -3,8 +3,8 @@
 
 use crate::invariant::Invariant;
 use domain::{
-    CheckName, CohortTag, ConfigKey, FailedRoute, InstanceName, LabelName, Measure, MeasureResult,
-    MetricValue, SignalResult, StopCode,
+    CheckName, CohortTag, ConfigKey, EventCounts, FailedRoute, InstanceName, LabelName, Measure,
+    MeasureResult, MetricValue, SignalResult, StopCode,
 };
 use std::collections::BTreeSet;
 
@@ -32,6 +32,8 @@ pub enum AbortReason {
     SimultaneousFailure { group: String, signal: Box<SignalResult> },
     /// See the rules `confirmed_measure` and `hang_explains`.
     WorseMeasure { group: String, result: Box<MeasureResult>, cohort: NameSample<InstanceName> },
+    /// See the rule `worse_than_control`.
+    WorseThanControl(Box<ComparedCalls>),
     /// See the rule `failed_route`.
     FailedRoute { group: String, route: Box<FailedRoute> },
     /// Another rule was quicker. See the rule `route_explains`.
@@ -64,6 +66,16 @@ pub struct FailedInstances {
     pub duplicate: NameSample<InstanceName>,
     /// The number of those that missed a timeout earlier in the rollout, which went on without them.
     pub tolerated: usize,
+}
+
+/// The failed or refused calls of a cohort and of the stable instances, in the same time.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct ComparedCalls {
+    pub group: String,
+    /// That of errors or that of 4xx responses.
+    pub measure: Measure,
+    pub cohort: EventCounts,
+    pub control: EventCounts,
 }
 
 /// Why a stage or a guard has not passed yet.
@@ -130,6 +142,8 @@ pub enum Obstacle {
     SimultaneousFailure { group: String, signal: LabelName },
     /// See the rule `confirmed_measure`.
     WorseMeasure { group: String, measure: Measure },
+    /// See the rule `worse_than_control`.
+    WorseThanControl(Box<ComparedCalls>),
     /// See the rule `suspicious_route`.
     SuspiciousRoute { group: String, route: Box<FailedRoute> },
     /// See the rule `too_little_work`.
@@ -235,6 +249,7 @@ impl AbortReason {
             Self::FailedInstances(_) => StopCode::DuplicateId,
             Self::ErrorRate { signal, .. } => code_of(Measure::of_signal(&signal.name)),
             Self::WorseMeasure { result, .. } => code_of(result.measure),
+            Self::WorseThanControl(calls) => code_of(calls.measure),
             Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => StopCode::SharedFailure,
             Self::FailedRoute { .. } => StopCode::FailedRoute,
             Self::ExplainedByRoute { reason, .. } => reason.code(),
@@ -301,7 +316,7 @@ impl Obstacle {
             Self::SuspiciousSignal { .. } => "suspicious_signal",
             Self::SharedErrors { .. } => "shared_errors",
             Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => "shared_failure",
-            Self::WorseMeasure { .. } => "worse_measure",
+            Self::WorseMeasure { .. } | Self::WorseThanControl(_) => "worse_measure",
             Self::SuspiciousRoute { .. } => "suspicious_route",
             Self::AwaitingWork { .. } => "awaiting_work",
             Self::UnexplainedExits(_) => "unexplained_exits",
@@ -323,6 +338,7 @@ impl Obstacle {
         matches!(
             self,
             Self::WorseMeasure { .. }
+                | Self::WorseThanControl(_)
                 | Self::SuspiciousRoute { .. }
                 | Self::AwaitingWork { .. }
                 | Self::UnexplainedExits(_)

@@ -29,7 +29,7 @@ use oracle::{RunResult, Violation};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
-use routes::FIRST_ROUTE_SEED;
+use routes::{FIRST_ROUTE_SEED, FIRST_SERVICE_SEED};
 use scenario::Scenario;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -48,6 +48,15 @@ enum FleetCommand {
     /// Runs many seeds, and as many with routes, and prints their figures. Fails on a violation, on too many false
     /// aborts, and on too little stopped harm.
     Many {
+        #[arg(long, default_value_t = 1000)]
+        count: u64,
+        #[arg(long, default_value_t = 0)]
+        first: u64,
+        #[arg(long, default_value_t = 2)]
+        jobs: usize,
+    },
+    /// Runs many seeds whose cases concern all routes of a service, and prints their figures. Fails on a violation.
+    Services {
         #[arg(long, default_value_t = 1000)]
         count: u64,
         #[arg(long, default_value_t = 0)]
@@ -86,6 +95,10 @@ enum FleetCommand {
 fn main() -> ExitCode {
     let has_passed = match FleetCommand::parse() {
         FleetCommand::Many { count, first, jobs } => many(count, first, jobs),
+        FleetCommand::Services { count, first, jobs } => {
+            let seeds = (0..count).map(|at| FIRST_SERVICE_SEED + first.wrapping_add(at) % FIRST_ROUTE_SEED);
+            judge(&run_all(&seeds.collect::<Vec<_>>(), jobs, Recording::Nothing))
+        }
         FleetCommand::Fixed { jobs } => fixed(jobs),
         FleetCommand::Digests { count, jobs } => digests(count, jobs),
         FleetCommand::Rare => judge(&run_all(&[RARE_SEEDS, RARE_WORK_SEEDS].concat(), 1, Recording::Nothing)),

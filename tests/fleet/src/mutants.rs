@@ -1,7 +1,7 @@
 //! Shows that the simulation finds each fault that can be planted in the rules.
 
 use crate::fixed::RARE_WORK_SEEDS;
-use crate::routes::{FIRST_ROUTE_SEED, RouteCase};
+use crate::routes::{FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, SERVICE_CASES};
 use crate::scenario::{Disturbance, HarmKind, SECOND, Scenario};
 use crate::summary::SeedRun;
 use crate::workload::WorkDisturbanceKind;
@@ -43,7 +43,8 @@ fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
 
     if let Some(case) = route_case_of(fault) {
         let has_case = move |seed: &u64| scenario_of(*seed).routes.is_some_and(|routes| routes.case == case);
-        Box::new((FIRST_ROUTE_SEED..u64::MAX).filter(has_case))
+        let first = if SERVICE_CASES.contains(&case) { FIRST_SERVICE_SEED } else { FIRST_ROUTE_SEED };
+        Box::new((first..u64::MAX).filter(has_case))
     } else if matches!(fault, PooledPastForgotten | SlowdownForgotten | UnheardRestartReplaced) {
         Box::new(RARE_WORK_SEEDS.iter().copied())
     } else {
@@ -68,6 +69,10 @@ fn route_case_of(fault: RolloutFault) -> Option<RouteCase> {
         RolloutFault::OutageBlamed => RouteCase::DependencyOutage,
         RolloutFault::OwnCrashesCounted => RouteCase::OwnCrashes,
         RolloutFault::StageRateHidden => RouteCase::FlakyRoute,
+        RolloutFault::NoControl => RouteCase::LockedOut,
+        RolloutFault::BurstsCounted => RouteCase::RetryBurst,
+        RolloutFault::ScannerCounted => RouteCase::ScannedPod,
+        RolloutFault::RouteCutsOutageShort => RouteCase::LongOutage,
         _ => return None,
     })
 }

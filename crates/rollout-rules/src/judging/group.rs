@@ -28,9 +28,15 @@ const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     // `failed_signal`, `suspicious_signal`, `shared_failure` and `simultaneous_failure`.
     (Always, |memory, facts| memory.signals.judge(facts, &memory.baseline.signals)),
     // `worse_measure` and `confirmed_measure`. They see the end of the bake before the rules below move it.
-    (Always, |memory, facts| memory.measures.judge(facts, memory.bake.end())),
+    (Always, |memory, facts| {
+        memory.measures.judge(facts, memory.bake.end(), memory.signals.outage_end(facts.moment))
+    }),
     // `failed_route` and `suspicious_route`. Their hold must not hide those above, which can time out or open an alert.
-    (Always, |memory, facts| memory.routes.judge(facts, memory.bake.end())),
+    (Always, |memory, facts| {
+        memory.routes.judge(facts, memory.bake.end(), memory.signals.outage_end(facts.moment))
+    }),
+    // `worse_than_control`. Its hold says the least, and has a limit of its own.
+    (Always, |memory, facts| memory.measures.judge_with_control(facts)),
     // `bake_begins_again`, `restart_loop`, `repeated_bakes` and `too_many_replacements`.
     (UnlessFailed, |memory, facts| {
         restart_limits::judge(facts, &mut memory.bake, memory.baseline.replacements)
@@ -138,7 +144,7 @@ impl GroupMemory {
 
     /// A measure is shown with the verdicts of its signals, which notice much smaller rises.
     pub(crate) fn measure_results(&self) -> Vec<MeasureResult> {
-        let mut results: Vec<_> = self.measures.results().cloned().collect();
+        let mut results: Vec<_> = self.measures.results().collect();
         for result in results.iter_mut().filter(|result| result.verdict != MeasureVerdict::Ignored) {
             for signal in
                 self.signals.results().filter(|signal| Measure::of_signal(&signal.name) == result.measure)

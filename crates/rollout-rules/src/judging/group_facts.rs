@@ -2,7 +2,7 @@
 
 use super::failed_instances::GroupFailures;
 use super::restarts::UnusualEnds;
-use crate::observations::RolloutMoment;
+use crate::observations::{IgnoredRoutes, RolloutMoment};
 use crate::survey::{ClassifiedInstance, CohortPlaces, CohortRole, ServiceGroup};
 use crate::thresholds::instances::CRASH_LOOP_PAUSE_MAX;
 use crate::thresholds::stages::{LIFETIME_ENDS_MIN, LIFETIME_PERCENT};
@@ -54,6 +54,13 @@ impl<'a> GroupFacts<'a> {
     /// Whether the stage takes fewer than all the instances that it selects.
     pub(super) fn takes_only_a_part(&self) -> bool {
         self.moment.stage().percent < 100 || self.places.is_late
+    }
+
+    /// What other changes are meant to break in this service.
+    pub(super) fn routes_ignored_by_others(&self) -> impl Iterator<Item = &IgnoredRoutes> {
+        let nearby = self.moment.routes_ignored_nearby.iter();
+        nearby
+            .filter(|ignored| self.group.in_cohort().any(|instance| ignored.reach(&instance.report().reads)))
     }
 
     /// Rule `untested_group`: a service group that cannot test the change does not hold the stage.

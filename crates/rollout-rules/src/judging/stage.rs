@@ -10,6 +10,7 @@ use super::newer_guards::{awaits_newer_rollout, judges_afresh};
 use super::single_crash::{CrashMemory, ToleratedCrash};
 use super::timeout::WaitMemory;
 use crate::observations::RolloutMoment;
+use crate::thresholds::routes::ABORT_RESULTS_MIN;
 use crate::time::{SteadyTime, seconds};
 use crate::verdict::StageVerdict::{Abort, Hold};
 use crate::verdict::{AbortReason, HoldReason, Obstacle, StageVerdict, StageWait};
@@ -205,6 +206,12 @@ fn route_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Ab
         .iter()
         .find(|group| matches!(&group.verdict, GroupVerdict::Failed(own) if own == reason))?;
     let route = failed.route.clone().filter(|_| evidence.moment.rules.names_route())?;
+
+    // Partial harm to all routes makes short runs by chance. A long one is the better reason.
+    if let AbortReason::WorseThanControl(calls) = reason {
+        return (route.kind.measure() == calls.measure && route.results >= ABORT_RESULTS_MIN)
+            .then(|| AbortReason::FailedRoute { group: calls.group.clone(), route: Box::new(route) });
+    }
     route.explains(reason.code()).then(|| AbortReason::ExplainedByRoute {
         reason: Box::new(reason.clone()),
         group: failed.group.name.clone(),

@@ -6,6 +6,7 @@
 //!
 //! Bounds that only limit what is shown or kept stand with their code.
 
+pub(crate) mod control;
 pub(crate) mod forecast;
 pub(crate) mod guards;
 pub(crate) mod instances;

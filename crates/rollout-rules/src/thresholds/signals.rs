@@ -69,5 +69,7 @@ pub(crate) const ONSET_BAD_EVENTS: f64 = 3.0;
 pub(crate) const ONSET_RATE_MIN: f64 = 0.05;
 /// Failures that show within this time have begun at one moment. Instances need different times to count those events.
 pub(crate) const ONE_MOMENT: Duration = Duration::from_secs(20);
+/// Such failures may last for two minutes. After their end, the newest windows have them for another 20 seconds.
+pub(crate) const OUTAGE_TIME: Duration = Duration::from_secs(140);
 /// An instance without any event for this long says nothing about a failure.
 pub(crate) const WITNESS_IDLE_MAX: Duration = Duration::from_secs(30);

@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 
 const PROBE_INTERVAL: u32 = 10 * SECOND;
 const USUAL_REFUSALS: f64 = 0.02;
+const LOCKED_OUT_SHARE: f64 = 0.25;
+const PARTIAL_FAILURE_RATE: f64 = 0.07;
 const DURATION_MS: u64 = 25;
 
 /// What has really happened to the calls of all pods.
@@ -34,7 +36,7 @@ struct Call {
     at: u32,
     /// `None` for a path that does not exist.
     route: Option<Route>,
-    /// Whether its caller is refused whatever the service does.
+    /// Whether it is refused, or fails, whatever the change is.
     is_unwelcome: bool,
 }
 
@@ -54,7 +56,7 @@ impl<'a> World<'a> {
             self.route_traffic.changed_at.entry(slot).or_insert(at);
         }
 
-        for call in self.calls(per_second, since) {
+        for call in self.calls(slot, per_second, since) {
             let RouteScenario { case, route, share, .. } = *self.route_scenario();
             let evaluates_flag = matches!(case, RouteCase::FailedVariant | RouteCase::RefusingVariant)
                 && call.route == Some(route)
@@ -105,8 +107,8 @@ impl<'a> World<'a> {
         }
     }
 
-    fn calls(&mut self, per_second: f64, since: u32) -> Vec<Call> {
-        let RouteScenario { case, route, time, .. } = self.route_scenario();
+    fn calls(&mut self, slot: usize, per_second: f64, since: u32) -> Vec<Call> {
+        let RouteScenario { case, route, time, share, .. } = self.route_scenario();
         let mut calls = Vec::new();
         for at in self.random_times(per_second, since) {
             let mut rank: f64 = self.rng.random();
@@ -124,11 +126,14 @@ impl<'a> World<'a> {
         let further_per_second = match case {
             RouteCase::Scanner => 2.0 * per_second,
             RouteCase::ExpiredToken | RouteCase::RetryingClient => 0.2,
+            RouteCase::ScannedPod if self.is_first_with_change(slot) => share * per_second,
+            RouteCase::RetryBurst if self.is_first_with_change(slot) => 3.0,
             RouteCase::NewRoute => route.share * per_second,
             _ => 0.0,
         };
         for at in self.random_times(further_per_second, since).into_iter().filter(|at| time.contains(at)) {
-            let has_route = *case != RouteCase::Scanner || self.rng.random_ratio(1, 50);
+            let has_route =
+                !matches!(case, RouteCase::Scanner | RouteCase::ScannedPod) || self.rng.random_ratio(1, 50);
             calls.push(Call {
                 at,
                 route: has_route.then_some(*route),
@@ -138,6 +143,14 @@ impl<'a> World<'a> {
 
         calls.sort_by_key(|call| call.at);
         calls
+    }
+
+    fn is_first_with_change(&self, slot: usize) -> bool {
+        self.route_traffic
+            .changed_at
+            .iter()
+            .min_by_key(|(_, at)| **at)
+            .is_some_and(|(first, _)| *first == slot)
     }
 
     /// The times of independent events until now.
@@ -172,6 +185,12 @@ impl<'a> World<'a> {
             }
             RouteCase::FlakyRoute if is_of_route => self.rng.random::<bool>().then_some(Failure),
             RouteCase::RefusedRoute | RouteCase::RemovedRoute if is_of_route => Some(ClientError),
+            RouteCase::LockedOut if is_request => {
+                self.rng.random_bool(LOCKED_OUT_SHARE).then_some(ClientError)
+            }
+            RouteCase::PartialFailure if is_request => {
+                self.rng.random_bool(PARTIAL_FAILURE_RATE).then_some(Failure)
+            }
             RouteCase::RedirectLoop if is_request => Some(Redirect),
             RouteCase::Throttling if is_request => Some(ClientError),
             RouteCase::FailedVariant if variant == Some("on") => Some(Failure),
@@ -182,12 +201,16 @@ impl<'a> World<'a> {
 
     fn effect_of_disturbance(&mut self, slot: usize, call: Call) -> Option<CallResult> {
         let RouteScenario { case, route, time, share, .. } = self.route_scenario();
+        if *case == RouteCase::WorseHost && slot == 1 && call.route != Some(PROBE) {
+            return self.rng.random_bool(PARTIAL_FAILURE_RATE).then_some(Failure);
+        }
         if !time.contains(&call.at) {
             return None;
         }
 
         let is_of_route = call.route == Some(*route);
         match case {
+            RouteCase::RetryBurst if call.is_unwelcome => Some(Failure),
             _ if call.is_unwelcome => Some(ClientError),
             RouteCase::BrokenBefore | RouteCase::RouteOutage | RouteCase::SharedRouteOutage
                 if is_of_route =>
@@ -195,7 +218,7 @@ impl<'a> World<'a> {
                 Some(Failure)
             }
             RouteCase::OneBrokenPod if is_of_route && slot == 0 => Some(Failure),
-            RouteCase::DependencyOutage if call.route != Some(PROBE) => {
+            RouteCase::DependencyOutage | RouteCase::LongOutage if call.route != Some(PROBE) => {
                 self.rng.random_bool(*share).then_some(Failure)
             }
             RouteCase::NewRoute if is_of_route => {

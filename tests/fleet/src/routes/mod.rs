@@ -8,4 +8,6 @@ mod scenario;
 
 pub use calls::RouteTraffic;
 pub use counts::RouteCounts;
-pub use scenario::{FIRST_ROUTE_SEED, RouteCase, RouteScenario, WORKER_LIFE};
+pub use scenario::{
+    FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, RouteScenario, SERVICE_CASES, WORKER_LIFE,
+};

@@ -13,6 +13,8 @@ use serde_json::Value;
 const EARLIER_CALLS_MIN: f64 = 20.0;
 /// So many broken calls hold the first stage, until three minutes after its bake.
 const HOLDING_CALLS: usize = 3;
+/// The same where the calls of all routes sometimes break.
+const PARTIAL_HOLDING_CALLS: usize = 35;
 const HOLD: u32 = 180 * SECOND;
 /// So many stop the change, if they span [`LASTING`] on all pods. Refusals need twice as many.
 const STOPPING_CALLS: usize = 10;
@@ -29,6 +31,9 @@ impl World<'_> {
         let RouteScenario { case, route, .. } = *self.route_scenario();
         if !case.is_harmful() {
             return;
+        }
+        if case.is_partial_harm() {
+            return self.check_partial_harm(stage);
         }
 
         let broken = self.route_traffic.broken_calls.len();
@@ -48,6 +53,17 @@ impl World<'_> {
                 Violation::HarmLeftStage,
                 format_args!("{broken} broken calls: {case:?}, {route:?}"),
             );
+        }
+    }
+
+    /// Chance decides whether few calls show partial harm, but many must at least hold the first stage.
+    fn check_partial_harm(&mut self, stage: PassedStage) {
+        let broken = self.route_traffic.broken_calls.len();
+        let is_early = self.now < stage.began + self.scenario.bake() + HOLD;
+        if stage.stages == 1 && !stage.is_guard && is_early && broken >= PARTIAL_HOLDING_CALLS {
+            self.violate(Violation::HarmLeftStage, format_args!("{broken} broken calls"));
+        } else {
+            self.oracle.result.excuse = Some(Excuse::FewCalls);
         }
     }
 

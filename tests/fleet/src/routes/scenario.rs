@@ -10,6 +10,8 @@ use rand::{RngExt, SeedableRng};
 use std::ops::Range;
 
 pub const FIRST_ROUTE_SEED: u64 = 10_000_000_000;
+/// From here on, the cases concern all routes of a service.
+pub const FIRST_SERVICE_SEED: u64 = 2 * FIRST_ROUTE_SEED;
 /// That of a worker which is recycled after 60 requests.
 pub const WORKER_LIFE: u32 = 30 * SECOND;
 /// The changed key. It is a flag in the cases with a variant.
@@ -53,7 +55,7 @@ pub struct RouteScenario {
     pub delay: u32,
     /// For a disturbance that begins or ends.
     pub time: Range<u32>,
-    /// Of the users who get the new variant, or of the requests that need a dependency.
+    /// Of the users who get the new variant, of the requests that need a dependency, or that a scanner adds.
     pub share: f64,
 }
 
@@ -71,6 +73,10 @@ pub enum RouteCase {
     FailedVariant,
     /// It fails every second time.
     FlakyRoute,
+    /// A quarter of all requests are refused.
+    LockedOut,
+    /// 7 % of all requests fail.
+    PartialFailure,
 
     // The change is harmless.
     Calm,
@@ -97,12 +103,21 @@ pub enum RouteCase {
     OneBrokenPod,
     /// A pod crashes in the first stage without the change, and later with it.
     OwnCrashes,
+    /// 7 % of the requests of one pod have always failed.
+    WorseHost,
+    /// For ten seconds of the first stage, a client retries a failing request on the pod of the cohort.
+    RetryBurst,
+    /// A scanner knows only the address of that pod.
+    ScannedPod,
+    /// All requests fail for two minutes, in the last stage or in the guard.
+    LongOutage,
 }
 
 use RouteCase::{
     BrokenBefore, Calm, DeadRoute, DependencyOutage, ExpiredToken, FailedLogin, FailedProbe, FailedVariant,
-    FlakyRoute, NewRoute, OneBrokenPod, OwnCrashes, RedirectLoop, RefusedRoute, RefusingVariant,
-    RemovedRoute, RetryingClient, RouteOutage, Scanner, SharedRouteOutage, Throttling,
+    FlakyRoute, LockedOut, LongOutage, NewRoute, OneBrokenPod, OwnCrashes, PartialFailure, RedirectLoop,
+    RefusedRoute, RefusingVariant, RemovedRoute, RetryBurst, RetryingClient, RouteOutage, ScannedPod,
+    Scanner, SharedRouteOutage, Throttling, WorseHost,
 };
 
 const HARMFUL: [RouteCase; 8] =
@@ -122,6 +137,8 @@ const HARMLESS: [RouteCase; 13] = [
     OneBrokenPod,
     OwnCrashes,
 ];
+pub const SERVICE_CASES: [RouteCase; 6] =
+    [LockedOut, PartialFailure, WorseHost, RetryBurst, ScannedPod, LongOutage];
 
 impl Route {
     const fn new(name: &'static str, share: f64) -> Self {
@@ -134,18 +151,31 @@ impl RouteCase {
     pub const COUNT: u64 = (HARMFUL.len() + HARMLESS.len()) as u64;
 
     pub fn is_harmful(self) -> bool {
-        HARMFUL.contains(&self)
+        HARMFUL.contains(&self) || self.is_partial_harm()
+    }
+
+    pub fn is_partial_harm(self) -> bool {
+        matches!(self, LockedOut | PartialFailure)
+    }
+
+    fn of(seed: u64) -> Self {
+        let cases = if seed >= FIRST_SERVICE_SEED {
+            SERVICE_CASES.to_vec()
+        } else {
+            [&HARMFUL[..], &HARMLESS].concat()
+        };
+        cases[usize::try_from(seed % FIRST_ROUTE_SEED % cases.len() as u64).expect("a small number")]
     }
 }
 
 impl Scenario {
     pub fn with_routes(seed: u64) -> Self {
         let rng = &mut SmallRng::seed_from_u64(seed);
-        let number = usize::try_from((seed - FIRST_ROUTE_SEED) % RouteCase::COUNT).expect("a small number");
-        let routes = RouteScenario::new([&HARMFUL[..], &HARMLESS].concat()[number], rng);
+        let routes = RouteScenario::new(RouteCase::of(seed), rng);
 
-        let fewest_pods =
-            if matches!(routes.case, SharedRouteOutage | OneBrokenPod | OwnCrashes) { 2 } else { 1 };
+        let needs_peer = matches!(routes.case, SharedRouteOutage | OneBrokenPod | OwnCrashes)
+            || seed >= FIRST_SERVICE_SEED;
+        let fewest_pods = if needs_peer { 2 } else { 1 };
         let work = WorkProfile {
             per_second: pick(rng, &[2.0, 2.0, 2.0, 0.5]),
             latency: LatencyShape::Narrow,
@@ -210,6 +240,9 @@ impl RouteScenario {
             BrokenBefore => (-240..-90, 3600..3601),
             NewRoute => (-30..-5, 3600..3601),
             DependencyOutage => (if rng.random() { 65..120 } else { 120..390 }, 30..31),
+            LongOutage => (if rng.random() { 75..120 } else { 135..390 }, 120..121),
+            RetryBurst => (5..50, 10..11),
+            ScannedPod => (0..30, 60..300),
             RouteOutage => (0..360, 20..61),
             SharedRouteOutage => (-10..20, 120..300),
             OneBrokenPod => (65..200, 3600..3601),
@@ -219,9 +252,15 @@ impl RouteScenario {
         let start = START.saturating_add_signed(rng.random_range(starts) * 1000);
         let time = start..start + rng.random_range(lengths) * SECOND;
 
-        let is_late = case.is_harmful() && rng.random_ratio(1, 4);
+        let is_late = HARMFUL.contains(&case) && rng.random_ratio(1, 4);
         let delay = if is_late { rng.random_range(70..200) * SECOND } else { 0 };
-        let share = pick(rng, if case == DependencyOutage { &[0.2, 0.5, 1.0] } else { &[0.05, 0.2, 0.2] });
+        let shares = match case {
+            DependencyOutage => [0.2, 0.5, 1.0],
+            ScannedPod => [0.25, 0.5, 2.0],
+            LongOutage => [0.5, 1.0, 1.0],
+            _ => [0.05, 0.2, 0.2],
+        };
+        let share = pick(rng, &shares);
         Self { case, route, delay, time, share }
     }
 }

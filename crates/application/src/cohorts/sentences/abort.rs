@@ -1,6 +1,6 @@
 //! Why a rollout was aborted. The request, its alert and the audit keep this text.
 
-use super::measure::{harm, values};
+use super::measure::{compared, harm, values};
 use super::obstacle::awaited;
 use super::route::{broken_route, ignore_option, intent_option};
 use super::words::{instances, listed};
@@ -33,6 +33,12 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
             values(result),
             result.measure.name(),
             listed(cohort)
+        ),
+        AbortReason::WorseThanControl(calls) => format!(
+            "in group {}, {}; if that is intended, use --ignore {}",
+            calls.group,
+            compared(calls),
+            calls.measure.name()
         ),
         AbortReason::FailedRoute { group, route } => {
             let option = intent_option(route);

@@ -1,6 +1,6 @@
 //! What a stage waits for, and what a person can do about it.
 
-use super::measure::harm;
+use super::measure::{compared, harm};
 use super::route::{broken_route, intent_option};
 use super::words::{command, instances, listed};
 use domain::CheckName;
@@ -24,6 +24,9 @@ pub(super) fn awaited(wait: &StageWait) -> String {
         }
         Obstacle::WorseMeasure { group, measure } => {
             format!("the cohort of group {group} to recover, where {}", harm(*measure))
+        }
+        Obstacle::WorseThanControl(calls) => {
+            format!("more calls in group {}, where {}", calls.group, compared(calls))
         }
         Obstacle::SuspiciousRoute { group, route } => {
             format!("a route of group {group} to work again: {}", broken_route(route))
@@ -69,6 +72,13 @@ pub(super) fn awaited(wait: &StageWait) -> String {
 /// Whole sentences.
 pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String {
     let stop = command(moment.request, "change undo");
+    let unless_intended = |option: String| {
+        format!(
+            "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
+             the change again with {option}."
+        )
+    };
+
     match obstacle {
         Obstacle::UnheardNode(_) | Obstacle::EmptyCohort(EmptyCohort::NodesUnheard) => {
             "See `guardian cluster status`.".to_owned()
@@ -92,16 +102,9 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
             "Most instances began to fail at one moment, so this may be an outage of something that they share. If it \
              goes on, Guardian takes the change back by itself; {stop} does so now."
         ),
-        Obstacle::WorseMeasure { measure, .. } => format!(
-            "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
-             the change again with --ignore {}.",
-            measure.name()
-        ),
-        Obstacle::SuspiciousRoute { route, .. } => format!(
-            "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
-             the change again with {}.",
-            intent_option(route)
-        ),
+        Obstacle::WorseMeasure { measure, .. } => unless_intended(format!("--ignore {}", measure.name())),
+        Obstacle::WorseThanControl(calls) => unless_intended(format!("--ignore {}", calls.measure.name())),
+        Obstacle::SuspiciousRoute { route, .. } => unless_intended(intent_option(route)),
         Obstacle::AwaitingWork { .. } => {
             "If too little comes, the stage passes, and its measures are shown as untested.".to_owned()
         }

@@ -165,7 +165,7 @@ async fn a_shared_failure_is_not_blamed_on_an_earlier_change() {
 #[tokio::test]
 async fn instances_that_have_recovered_from_an_undo_are_watched_again() {
     let mut shop = applied(guarded(300)).await;
-    shop.pass(150, Conduct::FailsAFifth).await;
+    shop.pass(170, Conduct::FailsAFifth).await;
     assert_eq!(shop.guard(1), GuardState::Undone);
     shop.pass(200, Conduct::Works).await;
 

@@ -1,6 +1,7 @@
 //! What the measures of one service group mean for the stage.
 
 use super::comparison::WorkComparison;
+use super::control::ControlComparison;
 use super::course::MeasureCourse;
 use super::windows::{WorkWindows, has_work};
 use crate::judging::group_facts::GroupFacts;
@@ -16,6 +17,7 @@ use std::time::Duration;
 #[derive(Debug, Default)]
 pub(crate) struct MeasureMemory {
     windows: WorkWindows,
+    control: ControlComparison,
     /// In the order of the measures; empty where the rules do not apply.
     courses: Vec<MeasureCourse>,
     comparisons: Vec<WorkComparison>,
@@ -23,25 +25,43 @@ pub(crate) struct MeasureMemory {
     /// The end of the bake or the guard.
     bake_end: Option<SteadyTime>,
     last_hang: Option<(SteadyTime, AbortReason)>,
+    /// Until this time, errors may be an outage.
+    outage_end: Option<SteadyTime>,
 }
 
 impl MeasureMemory {
-    pub(crate) fn results(&self) -> impl Iterator<Item = &MeasureResult> {
-        self.courses.iter().map(|course| &course.result)
+    pub(crate) fn results(&self) -> impl Iterator<Item = MeasureResult> {
+        self.courses.iter().map(|course| {
+            let is_suspect = self.control.suspects(course.result.measure);
+            let verdict = if is_suspect { MeasureVerdict::Worse } else { course.result.verdict };
+            MeasureResult { verdict, ..course.result.clone() }
+        })
     }
 
     pub(crate) fn begin_stage(&mut self) {
         self.courses.iter_mut().for_each(MeasureCourse::begin_stage);
+        self.control.begin_stage();
         self.compared_at = None;
     }
 
-    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) -> RuleFinding {
+    pub(crate) fn judge(
+        &mut self,
+        facts: &GroupFacts<'_>,
+        bake_end: Option<SteadyTime>,
+        outage_end: Option<SteadyTime>,
+    ) -> RuleFinding {
         let GroupFacts { group, moment, .. } = *facts;
+        self.outage_end = outage_end;
         if moment.plan.judges_signals() {
             self.update(facts, bake_end);
         }
 
         RuleFinding::of_harm(self.failure(facts), self.suspicion(group, moment), self.earliest_abort(moment))
+    }
+
+    /// Uses the work that [`Self::judge`] has counted.
+    pub(crate) fn judge_with_control(&mut self, facts: &GroupFacts<'_>) -> RuleFinding {
+        self.control.judge(facts, self.bake_end)
     }
 
     /// Adds the work since the last decision, and judges each measure.
@@ -52,7 +72,8 @@ impl MeasureMemory {
         }
         self.bake_end = if moment.is_guard() { Some(moment.guard_end()) } else { bake_end };
 
-        let has_news = self.windows.count(group, moment);
+        let has_news = self.windows.count(group, &mut self.control, moment);
+        self.control.update(facts, self.windows.has_stable());
         if !has_news && self.compared_at.is_some_and(|at| moment.now.since(at) < COMPARISON_INTERVAL) {
             return;
         }
@@ -72,7 +93,7 @@ impl MeasureMemory {
             .courses
             .iter()
             .filter(|course| course.worse_since().is_some() && course.has_events_for_abort());
-        let mut times = certain.clone().filter_map(|course| course.abort_time(self.bake_end, facts.moment));
+        let mut times = certain.clone().filter_map(|course| self.abort_time(course, facts.moment));
 
         let is_confirmed = times.any(|at| at <= self.windows.last_cohort_report);
         certain.next().filter(|_| is_confirmed).map(|course| reason(course, facts))
@@ -85,13 +106,19 @@ impl MeasureMemory {
             .filter(|_| !moment.stage().manual)
             .map_or(SteadyTime::NEVER, |end| end + moment.timeout());
         let holding = self.courses.iter().find(|course| {
-            course.abort_time(self.bake_end, moment).is_some() && course.worse_since() < Some(last_start)
+            self.abort_time(course, moment).is_some() && course.worse_since() < Some(last_start)
         })?;
         Some(Obstacle::WorseMeasure { group: group.name.clone(), measure: holding.result.measure })
     }
 
     fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
-        self.courses.iter().filter_map(|course| course.abort_time(self.bake_end, moment)).min()
+        self.courses.iter().filter_map(|course| self.abort_time(course, moment)).min()
+    }
+
+    fn abort_time(&self, course: &MeasureCourse, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        let own = course.abort_time(self.bake_end, moment)?;
+        let outage_end = self.outage_end.filter(|_| course.result.measure == Measure::Errors);
+        Some(outage_end.map_or(own, |end| end.max(own)))
     }
 
     pub(crate) fn recent_hang(&self, now: SteadyTime) -> Option<AbortReason> {

@@ -4,12 +4,15 @@
 //! - `windows` keeps the recent work of the cohort and of the stable instances.
 //! - `comparison` says in which measures the cohort is worse now.
 //! - `course` follows one measure over time, until it aborts the rollout.
+//! - `control` adds up the failed and refused calls of both sides, and `evidence` tests them.
 //! - `memory` joins them for a service group, and says what the stage waits for.
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
 mod comparison;
+mod control;
 mod course;
+mod evidence;
 mod memory;
 mod windows;
 

@@ -21,7 +21,13 @@ pub(crate) struct RouteMemory {
 }
 
 impl RouteMemory {
-    pub(crate) fn judge(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) -> RuleFinding {
+    /// A run that may belong to an outage aborts only if it goes on until `outage_end`.
+    pub(crate) fn judge(
+        &mut self,
+        facts: &GroupFacts<'_>,
+        bake_end: Option<SteadyTime>,
+        outage_end: Option<SteadyTime>,
+    ) -> RuleFinding {
         let GroupFacts { group, moment, .. } = *facts;
         self.suspect = None;
         let lists_routes = |instance: &ClassifiedInstance| {
@@ -34,11 +40,10 @@ impl RouteMemory {
         let witnesses: Vec<_> =
             group.instances.iter().filter_map(|instance| witness(instance, moment)).collect();
         let stops = group.instances.iter().filter_map(|instance| instance.other_changes.last_stop);
-        let judged_since = stops.map(|stop| stop.recovered_at).max();
-        let reaches_group = |ignored: &&IgnoredRoutes| {
-            group.in_cohort().any(|instance| ignored.reach(&instance.report().reads))
-        };
-        let ignored: Vec<_> = moment.routes_ignored_nearby.iter().filter(reaches_group).collect();
+        let outage_end = outage_end.filter(|_| moment.rules.lets_routes_wait_out_outage());
+        let judged_since =
+            stops.map(|stop| stop.recovered_at).chain(outage_end.map(|end| end - ABORT_RUN_TIME)).max();
+        let ignored: Vec<_> = facts.routes_ignored_by_others().collect();
         let Some(suspicion) =
             gravest_route(&witnesses, judged_since, |route, kind| is_judged(route, kind, &ignored, moment))
         else {
@@ -55,7 +60,9 @@ impl RouteMemory {
         let finding = RuleFinding::of_harm(
             suspicion.is_certain.then(|| AbortReason::FailedRoute { group: group.clone(), route: route() }),
             is_held.then(|| Obstacle::SuspiciousRoute { group: group.clone(), route: route() }),
-            is_held.then(|| suspicion.began + ABORT_RUN_TIME),
+            is_held.then(|| {
+                judged_since.map_or(suspicion.began, |since| since.max(suspicion.began)) + ABORT_RUN_TIME
+            }),
         );
         self.suspect = Some(suspicion.failed);
         finding

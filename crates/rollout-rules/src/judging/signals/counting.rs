@@ -42,6 +42,11 @@ impl SignalMemory {
         self.signals.values().map(SignalWindows::result)
     }
 
+    /// Until when failures that began at one moment may be an outage.
+    pub(crate) fn outage_end(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        self.judged(moment).filter_map(|signal| signal.last_outage_end(moment)).max()
+    }
+
     pub(crate) fn continue_from(&mut self, pool: &Self) {
         self.onset = pool.onset;
     }

@@ -14,7 +14,7 @@ pub(crate) fn add_earlier_rates(earlier: &mut SignalCounts, group: &ServiceGroup
     let mut samples: BTreeMap<LabelName, Vec<_>> = BTreeMap::new();
     for instance in group.representatives().filter(|instance| shows_stable_rate(instance)) {
         for (name, counts) in recent_events(instance) {
-            samples.entry(name).or_default().push(InstanceEvents { counts, own_earlier_rate: 0.0 });
+            samples.entry(name).or_default().push(InstanceEvents::of(counts));
         }
     }
 

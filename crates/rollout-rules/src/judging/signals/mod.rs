@@ -26,4 +26,5 @@ mod windows;
 
 pub(super) use counting::SignalMemory;
 pub(crate) use earlier::{add_earlier_rates, own_earlier_rates};
+pub(super) use rates::{EventSum, InstanceEvents};
 pub use windows::fails_more_than;

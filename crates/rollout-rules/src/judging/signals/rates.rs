@@ -12,7 +12,7 @@ const ASSUMED_REFERENCE: EventSum = EventSum { total: 1.0, bad: ASSUMED_ERROR_RA
 const RATE_MAX: f64 = 0.999_999;
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct InstanceEvents {
+pub(crate) struct InstanceEvents {
     pub(super) counts: EventCounts,
     /// Its error rate before its admission, if it was noisier than its service group; otherwise 0.
     pub(super) own_earlier_rate: f64,
@@ -20,9 +20,9 @@ pub(super) struct InstanceEvents {
 
 /// The weighted events of several instances.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct EventSum {
-    pub(super) total: f64,
-    pub(super) bad: f64,
+pub(crate) struct EventSum {
+    pub(crate) total: f64,
+    pub(crate) bad: f64,
     /// The bad events that the instances' own earlier rates explain.
     bad_at_own_rates: f64,
 }
@@ -44,9 +44,7 @@ impl ReferenceRates {
     /// Rule `reference_rate`: it is the higher of the service group's earlier rate and that of its stable instances.
     /// But an incident before the rollout excuses nothing once the stable instances have recovered.
     pub(super) fn new(earlier: EventCounts, stable: EventSum) -> Self {
-        let earlier =
-            EventSum { total: earlier.total as f64, bad: earlier.bad as f64, bad_at_own_rates: 0.0 }
-                .as_reference();
+        let earlier = EventSum::of(earlier).as_reference();
         let was_incident = stable.total >= RELIABLE_EVENTS
             && earlier
                 .is_some_and(|earlier| earlier.rate() > INCIDENT_FACTOR * stable.rate() + INCIDENT_MARGIN);
@@ -56,11 +54,22 @@ impl ReferenceRates {
     }
 }
 
+impl InstanceEvents {
+    /// Of an instance that was not noisier than its service group.
+    pub(crate) fn of(counts: EventCounts) -> Self {
+        Self { counts, own_earlier_rate: 0.0 }
+    }
+}
+
 impl EventSum {
+    pub(crate) fn of(counts: EventCounts) -> Self {
+        Self { total: counts.total as f64, bad: counts.bad as f64, bad_at_own_rates: 0.0 }
+    }
+
     /// Rule `signal_weights`: no instance decides by its numbers alone. Its events weigh at most four times those of the
     /// median instance, and the worst of three or more counts with the rate of the second worst. The latter does not
     /// hold among several services, where each instance speaks for its own.
-    pub(super) fn weighted(
+    pub(crate) fn weighted(
         instances: impl Iterator<Item = InstanceEvents>,
         has_several_services: bool,
     ) -> Self {
@@ -100,7 +109,7 @@ impl EventSum {
         Self { total: -self.total, bad: -self.bad, bad_at_own_rates: -self.bad_at_own_rates }
     }
 
-    pub(super) fn rate(self) -> f64 {
+    pub(crate) fn rate(self) -> f64 {
         self.bad / self.total.max(1.0)
     }
 
@@ -137,7 +146,7 @@ impl EventSum {
     }
 
     /// A reference with few events may have been lucky. An assumed one has no such uncertainty.
-    fn highest_plausible_rate(self) -> f64 {
+    pub(crate) fn highest_plausible_rate(self) -> f64 {
         self.as_reference().map_or(0.0, |sum| {
             let rarer = sum.bad.min(sum.total - sum.bad);
             (sum.bad + REFERENCE_DEVIATIONS * (rarer + 1.0).sqrt()) / sum.total

@@ -35,7 +35,9 @@ enum OutageState {
     NotSeen,
     Since(SteadyTime),
     /// A change whose failures come and go must not be excused each time.
-    Over,
+    Over {
+        began: SteadyTime,
+    },
 }
 
 impl FailureOnsets {
@@ -73,14 +75,21 @@ impl FailureOnsets {
             OutageState::NotSeen if is_certain && moment.is_cohort_open() && self.are_simultaneous() => {
                 OutageState::Since(moment.now)
             }
-            OutageState::Since(_) if !has_errors => OutageState::Over,
+            OutageState::Since(began) if !has_errors => OutageState::Over { began },
             unchanged => unchanged,
         };
     }
 
-    /// `Some` while failures last that began at one moment.
-    pub(super) fn simultaneous_since(&self) -> Option<SteadyTime> {
-        if let OutageState::Since(since) = self.state { Some(since) } else { None }
+    /// Whether failures last that began at one moment.
+    pub(super) fn is_outage(&self) -> bool {
+        matches!(self.state, OutageState::Since(_))
+    }
+
+    pub(super) fn outage_began(&self) -> Option<SteadyTime> {
+        match self.state {
+            OutageState::NotSeen => None,
+            OutageState::Since(began) | OutageState::Over { began } => Some(began),
+        }
     }
 
     /// Rule `simultaneous_failure`: most instances have begun to fail at one moment, and so have most of those that had

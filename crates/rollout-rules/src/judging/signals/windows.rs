@@ -2,12 +2,11 @@
 
 use super::rates::{EventSum, InstanceEvents, ReferenceRates};
 use super::simultaneous::FailureOnsets;
-use crate::judging::measures::confirmation_time;
 use crate::judging::recent_values::push_recent;
 use crate::observations::RolloutMoment;
 use crate::survey::{ClassifiedInstance, count};
 use crate::thresholds::signals::{
-    ABORT_LIKELIHOOD_RATIO, BAD_WINDOWS_MIN, BURST_FACTOR, EMPTY_WINDOW_LENGTH_MAX,
+    ABORT_LIKELIHOOD_RATIO, BAD_WINDOWS_MIN, BURST_FACTOR, EMPTY_WINDOW_LENGTH_MAX, OUTAGE_TIME,
     SUSPICION_LIKELIHOOD_RATIO, WINDOW_EVENTS_MIN, WINDOW_LENGTH_MIN, WINDOWS_KEPT,
 };
 use crate::time::SteadyTime;
@@ -74,17 +73,22 @@ impl SignalWindows {
         &self.result
     }
 
-    /// Failures that began at one moment must also outlast the time of a shared failure.
+    /// Failures that began at one moment must also outlast the time of an outage.
     pub(super) fn has_failed(&self, moment: &RolloutMoment<'_>) -> bool {
         self.has_failed && self.outage_ends(moment).is_none_or(|end| end <= moment.now && self.still_fails)
     }
 
     pub(super) fn is_simultaneous(&self) -> bool {
-        self.onsets.simultaneous_since().is_some()
+        self.onsets.is_outage()
     }
 
     fn outage_ends(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
-        Some(self.onsets.simultaneous_since()? + confirmation_time(moment))
+        self.last_outage_end(moment).filter(|_| self.is_simultaneous())
+    }
+
+    /// Also after the failures have ended.
+    pub(super) fn last_outage_end(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        Some(self.onsets.outage_began()? + OUTAGE_TIME.min(moment.timeout()))
     }
 
     /// When enough bad windows can have closed, if the signal is suspicious.
@@ -256,7 +260,7 @@ fn suspicious_signal(
 /// Whether the error rate has risen by so much that it would abort a rollout. False with too few earlier events.
 pub fn fails_more_than(counts: EventCounts, earlier: EventCounts) -> bool {
     let reference = ReferenceRates::new(earlier, EventSum::default()).earlier;
-    let events = EventSum::weighted([InstanceEvents { counts, own_earlier_rate: 0.0 }].into_iter(), false);
+    let events = EventSum::weighted([InstanceEvents::of(counts)].into_iter(), false);
     reference.is_some_and(|reference| events.exceeds(reference, ABORT_LIKELIHOOD_RATIO))
 }
 

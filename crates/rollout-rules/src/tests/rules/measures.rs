@@ -18,6 +18,11 @@ fn changed(before: FakeLoad, after: FakeLoad) -> Scenario {
     serving(before).at(0).cohort(1, Serves(after))
 }
 
+/// The same without stable instances.
+fn alone(load: FakeLoad) -> Scenario {
+    serving(NORMAL).percent(100).at(0).all(Serves(load))
+}
+
 fn one_in(period: Second) -> FakeLoad {
     FakeLoad { period, good: 1, ..IDLE }
 }
@@ -45,11 +50,11 @@ fn client_errors() {
     let scanned = FakeLoad { refused: 10, ..NORMAL };
     let night = serving(scanned).percent(100).at(0).all(Serves(FakeLoad { good: 0, ..scanned }));
     cases! {
-        "every response": changed(NORMAL, REFUSING).end() => Aborted("client_errors", 180);
-        "half of them": changed(NORMAL, FakeLoad { good: 10, refused: 10, ..IDLE }).end() => Passed(60);
+        "every response": alone(REFUSING).end() => Aborted("client_errors", 180);
+        "half of them": alone(FakeLoad { good: 10, refused: 10, ..IDLE }).end() => Passed(60);
         "a scanner adds its own": changed(NORMAL, FakeLoad { refused: 100, ..NORMAL }).end() => Passed(60);
         "only the scanner is left": night.end() => Passed(60);
-        "the status 429": changed(NORMAL, FakeLoad { throttled: 20, ..IDLE }).shown(Measure::ClientErrors) => Warning;
+        "the status 429": alone(FakeLoad { throttled: 20, ..IDLE }).shown(Measure::ClientErrors) => Warning;
     }
 }
 
@@ -93,7 +98,6 @@ fn cpu_usage() {
 
 #[test]
 fn worse_measure() {
-    let alone = |load| serving(NORMAL).percent(100).at(0).all(Serves(load));
     cases! {
         "nothing is worse": serving(NORMAL).shown(Measure::Duration) => Passing;
         "all instances are slower": serving(NORMAL).at(0).all(Serves(SLOW)).shown(Measure::Duration) => Warning;
@@ -132,11 +136,11 @@ fn settled_duration() {
 
 #[test]
 fn settled_refusals() {
-    let lucky = |scenario: Scenario| scenario.at(100).cohort(1, Serves(FakeLoad { good: 4000, ..NORMAL }));
-    let refusing_again = |scenario| lucky(scenario).at(101).cohort(1, Serves(REFUSING));
+    let lucky = |scenario: Scenario| scenario.at(100).all(Serves(FakeLoad { good: 4000, ..NORMAL }));
+    let refusing_again = |scenario| lucky(scenario).at(101).all(Serves(REFUSING));
     cases! {
-        "the refusals end": lucky(changed(NORMAL, REFUSING)).end() => Passed(111);
-        "they pause for a moment": refusing_again(changed(NORMAL, REFUSING)).end() => Aborted("client_errors", 180);
+        "the refusals end": lucky(alone(REFUSING)).end() => Passed(111);
+        "they pause for a moment": refusing_again(alone(REFUSING)).end() => Aborted("client_errors", 180);
     }
 }
 

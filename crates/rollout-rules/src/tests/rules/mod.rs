@@ -1,6 +1,7 @@
 //! One test for each rule, with the rule's name. The expected values come from `docs/rollout-rules.md`.
 
 mod cohort;
+mod control;
 mod exits;
 mod failures;
 mod guards;

@@ -1,7 +1,9 @@
 //! Signals: the error rates that instances count themselves.
 
+use crate::RoutePast;
 use crate::tests::harness::*;
 use domain::MetricValue;
+use domain::RunKind;
 use domain::SignalVerdict::{Passing, Warning};
 
 /// A service that had 1 % of errors. So the limit is 3 %, and 2 % are harmless.
@@ -145,13 +147,27 @@ fn simultaneous_failure() {
     let outage = |scenario: Scenario, end| scenario.all(Serves(FAILING)).at(end).all(Serves(NORMAL));
     let first = rolling(3).cohort_ids().remove(0);
     let two_new = last_stage(3).all(Serves(FAILING)).named(&first, Serves(NORMAL));
+    let dead = FakeRoute {
+        name: "POST /checkout",
+        flag: None,
+        past: RoutePast { elapsed_ms: 600_000, successes: 100, ..RoutePast::default() },
+        kind: Some(RunKind::Failure),
+        first: 130,
+        every: 5,
+        until: 250,
+    };
+    let two_minutes = |route| {
+        guard(3).all(Calls(route)).all(Serves(FakeLoad { failed: 20, ..IDLE })).at(250).all(Serves(NORMAL))
+    };
     cases! {
+        "all fails for two minutes": two_minutes(dead).end() => Passed(420);
+        "a route goes on failing": two_minutes(FakeRoute { until: Second::MAX, ..dead }).end() => Aborted("failed_route", 275);
         "it holds the last stage": last_stage(3).all(Serves(FAILING)).by(100) => Held("shared_failure");
         "it ends after 30 seconds": outage(last_stage(3), 100).end() => Passed(131);
-        "it lasts": last_stage(3).all(Serves(FAILING)).end() => Aborted("shared_failure", 191);
+        "it lasts": last_stage(3).all(Serves(FAILING)).end() => Aborted("shared_failure", 211);
         "it ends just in time": outage(last_stage(3), 175).end() => Passed(206);
         "in the guard of one instance": outage(guard(1), 160).end() => Passed(420);
-        "it lasts there": guard(1).all(Serves(FAILING)).end() => Aborted("shared_failure", 251);
+        "it lasts there": guard(1).all(Serves(FAILING)).end() => Aborted("shared_failure", 271);
         "it comes back": outage(outage(guard(2), 160).at(300), 330).end() => Aborted("error_rate", 320);
         "one of two instances fails": guard(2).named("web-1", Serves(FAILING)).end() => Aborted("error_rate", 150);
         "one after the other": guard(3).named("web-1", Serves(FAILING)).at(160).all(Serves(FAILING)).end() => Aborted("error_rate", 180);
