@@ -8,6 +8,7 @@ use testkit::workspace;
 const ACTIONS: &[(&str, u32)] = &[
     ("actions/checkout", 5),
     ("actions/download-artifact", 7),
+    ("actions/setup-go", 6),
     ("actions/setup-python", 6),
     ("actions/upload-artifact", 6),
     ("mamba-org/setup-micromamba", 3),
