@@ -5,6 +5,7 @@ from harness.checks import DEADLINE_S, Failure, contains, equal, eventually, lac
 from harness.driver import Client
 from harness.example import Example
 from harness.live import Project
+from harness.source import observed_signals
 from harness.states import limits
 from harness.testbed import Testbed, case
 
@@ -60,7 +61,7 @@ def a_good_change_passes_by_itself(t: Testbed) -> None:
     project.ends(project.roll_out({"a": limits(2)}, {"stages": [{"bake_seconds": 1}]}), "applied")
     project.hears()
     equal("the calls", app.calls("a"), [2])
-    equal("the signals", project.report()["signals"], {"jobs": {"total": 20, "bad": 0}})
+    equal("the signals", observed_signals(project.report()), {"jobs": {"total": 20, "bad": 0}})
     contains("sdk", project.report()["sdk"], f"{t.language}/0.")
 
 

@@ -21,6 +21,45 @@ def an_applied_candidate_becomes_stable_without_a_call(t: Testbed) -> None:
 
 
 @case()
+def a_candidate_returns_after_a_switch_back(t: Testbed) -> None:
+    def runs(maximum: int, *applied: int) -> None:
+        script.hears(applied=applied)
+        app.runs("a", maximum)
+
+    def is_given(maximum: int) -> None:
+        earlier = len(script.reports)
+        script.offer({7: {"a": limits(maximum)}})
+        runs(maximum, 7)
+        equal("it was pending", any(json.loads(it.body).get("pending") == [7] for it in script.reports[earlier:]), True)
+
+    script = t.script()
+    app = t.open(script).bind("a")
+    is_given(2)
+    script.offer({})
+    runs(1)
+    is_given(2)
+    script.publish({"a": limits(2)}, {})
+    runs(2)
+
+    # In the guard, the candidate has the id of the applied change and the earlier document. An undo ends the second.
+    is_given(1)
+    script.offer({})
+    runs(2)
+    is_given(1)
+    script.publish({"a": limits(1)}, {})
+    runs(1)
+    equal("the calls", app.calls("a"), [2, 1, 2, 1, 2, 1])
+
+    # A client skips states, so it may never see the one between the rollout and the switch back of its guard.
+    script.offer({8: {"a": limits(3)}})
+    runs(3, 8)
+    script.publish({"a": limits(3)}, {8: {"a": limits(1)}})
+    runs(1, 8)
+    script.offer({})
+    runs(3)
+
+
+@case()
 def a_rejected_candidate_is_not_tried_again(t: Testbed) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")

@@ -3,6 +3,7 @@ import secrets
 
 from harness.checks import contains, equal, eventually, lacks
 from harness.script import Script
+from harness.source import observed_signals
 from harness.states import Secret, limits
 from harness.testbed import Testbed, case
 
@@ -110,7 +111,7 @@ def a_forked_child_is_another_instance(t: Testbed) -> None:
     script.publish({"a": limits(2)})
     app.runs("a", 2)
     eventually("the revisions and signals of parent and child",
-               lambda: [(it["applied_revision"], it.get("signals")) for it in script.instances().values()],
+               lambda: [(it["applied_revision"], observed_signals(it)) for it in script.instances().values()],
                [(script.revision, {"jobs": {"total": total, "bad": 0}}) for total in (5, 2)])
     app.call("close")
     eventually("shutdowns of the parent", lambda: [it.query["boot_id"] == [parent] for it in script.shutdowns], [False])

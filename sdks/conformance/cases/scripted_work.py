@@ -3,6 +3,7 @@
 from harness.checks import equal, eventually
 from harness.driver import Client
 from harness.script import Script
+from harness.source import observed_signals
 from harness.testbed import Testbed, case
 from harness.web import NEVER_SLOW_MS, WebServer
 
@@ -107,7 +108,7 @@ def jobs_are_work_and_one_signal(t: Testbed) -> None:
     app.call("release")
     script.hears_work(started=10, finished=10, timed=7, failed=3)
     equal("oldest_open_ms", script.work()["oldest_open_ms"], 0)
-    eventually("the signals", lambda: script.report()["signals"], {"job": {"total": 10, "bad": 3}})
+    eventually("the signals", lambda: observed_signals(script.report()), {"job": {"total": 10, "bad": 3}})
 
 
 @case()

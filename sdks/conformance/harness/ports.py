@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from .checks import Failure
 
-# Below the ports of the other tests, and those of outgoing connections.
-BLOCKS = range(10000, 11000, 10)
+# tests/support/kit/src/ports.rs lists the ranges of all tests. The next 1000 ports are for peers of `guardian dev`.
+BLOCKS = range(12000, 13000, 10)
 # Whoever has bound the last port of a block owns the block.
 MARKER_OFFSET = 9
 
@@ -21,7 +21,10 @@ class PortBlock:
             with contextlib.suppress(OSError):
                 self._marker.bind(("127.0.0.1", first + MARKER_OFFSET))
                 for offset in offsets:
-                    socket.create_server(("127.0.0.1", first + offset)).close()
+                    # It must not listen, because a child that another thread is starting has a copy of it.
+                    with socket.socket() as probe:
+                        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                        probe.bind(("127.0.0.1", first + offset))
                 return
             self._marker.close()
         raise Failure(f"no free ports from {BLOCKS.start} to {BLOCKS.stop}")

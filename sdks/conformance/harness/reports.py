@@ -14,9 +14,11 @@ LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "hel
 SIGNALS_MAX = 8
 WORK_COUNTERS = ("started", "finished", "failed", "client_errors", "throttled")
 DURATION_BUCKETS = 30
-ROUTE_LISTS_MAX = {"items": 40, "unknown": 16}
+ROUTE_LISTS_MAX = {"items": 240, "unknown": 16}
+ITEMS_WITHOUT_COUNTS_MAX = 40
 ROUTE_TEXT_BYTES_MAX = {"name": 160, "flag": 255, "variant": 64}
 PAST_FIELDS = {"elapsed_ms", "successes", "redirects", "client_errors", "failures"}
+COUNTED_KINDS = {"successes", "redirects", "client_errors", "throttled", "failures"}
 RUN_FIELDS = {"kind", "results", "began_ms", "last_ms"}
 
 
@@ -39,6 +41,8 @@ def report_faults(report: dict[str, Any]) -> Iterator[str]:
         yield "`uses_more` of a report is present and not true"
     if "measures" in report:
         yield from measure_faults(report["measures"])
+    if "logs" in report.get("signals", {}):
+        yield from log_faults(report["signals"]["logs"], report.get("measures", {}))
     if "routes" in report:
         yield from route_faults(report["routes"])
 
@@ -63,19 +67,29 @@ def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
         yield f"`work` is not one consistent reading: {measures['work']}"
 
 
+def log_faults(logs: dict[str, int], measures: dict[str, Any]) -> Iterator[str]:
+    good = measures.get("work", {}).get("finished", 0) + measures.get("uptime_ms", 0) // 1000
+    if logs["total"] != logs["bad"] + good:
+        yield "the total of the signal `logs` is not the sum of its errors, the finished work and the seconds of uptime"
+
+
 def route_faults(routes: dict[str, Any]) -> Iterator[str]:
     for name, members in routes.items():
         if name not in ROUTE_LISTS_MAX or len(members) > ROUTE_LISTS_MAX[name]:
             yield f"`{name}` of `routes` is unknown or too long"
     if not all(is_count(number) and number < 2**32 for number in routes.get("unknown", [])):
         yield f"`unknown` of `routes` is {routes['unknown']}"
-    for item in routes.get("items", []):
+    items = routes.get("items", [])
+    uncounted = sum("counts" not in item for item in items)
+    if uncounted > ITEMS_WITHOUT_COUNTS_MAX or 0 < uncounted < len(items):
+        yield f"{uncounted} of {len(items)} items of `routes` have no `counts`"
+    for item in items:
         if not is_route_item(item):
             yield f"an item of `routes` is malformed: {item}"
 
 
 def is_route_item(item: dict[str, Any]) -> bool:
-    if item.keys() - {"flag", "variant", "run"} != {"name", "past", "last_call_ms"}:
+    if item.keys() - {"flag", "variant", "run", "counts"} != {"name", "past", "last_call_ms"}:
         return False
     texts = {name: item[name] for name in item.keys() & ROUTE_TEXT_BYTES_MAX}
     are_lines = all(re.fullmatch("[^\x00-\x1f\ud800-\udfff]+", text)
@@ -83,7 +97,15 @@ def is_route_item(item: dict[str, Any]) -> bool:
     past = item["past"]
     return (are_lines and ("flag" in item) == ("variant" in item) and past.keys() == PAST_FIELDS
             and all(map(is_count, [*past.values(), item["last_call_ms"]]))
-            and ("run" not in item or is_run(item["run"])))
+            and ("run" not in item or is_run(item["run"])) and ("counts" not in item or are_counts(item["counts"])))
+
+
+def are_counts(counts: dict[str, Any]) -> bool:
+    if counts.keys() != {*COUNTED_KINDS, "durations"} or not isinstance(durations := counts["durations"], list):
+        return False
+    return (all(map(is_count, [*(counts[kind] for kind in COUNTED_KINDS), *durations]))
+            and len(durations) <= DURATION_BUCKETS and durations[-1:] != [0]
+            and sum(durations) <= counts["successes"] + counts["redirects"])
 
 
 def is_run(run: dict[str, Any]) -> bool:

@@ -21,8 +21,11 @@ class Route(NamedTuple):
 
     def item(self, run: str = "", **past: int) -> str:
         """`run` is a number of results and their kind, such as `2 failure`. Counts that are 0 may be left out."""
-        counts = ", ".join(f"{kind}={count}" for kind, count in sorted(past.items()) if count)
-        return f"{' '.join(filter(None, self))}: {run or 'no run'} after ({counts})"
+        return f"{' '.join(filter(None, self))}: {run or 'no run'} after ({in_words(past)})"
+
+    def counts(self, **counts: int) -> str:
+        """`timed` is the sum of the durations' buckets. Counts that are 0 may be left out."""
+        return f"{' '.join(filter(None, self))}: {in_words(counts)}"
 
 
 def ask(script: Script, *routes: Route) -> None:
@@ -36,13 +39,39 @@ def hears_routes(script: Script, *items: str, unknown: tuple[Route, ...] = ()) -
             return None
         return sorted(map(describe, routes.get("items", []))), sorted(routes.get("unknown", []))
 
-    # An earlier report may already look right, and the next one may have been under way.
-    count = len(script.reports)
-    eventually("two further reports", lambda: len(script.reports) >= count + 2)
+    await_fresh_report(script)
     eventually("the items and the unknown routes", listed, (sorted(items), sorted(route.number for route in unknown)))
 
 
+def hears_counts(script: Script, *counts: str) -> None:
+    """Waits for a report whose items have exactly these counts, in any order."""
+    await_fresh_report(script)
+    eventually("the counts of the items", lambda: describe_counts(script.report()), sorted(counts))
+
+
+def await_fresh_report(script: Script) -> None:
+    """An earlier report may already look right, and the next one may have been under way."""
+    count = len(script.reports)
+    eventually("two further reports", lambda: len(script.reports) >= count + 2)
+
+
 def describe(item: Mapping[str, Any]) -> str:
-    route = Route(item["name"], item.get("flag", ""), item.get("variant", ""))
     run = f"{item['run']['results']} {item['run']['kind']}" if "run" in item else ""
-    return route.item(run, **{kind: count for kind, count in item["past"].items() if kind != "elapsed_ms"})
+    return route_of(item).item(run, **{kind: count for kind, count in item["past"].items() if kind != "elapsed_ms"})
+
+
+def describe_counts(report: Mapping[str, Any]) -> list[str]:
+    described = []
+    for item in report.get("routes", {}).get("items", []):
+        if counts := dict(item.get("counts", {})):
+            counts["timed"] = sum(counts.pop("durations", []))
+            described.append(route_of(item).counts(**counts))
+    return sorted(described)
+
+
+def route_of(item: Mapping[str, Any]) -> Route:
+    return Route(item["name"], item.get("flag", ""), item.get("variant", ""))
+
+
+def in_words(counts: Mapping[str, int]) -> str:
+    return ", ".join(f"{kind}={count}" for kind, count in sorted(counts.items()) if count)

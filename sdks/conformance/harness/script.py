@@ -28,6 +28,7 @@ class Script(Source):
         self.report_after_ms = 60000
         # The numbers in `Guardian-Routes`.
         self.asked_routes: list[int] = []
+        self.asks_all_routes = False
         # Further fields of each state.
         self.state_fields: dict[str, object] = {}
         # Sends each config in a part of its own, as a real node does with large ones.
@@ -127,7 +128,8 @@ class Script(Source):
     def acknowledge(self, request: Request) -> None:
         asked = ", ".join(map(str, self.asked_routes))
         request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms, **VERSION_HEADER,
-                              **({"Guardian-Routes": asked} if asked else {})})
+                              **({"Guardian-Routes": asked} if asked else {}),
+                              **({"Guardian-All-Routes": "true"} if self.asks_all_routes else {})})
 
     def _take_report(self, request: Request) -> None:
         self.faults.update(report_faults(json.loads(request.body)))

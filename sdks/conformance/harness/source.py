@@ -64,6 +64,11 @@ class Source(ABC):
         return reasons(self.report()).get(rejected, "")
 
 
+def observed_signals(report: dict[str, Any]) -> dict[str, Any]:
+    """The signals without `logs`, which only some SDKs count by themselves, and whose total grows with time."""
+    return {name: counts for name, counts in report.get("signals", {}).items() if name != "logs"}
+
+
 def reasons(report: dict[str, Any]) -> dict[int | str, str]:
     configs = {item["key"]: item["reason"] for item in report.get("rejected", [])}
     return configs | {item["id"]: item.get("reason", "") for item in report.get("changes", [])
