@@ -1,7 +1,7 @@
 // Ports for clusters. Several runs may share a machine, and a stopped node must find its ports free again.
 import { createServer, type Server } from 'node:net';
 
-/** The system gives no outgoing connection such a port. Each peer port is the HTTP port plus 1000. */
+/** tests/support/kit/src/ports.rs lists the ranges of all tests. Each peer port is the HTTP port plus 1000. */
 const RANGES = [3000, 5000];
 const NODE_OFFSETS = [0, 1, 2, 1000, 1001, 1002];
 const BLOCK_SIZE = 4;

@@ -85,14 +85,14 @@ func startCluster(size int) *cluster {
 	return c
 }
 
-// freePorts returns the first HTTP port of a cluster.
+// freePorts returns the first HTTP port of a cluster. tests/support/kit/src/ports.rs lists the ranges of all tests.
 func freePorts(count int) int {
 	isFree := func(port int) bool {
 		listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
 		return err == nil && listener.Close() == nil
 	}
 	for {
-		first := 5000 + rand.IntN(1900)
+		first := 14000 + rand.IntN(1000-count)
 		next := first
 		for next < first+count && isFree(next) && isFree(next+1000) {
 			next++

@@ -1,6 +1,7 @@
 //! A cluster that `guardian dev` runs, as on the machine of a developer.
 
-use crate::{RunFolder, free_ports, guardian, leaks, spawner, wait};
+use crate::ports::free_dev_port;
+use crate::{RunFolder, guardian, leaks, spawner, wait};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::fs::{self, File};
@@ -8,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-/// Maximum number of attempts. An attempt fails when another process takes one of its ports.
+/// Maximum number of attempts. An attempt fails when a program outside the suite takes one of its ports.
 const ATTEMPTS_MAX: usize = 6;
 /// Number of nodes. Their API ports are consecutive; the peer port of a node is its API port plus 1000.
 const NODES: usize = 3;
@@ -39,7 +40,7 @@ impl DevCluster {
     pub async fn with(nodes: usize, options: &[&str]) -> Self {
         for _ in 0..ATTEMPTS_MAX {
             let folder = RunFolder::new();
-            let port = free_ports(1)[0];
+            let port = free_dev_port(nodes);
             let mut child = start(&folder.path().join("dev"), port, nodes, options);
             let record = folder.path().join("dev/dev.json");
             let ready = wait::until("guardian dev is ready", Self::READY_WITHIN, async || {

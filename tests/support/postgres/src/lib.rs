@@ -17,7 +17,7 @@ use container::OwnServer;
 use installed::OwnServer;
 use parking_lot::Mutex;
 pub use pooler::Pooler;
-use std::net::TcpListener;
+use std::net::{TcpListener, UdpSocket};
 use std::process::Command;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -174,10 +174,17 @@ fn psql(url: &str, statement: &str) -> Result<(), String> {
     if output.status.success() { Ok(()) } else { Err(String::from_utf8_lossy(&output.stderr).into_owned()) }
 }
 
-/// A port below the ephemeral range, so that no other socket takes it while its server is stopped.
+/// A port that no other test takes, even while its server is stopped. `tests/support/kit/src/ports.rs` lists the ranges
+/// of all tests.
 fn free_port() -> u16 {
     static NEXT_PORT: AtomicU32 = AtomicU32::new(0);
     let next = || 7000 + (std::process::id() * 97 + NEXT_PORT.fetch_add(1, Ordering::Relaxed)) % 1000;
-    let mut ports = std::iter::repeat_with(next).take(1000).filter_map(|port| u16::try_from(port).ok());
-    ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).expect("a free port")
+    let ports = std::iter::repeat_with(next).take(1000).filter_map(|port| u16::try_from(port).ok());
+    let mut locked = ports.filter_map(|port| Some((port, UdpSocket::bind(("127.0.0.1", port)).ok()?)));
+    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
+    let (port, lock) = locked.find(|(port, _)| is_free(*port)).expect("a free port");
+
+    // The UDP socket is a lock that ends with the process, and leaves TCP free.
+    std::mem::forget(lock);
+    port
 }
