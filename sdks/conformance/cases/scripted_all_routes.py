@@ -1,12 +1,13 @@
 """What a client reports after a response with `Guardian-All-Routes`."""
 import json
 
-from cases.scripted_routes import ALL, MAIL, ON_FOR_ANN, PRINT, PROBE, STATUS, run_jobs, start
 from harness.checks import equal, eventually
 from harness.routes import Route, ask, describe_counts, hears_counts, hears_routes
 from harness.states import limits
 from harness.testbed import Testbed, case
 from harness.web import WebServer
+
+from cases.scripted_routes import ALL, MAIL, ON_FOR_ANN, PRINT, PROBE, STATUS, run_jobs, start
 
 
 @case()

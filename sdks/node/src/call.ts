@@ -47,9 +47,9 @@ export async function timeJob<T>(meters: Meters, name: string, run: () => T | Pr
     status = SUCCESS;
     return result;
   } finally {
-    meters.work.finish(work, outcomeOf(status));
+    const bucket = meters.work.finish(work, outcomeOf(status));
     meters.signals.observe('job', status === SUCCESS);
-    meters.routes.countJob(name, { status, variants, endedAt: performance.now() });
+    meters.routes.countJob(name, { status, bucket, variants, endedAt: performance.now() });
   }
 }
 
@@ -60,6 +60,7 @@ export abstract class CallTimer {
   readonly #work: OpenWork | undefined;
   /** Known from the start of the response. */
   #status: number | undefined;
+  #bucket: number | undefined;
   #hasEnded = false;
 
   constructor(
@@ -76,7 +77,7 @@ export abstract class CallTimer {
   protected startResponse(status: number): void {
     if (this.#status !== undefined || this.#hasEnded) return;
     this.#status = status;
-    if (this.#work) this.meters.work.finish(this.#work, outcomeOf(status));
+    if (this.#work) this.#bucket = this.meters.work.finish(this.#work, outcomeOf(status));
     if (status >= FAILURE) this.#end(status);
   }
 
@@ -102,7 +103,7 @@ export abstract class CallTimer {
   #end(status: number): void {
     this.#hasEnded = true;
     if (this.#work || status >= FAILURE) this.meters.signals.observe('http', status < FAILURE);
-    this.countRoute({ status, variants: this.variants, endedAt: performance.now() });
+    this.countRoute({ status, bucket: this.#bucket, variants: this.variants, endedAt: performance.now() });
   }
 }
 

@@ -5,6 +5,7 @@ export { fastifyHook, type FastifyHook } from './fastify.js';
 export type { GrpcInterceptor } from './grpc.js';
 export type { Binding, BindOptions, Guardian, GuardianClient, JobOptions, Snapshot, Status } from './guardian.js';
 export { GuardianError, type Logger } from './log.js';
+export { logCounter, type LogCounter } from './logged-errors.js';
 export type { Middleware, MiddlewareOptions } from './middleware.js';
 export { openGuardian } from './open.js';
 export { contract, type Frozen, type Schema } from './schema.js';

@@ -320,7 +320,7 @@ export class Instance {
 
   async #takeStable(state: State): Promise<void> {
     const { stable, revision } = state;
-    const ended = [...this.running.keys()].filter((id) => !this.#wants(id));
+    const ended = [...this.running.keys()].filter((id) => !this.#wants(id) || this.#isSwitchedBack(id, state));
     const layers = this.#layersExcept(ended);
     const keys = changedKeys(this.#accepted, stable);
     // A refusal stays during the next trial, or a report of that time would claim the held-back keys.
@@ -350,6 +350,13 @@ export class Instance {
       await this.bindings.restore(overlay(this.#accepted, layers), this.#acceptedRevision);
     }
     for (const id of ended) this.#endCandidate(id, stable);
+  }
+
+  /** Whether a running candidate has become stable, and its guard offers other documents under the same id. */
+  #isSwitchedBack(id: number, { stable, candidates }: State): boolean {
+    const running = this.running.get(id)?.changes;
+    const offered = candidates.get(id)?.changes;
+    return !!running && !!offered && includes(stable, running) && changedKeys(running, offered).length > 0;
   }
 
   #endCandidate(id: number, stable: Configs): void {

@@ -48,8 +48,9 @@ export class LiveConnection extends Connection {
         instance.usage.forgetReportedFailures();
         return this.health?.check();
       },
-      answered: (askedRoutes) => {
-        instance.routes.asked = askedRoutes;
+      answered: ({ asked, listsAll }) => {
+        instance.routes.asked = asked;
+        instance.routes.listsAll = listsAll;
         this.#isolation.noteContact();
       },
     });

@@ -3,6 +3,7 @@
 import type { Reasons } from './bindings.js';
 import type { HealthMonitor } from './health.js';
 import type { Instance } from './instance.js';
+import { LOGS } from './signals.js';
 
 const ITEMS_MAX = 16;
 const UNUSED_KEYS_MAX = 100;
@@ -27,15 +28,17 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
   const heldBack = instance.heldBackKeys();
   const work = instance.work.read();
   const { user, system } = process.cpuUsage(instance.cpuAtStart);
+  const uptimeMs = Math.floor(performance.now() - instance.startedAt);
   return {
     applied_revision: instance.appliedRevision ?? 0,
     rejected: listOf([...rejected].map(([key, reason]) => ({ key, reason }))),
     changes: listOf(changes),
     pending: listOf([...pending]),
     health: health?.condition ?? { state: 'ok' },
-    signals: instance.signals.read(),
+    // The seconds give an idle process good events too.
+    signals: instance.signals.report((work?.finished ?? 0) + Math.floor(uptimeMs / 1000)),
     measures: {
-      uptime_ms: Math.floor(performance.now() - instance.startedAt),
+      uptime_ms: uptimeMs,
       cpu_ms: Math.floor((user + system) / 1000),
       work,
     },
@@ -47,10 +50,13 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
   };
 }
 
-/** A sum that grows whenever a counter of work or of a signal does. */
+/** A sum that grows whenever a counter of work or of a signal does, but not with time. */
 export function eventCount({ signals, measures: { work } }: Report): number {
   const workEvents = work ? work.started + work.finished + work.failed : 0;
-  return Object.values(signals).reduce((sum, { total }) => sum + total, workEvents);
+  return Object.entries(signals).reduce(
+    (sum, [name, { total, bad }]) => sum + (name === LOGS ? bad : total),
+    workEvents,
+  );
 }
 
 export function rejectedKeys(instance: Instance, health?: HealthMonitor): Reasons {

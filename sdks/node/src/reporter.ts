@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
 import { eventCount, type Report } from './report.js';
 import { ReportDelay } from './report-delay.js';
-import { askedIn } from './routes/listing.js';
+import { askedIn, type RouteRequest } from './routes/listing.js';
 import { SDK, type Settings } from './settings.js';
 import { SerialTask } from './task.js';
 import { atMost, backoffMs, patient, within } from './time.js';
@@ -26,8 +26,8 @@ export interface ReportSource {
   report(): Report;
   /** Called before each report that is due by time, and not because of a change. */
   prepareRoutineReport(): Promise<void> | undefined;
-  /** A node has accepted or refused a report. The next one should list the routes with these numbers. */
-  answered(askedRoutes: number[]): void;
+  /** A node has accepted or refused a report. The next one should list these routes. */
+  answered(request: RouteRequest): void;
 }
 
 export class Reporter {
@@ -182,14 +182,15 @@ export class Reporter {
       await readBody(response);
       if (response.statusCode !== 204) throw new Refusal(response, {});
 
-      this.source.answered(askedIn(response.headers['guardian-routes']));
+      const listsAll = response.headers['guardian-all-routes'] === 'true';
+      this.source.answered({ asked: askedIn(response.headers['guardian-routes']), listsAll });
       this.#reportedEvents = eventCount(report);
       this.delay.accepted = report;
       due?.markNamed();
       return due?.overflows ? 0 : Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
     } catch (error) {
       // A proxy's refusal has no `retry`.
-      if (error instanceof Refusal && error.retry !== undefined) this.source.answered([]);
+      if (error instanceof Refusal && error.retry !== undefined) this.source.answered({ asked: [], listsAll: false });
       throw error;
     }
   }

@@ -1,22 +1,27 @@
 /** Counts the good and bad events of the application, for its reports. */
 
 import type { Log } from './log.js';
+import { loggedErrors } from './logged-errors.js';
 import { LABEL_NAME } from './settings.js';
 
 const SIGNALS_MAX = 8;
 /** The signals of the job timer and the flag provider, which do not count towards the limit. */
 const EXTRA_SIGNALS = ['job', 'flags'];
+export const LOGS = 'logs';
 
 export type SignalCounts = Record<string, { total: number; bad: number }>;
 
 export class Signals {
   readonly #counts = new Map<string, SignalCounts[string]>();
+  readonly #errorsAtStart = loggedErrors() ?? 0;
 
   constructor(private readonly log: Log) {}
 
   observe(name: string, ok: boolean): void {
     const count = this.#counts.get(name);
-    if (count) {
+    if (name === LOGS && loggedErrors() !== undefined) {
+      this.log.warnOnce('signal', `the signal "${name}" is dropped: the client counts it`);
+    } else if (count) {
       count.total++;
       if (!ok) count.bad++;
     } else if (this.#hasRoomFor(name) && LABEL_NAME.test(name)) {
@@ -29,6 +34,16 @@ export class Signals {
 
   read(): SignalCounts {
     return Object.fromEntries([...this.#counts].map(([name, count]) => [name, { ...count }]));
+  }
+
+  /** The counts, with the signal `logs` if the process counts it and a node has room for it. */
+  report(goodLogEvents: number): SignalCounts {
+    const errors = loggedErrors();
+    if (errors === undefined) return this.read();
+    // The application may have observed this name before.
+    this.#counts.delete(LOGS);
+    const bad = errors - this.#errorsAtStart;
+    return { ...this.read(), ...(this.#hasRoomFor(LOGS) && { [LOGS]: { total: bad + goodLogEvents, bad } }) };
   }
 
   #hasRoomFor(name: string): boolean {

@@ -47,7 +47,8 @@ export class WorkMeter {
     return work;
   }
 
-  finish(work: OpenWork, outcome: Outcome): void {
+  /** Returns the bucket of its duration, if that counts. */
+  finish(work: OpenWork, outcome: Outcome): number | undefined {
     const ms = performance.now() - work.beganAt;
     this.#remove(work);
     if (work.slowMs !== undefined) this.signals.observe('http_slow', ms <= work.slowMs);
@@ -56,10 +57,10 @@ export class WorkMeter {
     if (outcome === 'failed') this.counts.failed++;
     if (outcome === 'clientError') this.counts.client_errors++;
     if (outcome === 'throttled') this.counts.throttled++;
-    if (outcome === 'good') {
-      const bucket = BOUNDS_MS.findIndex((bound) => ms <= bound);
-      this.#durations[bucket] = (this.#durations[bucket] ?? 0) + 1;
-    }
+    if (outcome !== 'good') return undefined;
+    const bucket = BOUNDS_MS.findIndex((bound) => ms <= bound);
+    this.#durations[bucket] = (this.#durations[bucket] ?? 0) + 1;
+    return bucket;
   }
 
   /** Counts the failure of a response that was counted as finished when it started. */

@@ -215,3 +215,13 @@ test('many different paths leave the table within its bounds, and a path in use 
   assert.deepEqual(sizes(routed), [3, 200, 0, 1000]);
   assert.deepEqual(routed.runs('GET /in-use'), ['112 client_error']);
 });
+
+test('all routes are those with a call in the last 30 minutes, and their counts have no periods', () => {
+  const service = new Service().call('/idle', [200]).call('/a', [200, 429, 500]);
+  service.now += 31 * MINUTE;
+  service.table.countRequest('GET', '/a', '/a', { ...service.result(302), bucket: 2 });
+  service.table.listsAll = true;
+  assert.deepEqual(service.listed().sort(), ['*', 'GET /a']);
+  const counts = { successes: 1, redirects: 1, client_errors: 0, throttled: 1, failures: 1, durations: [0, 0, 1] };
+  assert.deepEqual(service.ask('GET /a')[0].counts, counts);
+});

@@ -1,6 +1,7 @@
 // The names of routes and variants with the real frameworks, and what a client does with their counts.
 
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -140,7 +141,7 @@ test('work has an asynchronous context only while a flag is watched', async (t) 
   assert.deepEqual(Object.keys(resultsOf(guardian)), ['job early', 'job late', 'job early\nnew\noff']);
 });
 
-test('the next process with the same id continues the counts, unless their file is damaged or old', async (t) => {
+test('the next process with the same id continues the counts, unless their file is damaged or outdated', async (t) => {
   const { options } = await standIn(t);
   const files = () => fs.readdirSync(options.cacheDir).filter((name) => name.endsWith('.routes'));
   const path = () => join(options.cacheDir, files()[0]);
@@ -160,6 +161,11 @@ test('the next process with the same id continues the counts, unless their file 
   fs.writeFileSync(path(), fs.readFileSync(path(), 'utf8').replace('"success":2', '"success":7'));
   assert.equal(await afterOneJob(), '1 success');
   fs.utimesSync(path(), 0, 0);
+  assert.equal(await afterOneJob(), '1 success');
+
+  // An earlier release has saved it in another format.
+  const [, json] = fs.readFileSync(path(), 'utf8').split('\n');
+  fs.writeFileSync(path(), `${hash('sha256', `node 2\n${json}`).slice(0, 32)}\n${json}`);
   assert.equal(await afterOneJob(), '1 success');
 });
 

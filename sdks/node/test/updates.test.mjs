@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openGuardian } from 'guardian-config-sdk';
+import { fakeGuardian, openGuardian } from 'guardian-config-sdk';
 import { Client } from '../dist/client.js';
 import { optionsFor, runNode, serve, standIn, until } from './support.mjs';
 
@@ -180,4 +180,18 @@ test('with a maximum age, silent nodes cause a pause that doubles, and each atte
     t.mock.timers.tick(120_000);
     return !guardian.status().connectionError;
   });
+});
+
+test('a change has become stable when its own switch back follows it directly', async () => {
+  const guardian = await fakeGuardian({ a: 1 });
+  const instance = Client.instanceOf(guardian);
+  const configs = (value) => new Map([['a', { json: String(value), secrets: [], isFlag: false }]]);
+  const offer = (revision, stable, candidate) => {
+    const candidates = new Map([[7, { changes: configs(candidate) }]]);
+    return instance.offer({ revision, stable: configs(stable), errors: new Map(), candidates });
+  };
+  const a = await guardian.bind('a', Number);
+  await offer(2, 1, 2);
+  await offer(3, 2, 1);
+  assert.deepEqual([a.get(), await guardian.atStart('a', Number)], [1, 2]);
 });

@@ -18,6 +18,9 @@ class Node(ThreadingHTTPServer):
         #: The content of `k` in the candidate of change 1, if there is one.
         self.candidate = None
         self.asked_routes = ""
+        #: Whether it asks for all routes, and then refuses a report with them, as the next node may if it is older.
+        self.refuses_counts = False
+        self.refusals = 0
         self.is_silent = False
         self.report_after_ms = 15_000
         self.report_delay = 0
@@ -64,6 +67,12 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_PUT(self):
         report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.server.refuses_counts and any("counts" in item for item in report.get("routes", {}).get("items", [])):
+            self.server.refusals += 1
+            self.send_response(400)
+            self.end_headers()
+            self.wfile.write(b'{"code": "invalid_body", "detail": "unknown field `counts`"}')
+            return
         self.server.reports[report["boot_id"]] = report
         self.server.fleet[report["boot_id"]] = {**report, "slot": self.path.rpartition(":")[2]}
         time.sleep(self.server.report_delay)
@@ -75,6 +84,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def end_headers(self):
         self.send_header("Guardian-Routes", self.server.asked_routes)
+        if self.server.refuses_counts:
+            self.send_header("Guardian-All-Routes", "true")
         self.send_header("Guardian-Report-After-Ms", str(self.server.report_after_ms))
         super().end_headers()
 

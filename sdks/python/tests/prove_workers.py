@@ -235,7 +235,7 @@ class Workers(unittest.TestCase):
         self.node.report_after_ms = 15_000
         self.start("celery --quiet --app app worker --concurrency 1 --max-tasks-per-child 2", CELERY)
         eventually(self.finished, [2, 2, 1])
-        self.assertEqual(self.reported("signals"), [{"job": {"total": 1, "bad": 0}}])
+        self.assertEqual([signals["job"] for signals in self.reported("signals")], [{"total": 1, "bad": 0}])
         self.check_clean_stop()
 
     def test_recycled_workers_start_on_an_invalid_config(self):

@@ -191,7 +191,7 @@ class Processes(unittest.TestCase):
             proceed()
             eventually(lambda: (self.fleet, self.streams[-1]), ({}, None))
             proceed()
-            eventually(lambda: self.reported("signals"), [{"x": {"total": 1, "bad": 0}}])
+            eventually(lambda: [signals.get("x") for signals in self.reported("signals")], [{"total": 1, "bad": 0}])
 
     def test_slots_are_files_where_there_are_no_abstract_sockets(self):
         with tempfile.TemporaryDirectory() as folder, mock.patch("tempfile.tempdir", folder):

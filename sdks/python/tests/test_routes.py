@@ -50,6 +50,18 @@ class RouteCase(unittest.TestCase):
         return set(self.table._index.routes)
 
 
+class AllRoutes(RouteCase):
+    def test_they_had_a_call_in_the_last_30_minutes_and_their_counts_have_no_periods(self) -> None:
+        self.calls(200, pattern="/idle")
+        self.calls(200, 429, 500)
+        self.now += 31 * MINUTE
+        self.calls(302)
+        self.table.lists_all = True
+        self.assertEqual(sorted(self.listed()), ["*", "GET /a"])
+        counts = {"successes": 1, "redirects": 1, "client_errors": 0, "throttled": 1, "failures": 1, "durations": []}
+        self.assertEqual(self.ask("GET /a")[0]["counts"], counts)
+
+
 class Runs(RouteCase):
     def test_a_run_begins_once_it_is_suspicious_and_keeps_the_past_from_before_its_first(self):
         self.calls(200, 304, 302, 429, 500, 200, 200, 204, 200, 200)

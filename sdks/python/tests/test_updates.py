@@ -199,6 +199,25 @@ class Updates(unittest.TestCase):
             self.jobs(1)
             eventually(self.reported_successes, [expected])
 
+    def test_the_next_process_ignores_the_routes_of_an_earlier_release(self) -> None:
+        self.start(service=f"s{os.getpid()}")
+        self.node.asked_routes = str(route_number("job"))
+        self.jobs(1)
+        with mock.patch("guardian_config._route_file.FORMAT", "python/2"):
+            with mock.patch("guardian_config._routes.RouteTable.dump", return_value={}):
+                self.guardian.close()
+        self.open(service=f"s{os.getpid()}")
+        self.jobs(2)
+        eventually(self.reported_successes, [2])
+
+    def test_a_refusal_ends_the_request_for_all_routes(self) -> None:
+        self.start()
+        self.node.refuses_counts = True
+        self.jobs(1)
+        eventually(lambda: self.node.refusals > 0, True)
+        self.jobs(1)
+        eventually(lambda: [each["measures"].get("work", {}).get("finished") for each in self.node.fleet.values()], [2])
+
     def test_an_instance_that_is_broken_and_cut_off_rejects_its_candidate(self):
         self.patch("guardian_config._recovery.WINDOW_SECONDS", 0.2)
         self.patch("guardian_config._work.STUCK_SECONDS", 0)

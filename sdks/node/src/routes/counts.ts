@@ -1,4 +1,4 @@
-/** The results of one route in the last 30 minutes, and its runs (sdks/conformance/routes.md). */
+/** The results of one route in the last 30 minutes and in all, and its runs (sdks/conformance/routes.md). */
 
 export const PERIOD_MS = 15 * 60_000;
 /** With fewer results, a past says too little. */
@@ -12,6 +12,14 @@ const REPAIR_MS = 60_000;
 
 export type Kind = 'success' | 'redirect' | 'client_error' | 'failure';
 export type Tally = Record<Kind, number>;
+
+export interface CallResult {
+  /** An HTTP status, also for a job or a gRPC call. */
+  readonly status: number;
+  /** The bucket of durations in which the work has counted the call. */
+  readonly bucket: number | undefined;
+  readonly endedAt: number;
+}
 
 export interface Past extends Readonly<Tally> {
   readonly elapsedMs: number;
@@ -27,7 +35,7 @@ export interface Run {
   lastAt: number;
 }
 
-export function kindOf(status: number): Kind {
+function kindOf(status: number): Kind {
   if (status < 300 || status === 304) return 'success';
   if (status < 400) return 'redirect';
   return status < 500 ? 'client_error' : 'failure';
@@ -55,6 +63,8 @@ export class RouteCounts {
   failures: Run | undefined;
   /** Redirects or client errors. */
   refusals: Run | undefined;
+  /** All results since the first call, as `counts` in a report. They only grow. */
+  totals = { successes: 0, redirects: 0, client_errors: 0, throttled: 0, failures: 0, durations: [] as number[] };
 
   constructor(readonly firstCallAt: number) {
     this.lastCallAt = firstCallAt;
@@ -66,7 +76,9 @@ export class RouteCounts {
   }
 
   /** `changedAt` is when the running configs last changed. Only the counts of a variant get the call's `route`. */
-  add(kind: Kind, now: number, changedAt: number | undefined, route?: RouteCounts): void {
+  add(result: CallResult, changedAt: number | undefined, route?: RouteCounts): void {
+    const kind = kindOf(result.status);
+    const now = result.endedAt;
     this.#advance(now);
     if (this.failures && kind !== 'failure') {
       this.#subtractIfRepaired(this.failures, now, changedAt);
@@ -80,6 +92,7 @@ export class RouteCounts {
     if (kind === 'failure') this.failures = this.#extend(this.failures, kind, now, route);
     else if (kind !== 'success' && !route) this.refusals = this.#extend(this.refusals, kind, now);
     this.newer[kind]++;
+    this.#addToTotals(kind, result);
     this.lastCallAt = now;
   }
 
@@ -107,6 +120,20 @@ export class RouteCounts {
       if (run === this.failures) this.failures = undefined;
       else this.refusals = undefined;
     }
+  }
+
+  #addToTotals(kind: Kind, { status, bucket }: CallResult): void {
+    const { totals } = this;
+    if (kind === 'success') totals.successes++;
+    else if (kind === 'redirect') totals.redirects++;
+    else if (kind === 'failure') totals.failures++;
+    else if (status === 429) totals.throttled++;
+    else totals.client_errors++;
+
+    // The work has timed the start of a response that may have failed later.
+    if (bucket === undefined || status >= 400) return;
+    while (totals.durations.length < bucket) totals.durations.push(0);
+    totals.durations[bucket] = (totals.durations[bucket] ?? 0) + 1;
   }
 
   #advance(now: number): void {

@@ -12,7 +12,7 @@ import type { SavedRoutes } from './table.js';
 const ENDING = '.routes';
 const AGE_MAX_MS = 30 * 60_000;
 /** Change it with the shape of `SavedRoutes`. The checksum covers it, so other releases ignore the file. */
-const FORMAT = 'node 2';
+const FORMAT = 'node 3';
 
 export class RouteFile {
   constructor(

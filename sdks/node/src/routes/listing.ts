@@ -5,12 +5,19 @@ import { numberOf } from './names.js';
 
 const UNLIKELY_MAX = 8;
 const ASKED_MAX = 16;
+const ALL_ROUTES_MAX = 100;
 const NUMBER_MAX = 2 ** 32 - 1;
 
 export interface Entry {
   /** The name of a route. For a variant, its flag and its name follow on two more lines. */
   readonly key: string;
   readonly counts: RouteCounts;
+}
+
+/** What the response to a report wants the next one to list. */
+export interface RouteRequest {
+  readonly asked: readonly number[];
+  readonly listsAll: boolean;
 }
 
 export interface RouteListing {
@@ -27,7 +34,7 @@ export function askedIn(header: unknown): number[] {
 
 export function listingOf(
   entries: Entry[],
-  asked: readonly number[],
+  { asked, listsAll }: RouteRequest,
   now: number,
   changedAt = -Infinity,
 ): RouteListing {
@@ -37,24 +44,34 @@ export function listingOf(
     .filter(({ run }) => now - run.beganAt <= 2 * PERIOD_MS && isUnlikely(run))
     .sort((a, b) => followsChange(b.run) - followsChange(a.run) || logChanceOf(a.run) - logChanceOf(b.run))
     .slice(0, UNLIKELY_MAX);
-  const items = unlikely.map(({ entry, run }) => itemOf(entry, run, now));
 
+  const wanted = new Set(listsAll ? calledLast(entries, now) : []);
   const unknown = [];
   const byNumber = new Map(asked.length > 0 ? entries.map((entry) => [numberOf(entry.key), entry]) : []);
   for (const number of asked) {
     const entry = byNumber.get(number);
-    if (!entry) {
-      unknown.push(number);
-      continue;
-    }
-    const runs = entry.counts.runs();
-    if (runs.length === 0) items.push(itemOf(entry, undefined, now));
-    for (const run of runs) if (!unlikely.some((listed) => listed.run === run)) items.push(itemOf(entry, run, now));
+    if (entry) wanted.add(entry);
+    else unknown.push(number);
   }
+
+  const listed: { entry: Entry; run?: Run }[] = [...unlikely];
+  for (const entry of wanted) {
+    const runs = entry.counts.runs();
+    if (runs.length === 0) listed.push({ entry });
+    for (const run of runs) if (!unlikely.some((other) => other.run === run)) listed.push({ entry, run });
+  }
+  const items = listed.map(({ entry, run }) => itemOf(entry, run, now, listsAll));
   return { ...(items.length > 0 && { items }), ...(unknown.length > 0 && { unknown }) };
 }
 
-function itemOf({ key, counts }: Entry, run: Run | undefined, now: number) {
+function calledLast(entries: Entry[], now: number): Entry[] {
+  return entries
+    .filter(({ counts }) => now - counts.lastCallAt <= 2 * PERIOD_MS)
+    .sort((a, b) => b.counts.lastCallAt - a.counts.lastCallAt)
+    .slice(0, ALL_ROUTES_MAX);
+}
+
+function itemOf({ key, counts }: Entry, run: Run | undefined, now: number, hasCounts: boolean) {
   const age = (time: number) => Math.floor(now - time);
   const [name, flag, variant] = key.split('\n');
   const past = run?.past ?? counts.past(now);
@@ -71,5 +88,6 @@ function itemOf({ key, counts }: Entry, run: Run | undefined, now: number) {
       failures: past.failure,
     },
     run: run && { kind: run.kind, results: run.results, began_ms: age(run.beganAt), last_ms: age(run.lastAt) },
+    counts: hasCounts ? { ...counts.totals, durations: [...counts.totals.durations] } : undefined,
   };
 }

@@ -3,7 +3,7 @@
  * I/O, and reads no clock.
  */
 
-import { kindOf, PAST_RESULTS_MIN, PERIOD_MS, RouteCounts, totalOf } from './counts.js';
+import { type CallResult, PAST_RESULTS_MIN, PERIOD_MS, RouteCounts, totalOf } from './counts.js';
 import { ChangeHistory } from './history.js';
 import { type Entry, listingOf, type RouteListing } from './listing.js';
 import { hasRoutes, nameBySegments, numberOf, pathOf, routeName } from './names.js';
@@ -20,11 +20,8 @@ const EARNING_RESPONSES = 5;
 /** The variants that a call has got, by flag. */
 export type Variants = Map<string, string>;
 
-export interface Result {
-  /** An HTTP status, also for a job or a gRPC call. */
-  readonly status: number;
+export interface Result extends CallResult {
   readonly variants: Variants | undefined;
-  readonly endedAt: number;
 }
 
 export type SavedRoutes = ReturnType<RouteTable['save']>;
@@ -33,6 +30,8 @@ export class RouteTable {
   readonly history = new ChangeHistory();
   /** The numbers of the routes that the response to the last report has named. */
   asked: readonly number[] = [];
+  /** Whether that response had `Guardian-All-Routes`. */
+  listsAll = false;
   readonly #routes = new Map<string, RouteCounts>();
   readonly #variants = new Map<string, RouteCounts>();
   /** By the number of the name, which callers have chosen, so that it is not saved. The oldest first. */
@@ -84,7 +83,7 @@ export class RouteTable {
 
   list(now: number): RouteListing {
     this.#dropUnwatchedVariants(now);
-    return listingOf(this.#entries(), this.asked, now, this.history.changedAt);
+    return listingOf(this.#entries(), this, now, this.history.changedAt);
   }
 
   /** Plain data, in which the name of every time, and of nothing else, ends in `At`. */
@@ -95,6 +94,7 @@ export class RouteTable {
       unearned: [...this.#unearned],
       paths: this.#paths.save(),
       asked: this.asked,
+      listsAll: this.listsAll,
       history: this.history.save(),
     };
   }
@@ -107,6 +107,7 @@ export class RouteTable {
     }
     this.#paths.restore(saved.paths);
     this.asked = saved.asked;
+    this.listsAll = saved.listsAll;
     this.history.restore(saved.history);
   }
 
@@ -121,7 +122,8 @@ export class RouteTable {
   }
 
   /** Returns the name if this result makes it a route. Otherwise it counts the result apart. */
-  #earn(name: string, { status, endedAt }: Result): string | undefined {
+  #earn(name: string, result: Result): string | undefined {
+    const { status, endedAt } = result;
     const number = numberOf(name);
     let unearned = this.#unearned.get(number);
     if (!unearned) {
@@ -136,7 +138,7 @@ export class RouteTable {
       this.#routes.set(name, unearned.counts);
       return name;
     }
-    unearned.counts.add(kindOf(status), endedAt, this.history.changedAt);
+    unearned.counts.add(result, this.history.changedAt);
     return undefined;
   }
 
@@ -162,16 +164,16 @@ export class RouteTable {
     if (name) this.#count(name, result);
   }
 
-  #count(name: string, { status, variants, endedAt }: Result, routeOfCall = name): void {
-    const kind = kindOf(status);
+  #count(name: string, result: Result, routeOfCall = name): void {
+    const { variants, endedAt } = result;
     const { changedAt } = this.history;
     if (variants) {
       const route = this.#routeCounts(routeOfCall, endedAt);
       for (const [flag, variant] of variants) {
-        this.#variantCounts(`${name}\n${flag}\n${variant}`, endedAt)?.add(kind, endedAt, changedAt, route);
+        this.#variantCounts(`${name}\n${flag}\n${variant}`, endedAt)?.add(result, changedAt, route);
       }
     }
-    this.#routeCounts(name, endedAt).add(kind, endedAt, changedAt);
+    this.#routeCounts(name, endedAt).add(result, changedAt);
   }
 
   #routeCounts(name: string, now: number): RouteCounts {

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from . import _gevent, _process, _uwsgi
+from . import _gevent, _logged_errors, _process, _uwsgi
 from ._calls import spawn
 from ._crash import has_reached_loader, uncaught_error
 from ._errors import describe, log
@@ -48,6 +48,7 @@ class LiveSource(ClusterSource):
         self._health = health
         self._is_helper = False
         self._repeats_lifespans = False
+        self.signals.counts_logs = True
         self._awaits_worker = _uwsgi.is_before_fork()
         self._reset()
         self.engine.announce = self._announce
@@ -55,6 +56,7 @@ class LiveSource(ClusterSource):
             self._start_without_threads()
             return
         try:
+            _logged_errors.attach(self.signals.count_logged_error)
             self._join_fleet()
             self._spawn("stream", self._follow)
             first = self._first_state(self._await_first_state)
@@ -160,6 +162,7 @@ class LiveSource(ClusterSource):
         """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
         self._take(self._first_state(self._fetch_first))
         self.before_read = _uwsgi.WorkerStart(self._start_worker).check
+        _logged_errors.attach(self.signals.count_logged_error)
         _process.register(self)
 
     def _start_worker(self) -> threading.Event:
@@ -217,6 +220,7 @@ class LiveSource(ClusterSource):
         with self._lock:
             self._stop_following()
             self._release()
+            _logged_errors.detach(self.signals.count_logged_error)
             if self._reporter:
                 self._leave_fleet(self._reporter, crash)
 
@@ -279,6 +283,7 @@ class LiveSource(ClusterSource):
             self._reporter.health = HealthMonitor(self._health, self.engine, self.reconsider)
 
     def _describe(self, is_routine: bool) -> dict[str, Any]:
+        _logged_errors.renew()
         if is_routine:
             self.engine.ledger.forget_failed_binds()
         with self.engine.ledger.lock:
@@ -289,8 +294,8 @@ class LiveSource(ClusterSource):
     def _preview(self) -> dict[str, Any]:
         return self.engine.report() | self.work.preview()
 
-    def _note_asked(self, numbers: list[int]) -> None:
-        self.work.routes.asked = numbers
+    def _note_asked(self, numbers: list[int], lists_all: bool) -> None:
+        self.work.routes.asked, self.work.routes.lists_all = numbers, lists_all
 
     def _announce(self) -> None:
         if reporter := self._reporter:

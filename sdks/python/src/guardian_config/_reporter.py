@@ -16,6 +16,7 @@ from ._http import Channel, NodeError, Request, asked_routes, backoff, header_nu
 from ._patience import patient
 from ._report_delay import Report, ReportDelay
 from ._settings import SDK, Settings
+from ._signals import LOGS
 from ._slot import Slot
 from ._used_keys import DueKeys, UsedKeys
 
@@ -37,13 +38,13 @@ class Reporter:
         credential: Credential,
         build: Callable[[bool], Report],
         preview: Callable[[], Report],
-        on_asked: Callable[[list[int]], None],
+        on_asked: Callable[[list[int], bool], None],
         faults: Faults,
         used_keys: UsedKeys,
     ) -> None:
         """`build` is told whether the report is a routine one. `preview` has no counters and no side effect.
 
-        `on_asked` gets the numbers of the routes that the next report must list.
+        `on_asked` gets the numbers of the routes that the next report must list, and whether it must list all.
         """
         self.health: HealthMonitor | None = None
         self.delay = ReportDelay()
@@ -201,6 +202,8 @@ class Reporter:
             self._used_keys.repeat()
             if error.status:
                 self.contact_at = time.monotonic()
+                # A refusal asks for nothing. An older node would refuse every further report with `counts`.
+                self._on_asked([], False)
             if error.retry != "never":
                 log.debug("a report to %s has failed: %s", self._node, error.detail)
                 self._failures = self._failures + 1 if stream_node == self._stream_node else 0
@@ -229,7 +232,7 @@ class Reporter:
             if response.status != 204:
                 raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
             self.contact_at = time.monotonic()
-            self._on_asked(asked_routes(response))
+            self._on_asked(asked_routes(response), response.getheader("Guardian-All-Routes") == "true")
             return header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
 
     def _report_shutdown(self) -> None:
@@ -255,7 +258,7 @@ class Reporter:
 
 
 def _sum_of_counts(body: Report) -> int:
-    """Return a number that grows with any counter of work or signals."""
+    """Return a number that grows with any counter of work or signals, but not with time."""
     work = body["measures"].get("work", {})
-    events = sum(counts["total"] for counts in body["signals"].values())
+    events = sum(counts["bad" if name == LOGS else "total"] for name, counts in body["signals"].items())
     return int(work.get("started", 0) + work.get("finished", 0) + events)

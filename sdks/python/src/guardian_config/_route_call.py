@@ -16,7 +16,7 @@ CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 
 
 class RouteCall:
-    __slots__ = ("is_earned", "method", "origin", "outer", "owner", "pattern", "target", "variants")
+    __slots__ = ("bucket", "is_earned", "method", "origin", "outer", "owner", "pattern", "target", "variants")
 
     def __init__(self, owner: object, origin: Origin, target: str, method: str = "") -> None:
         #: The table that will count it. The flags of another client are none of its business.
@@ -28,6 +28,8 @@ class RouteCall:
         self.pattern: str | None = None
         #: Whether the status of a gRPC call shows that its method exists.
         self.is_earned = False
+        #: The bucket of durations in which the work has counted it.
+        self.bucket: int | None = None
         self.variants: dict[str, str] | None = None
         #: The call within which a job runs.
         self.outer: RouteCall | None = None

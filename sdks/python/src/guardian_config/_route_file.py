@@ -13,7 +13,7 @@ from ._settings import Settings
 from ._state import DAMAGE
 from ._tally import MEMORY_SECONDS
 
-FORMAT = "python/2"
+FORMAT = "python/3"
 
 
 class RouteFile:

@@ -6,7 +6,7 @@ from typing import Any
 from zlib import crc32
 
 from ._route_call import RouteCall, printable, segments_name
-from ._tally import CLIENT_ERROR, MEMORY_SECONDS, REDIRECT, RESULTS_MIN, SUCCESS, Tally
+from ._tally import CLIENT_ERROR, MEMORY_SECONDS, REDIRECT, RESULTS_MIN, SUCCESS, Result, Tally
 
 METHODS = frozenset(("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"))
 ROUTES_MAX = 200
@@ -26,14 +26,14 @@ class RouteIndex:
         #: Until then, no route can have become idle.
         self._full_until = -math.inf
 
-    def find(self, call: RouteCall, kind: int, now: float) -> Tally | None:
+    def find(self, call: RouteCall, result: Result, now: float) -> Tally | None:
         """Return the route that must count a result, if there is one."""
         if call.origin == "http":
-            return self._find_request(call, kind, now) if call.method in METHODS else None
+            return self._find_request(call, result, now) if call.method in METHODS else None
         if call.origin == "job":
             return self._route(f"job {call.target}" if call.target else "job", now)
         if call.origin == "probe":
-            return self._find_probe(printable(f"probe {call.target}"), kind, now)
+            return self._find_probe(printable(f"probe {call.target}"), result.kind, now)
         name = printable(f"gRPC {call.target.removeprefix('/')}")
         return self._route(name, now) if call.is_earned else self.routes.get(name)
 
@@ -56,7 +56,7 @@ class RouteIndex:
         index._has_seen_pattern = bool(index._paths)
         return index
 
-    def _find_request(self, call: RouteCall, kind: int, now: float) -> Tally | None:
+    def _find_request(self, call: RouteCall, result: Result, now: float) -> Tally | None:
         paths = self._paths
         if call.pattern is not None or paths:
             # Unlike `hash`, this is the same in the next process.
@@ -77,21 +77,21 @@ class RouteIndex:
         if self._has_seen_pattern:
             return None
         name = segments_name(call.method, call.target)
-        return self.routes.get(name) or self._earn(name, kind, now)
+        return self.routes.get(name) or self._earn(name, result, now)
 
-    def _earn(self, name: str, kind: int, now: float) -> Tally | None:
+    def _earn(self, name: str, result: Result, now: float) -> Tally | None:
         """Return the route if this result makes it one. Otherwise count the result here."""
         tally = self._unearned.get(name)
         if tally is None:
             tally = self._unearned[name] = Tally(name, now)
             if len(self._unearned) > UNEARNED_MAX:
                 self._unearned.popitem(last=False)
-        elif kind < CLIENT_ERROR:
+        elif result.kind < CLIENT_ERROR:
             counts = tally.past(now).counts
             if counts[SUCCESS] + counts[REDIRECT] + 1 >= RESULTS_MIN and self._make_room(now):
                 self.routes[name] = self._unearned.pop(name)
                 return tally
-        tally.add(kind, now, changed_at=-math.inf)
+        tally.add(result, now, changed_at=-math.inf)
         return None
 
     def _find_probe(self, name: str, kind: int, now: float) -> Tally | None:

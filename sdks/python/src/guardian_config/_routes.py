@@ -10,11 +10,12 @@ from typing import Any
 
 from ._route_call import RouteCall, route_number
 from ._route_index import RouteIndex
-from ._tally import CLIENT_ERROR, FAILURE, MEMORY_SECONDS, REDIRECT, RESULTS_MIN, SUCCESS, Run, Tally
+from ._tally import FAILURE, MEMORY_SECONDS, RESULTS_MIN, Result, Run, Tally
 
 ALL_REQUESTS = "*"
 VARIANTS_MAX = 200
 UNLIKELY_ITEMS_MAX = 8
+ALL_ROUTES_MAX = 100
 WATCH_SECONDS = 15 * 60
 
 #: The name of a route, and for a variant also the flag and the variant.
@@ -54,6 +55,8 @@ class RouteTable:
         """Begin the counts of another instance, which has the same configs."""
         #: The numbers in the last `Guardian-Routes`.
         self.asked: list[int] = []
+        #: Whether the last response had `Guardian-All-Routes`.
+        self.lists_all = False
         self._index = RouteIndex()
         self._all: Tally | None = None
         self._variants: dict[EntryKey, Tally] = {}
@@ -71,22 +74,19 @@ class RouteTable:
         # A forked worker serves the stable configs at first. Its successes would end the runs of the candidate.
         if self._inherited:
             return
-        if status < 300 or status == 304:
-            kind = SUCCESS
-        else:
-            kind = REDIRECT if status < 400 else CLIENT_ERROR if status < 500 else FAILURE
+        result = Result.of(status, call.bucket)
 
-        route = self._index.find(call, kind, now)
+        route = self._index.find(call, result, now)
         if call.origin in ("http", "grpc") and (route or status != 404):
             total = self._all = self._all or Tally(ALL_REQUESTS, now)
             if call.variants:
-                self._count_variants(ALL_REQUESTS, route or total, call.variants, kind, now)
-            total.add(kind, now, self._changed_at)
+                self._count_variants(ALL_REQUESTS, route or total, call.variants, result, now)
+            total.add(result, now, self._changed_at)
 
         if route:
             if call.variants:
-                self._count_variants(route.name, route, call.variants, kind, now)
-            route.add(kind, now, self._changed_at)
+                self._count_variants(route.name, route, call.variants, result, now)
+            route.add(result, now, self._changed_at)
 
     def note_swap(self, swap: ConfigSwap, now: float) -> None:
         for change in swap.abandoned:
@@ -113,19 +113,19 @@ class RouteTable:
     def report(self, now: float) -> dict[str, Any]:
         self._forget_flags(now)
         entries = dict(self._entries())
-        listed = self._unlikely_runs(entries, now)
-
-        unknown = []
         keys = {route_number(*key): key for key in entries} if self.asked else {}
-        for number in self.asked:
-            if key := keys.get(number):
-                runs: list[Run | None] = [*entries[key].runs] or [None]
-                listed += [(key, run) for run in runs if (key, run) not in listed]
-            else:
-                unknown.append(number)
+        unknown = [number for number in self.asked if number not in keys]
+        wanted = [keys[number] for number in self.asked if number in keys]
+        if self.lists_all:
+            wanted += _called_last(entries, now)
 
+        listed = self._unlikely_runs(entries, now)
+        for key in wanted:
+            listed += [(key, run) for run in entries[key].runs] or [(key, None)]
         items = [
-            entries[key].item(run, now) | dict(zip(("flag", "variant"), key[1:], strict=False)) for key, run in listed
+            entries[key].item(run, now, has_counts=self.lists_all)
+            | dict(zip(("flag", "variant"), key[1:], strict=False))
+            for key, run in dict.fromkeys(listed)
         ]
         return {name: values for name, values in (("items", items), ("unknown", unknown)) if values}
 
@@ -137,6 +137,7 @@ class RouteTable:
             "all": self._all and self._all.dump(now),
             "variants": [[key, tally.dump(now)] for key, tally in self._variants.items()],
             "asked": self.asked,
+            "lists_all": self.lists_all,
             "changed": min(now - self._changed_at, MEMORY_SECONDS),
             "flags": {flag: now - changed_at for flag, changed_at in self._flags_changed_at.items()},
             "candidates": [[change, now - each.since, each.earlier_failures] for change, each in candidates.items()],
@@ -148,6 +149,7 @@ class RouteTable:
         self._all = saved["all"] and Tally.load(saved["all"], saved_at)
         self._variants = {tuple(key): Tally.load(tally, saved_at) for key, tally in saved["variants"]}
         self.asked = saved["asked"]
+        self.lists_all = saved["lists_all"]
 
         self._changed_at = saved_at - saved["changed"]
         self._flags_changed_at.update((flag, saved_at - age) for flag, age in saved["flags"].items())
@@ -173,13 +175,13 @@ class RouteTable:
         runs.sort(key=lambda entry: (entry[1].began < self._changed_at, entry[1].log_chance))
         return [*runs[:UNLIKELY_ITEMS_MAX]]
 
-    def _count_variants(self, name: str, route: Tally, variants: Mapping[str, str], kind: int, now: float) -> None:
+    def _count_variants(self, name: str, route: Tally, variants: Mapping[str, str], result: Result, now: float) -> None:
         for flag, variant in variants.items():
             key = (name, flag, variant)
             if key not in self._variants and len(self._variants) < VARIANTS_MAX:
                 self._variants[key] = Tally(name, now)
             if tally := self._variants.get(key):
-                tally.add(kind, now, self._changed_at, route)
+                tally.add(result, now, self._changed_at, route)
 
     def _take(self, change: int, now: float) -> TakenCandidate:
         if inherited := self._inherited.pop(change, None):
@@ -202,3 +204,8 @@ class RouteTable:
         # A long rollout has outlasted the watch of the change, and its flags return with the candidate.
         if not self._inherited:
             self._variants = {key: tally for key, tally in self._variants.items() if self.is_watched(key[1], now)}
+
+
+def _called_last(entries: Mapping[EntryKey, Tally], now: float) -> list[EntryKey]:
+    recent = [key for key, tally in entries.items() if now - tally.last_call <= MEMORY_SECONDS]
+    return sorted(recent, key=lambda key: -entries[key].last_call)[:ALL_ROUTES_MAX]

@@ -1,6 +1,7 @@
 """Counts the good and bad events of the application."""
 
 import threading
+from collections.abc import Mapping
 
 from ._errors import log
 from ._settings import LABEL_NAME
@@ -8,10 +9,13 @@ from ._settings import LABEL_NAME
 SIGNALS_MAX = 8
 #: These are accepted beside `SIGNALS_MAX` others.
 EXTRA_SIGNALS = ("job", "flags")
+LOGS = "logs"
 
 
 class Signals:
     def __init__(self) -> None:
+        #: Whether the client counts the signal `logs`, which the application then cannot observe.
+        self.counts_logs = False
         self.restart()
 
     def restart(self) -> None:
@@ -19,6 +23,9 @@ class Signals:
         self.lock = threading.RLock()
         self._counts: dict[str, tuple[int, int]] = {}
         self._has_warned = False
+        self._logged_errors = 0
+        #: A handler may log while a holder of the other lock waits for that handler.
+        self._logs_lock = threading.RLock()
 
     def observe(self, name: str, ok: bool) -> None:
         with self.lock:
@@ -28,11 +35,30 @@ class Signals:
                 return
             has_warned, self._has_warned = self._has_warned, True
         if not has_warned:
-            log.warning("the signal %r is dropped: there are at most %d, named like labels", name, SIGNALS_MAX)
+            rule = f"there are at most {SIGNALS_MAX}, named like labels"
+            log.warning("the signal %r is dropped: %s", name, "the client counts it" if self._owns(name) else rule)
+
+    def count_logged_error(self) -> None:
+        with self._logs_lock:
+            self._logged_errors += 1
 
     def counts(self) -> dict[str, dict[str, int]]:
         return {name: {"total": total, "bad": bad} for name, (total, bad) in self._counts.copy().items()}
 
+    def report(self, good_log_events: int) -> dict[str, dict[str, int]]:
+        """Return the counts, with the signal `logs` if a node has room for it."""
+        counts, bad = self.counts(), self._logged_errors
+        if self.counts_logs and _has_room(counts):
+            counts[LOGS] = {"total": bad + good_log_events, "bad": bad}
+        return counts
+
     def _admits(self, name: str) -> bool:
-        has_room = len(self._counts.keys() - EXTRA_SIGNALS) < SIGNALS_MAX
-        return name in EXTRA_SIGNALS or (has_room and bool(LABEL_NAME.fullmatch(name)))
+        is_usable = bool(LABEL_NAME.fullmatch(name)) and not self._owns(name)
+        return name in EXTRA_SIGNALS or (_has_room(self._counts) and is_usable)
+
+    def _owns(self, name: str) -> bool:
+        return self.counts_logs and name == LOGS
+
+
+def _has_room(counts: Mapping[str, object]) -> bool:
+    return len(counts.keys() - EXTRA_SIGNALS) < SIGNALS_MAX

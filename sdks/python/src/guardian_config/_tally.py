@@ -4,7 +4,7 @@
 """
 
 import math
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 #: The kinds of results. They index the counts.
@@ -19,6 +19,49 @@ UNLIKELY_CHANCE = 0.1
 SUSPICIOUS_CHANCE = 0.02
 #: A run that ends so soon after a change was probably ended by it.
 REPAIR_SECONDS = 60
+
+
+@dataclass(slots=True)
+class Result:
+    kind: int
+    is_throttled: bool
+    #: Its bucket of durations. Only a success or a redirect has one, and only if it is work.
+    bucket: int | None
+
+    @classmethod
+    def of(cls, status: int, bucket: int | None) -> Result:
+        if status < 400:
+            return cls(SUCCESS if status < 300 or status == 304 else REDIRECT, False, bucket)
+        return cls(CLIENT_ERROR if status < 500 else FAILURE, status == 429, None)
+
+
+@dataclass(slots=True)
+class Totals:
+    """All results since the first call. They only grow. The fields are those of `counts` in a report."""
+
+    successes: int = 0
+    redirects: int = 0
+    client_errors: int = 0
+    throttled: int = 0
+    failures: int = 0
+    durations: list[int] = field(default_factory=list)
+
+    def add(self, result: Result) -> None:
+        if result.kind == SUCCESS:
+            self.successes += 1
+        elif result.kind == REDIRECT:
+            self.redirects += 1
+        elif result.kind == FAILURE:
+            self.failures += 1
+        elif result.is_throttled:
+            self.throttled += 1
+        else:
+            self.client_errors += 1
+
+        if (bucket := result.bucket) is not None:
+            if bucket >= len(self.durations):
+                self.durations += [0] * (bucket + 1 - len(self.durations))
+            self.durations[bucket] += 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,20 +97,22 @@ class Run:
 
 
 class Tally:
-    __slots__ = ("_first_call", "_newer", "_older", "_period_end", "last_call", "name", "runs")
+    __slots__ = ("_first_call", "_newer", "_older", "_period_end", "last_call", "name", "runs", "totals")
 
     def __init__(self, name: str, now: float) -> None:
         self.name = name
         self.last_call = now
         #: At most one of failures, and one of redirects or of client errors.
         self.runs: list[Run] = []
+        self.totals = Totals()
         self._first_call = now
         self._period_end = now + PERIOD_SECONDS
         self._newer = [0] * len(COUNT_NAMES)
         self._older = [0] * len(COUNT_NAMES)
 
-    def add(self, kind: int, now: float, changed_at: float, route: Tally | None = None) -> None:
+    def add(self, result: Result, now: float, changed_at: float, route: Tally | None = None) -> None:
         """Count a result. A variant passes the `route` of the call, which has not counted this result yet."""
+        kind = result.kind
         if now >= self._period_end:
             self._begin_period(now)
         if self.runs:
@@ -75,6 +120,7 @@ class Tally:
         if kind == FAILURE or (kind != SUCCESS and route is None):
             self._extend_run(kind, now, route)
         self._newer[kind] += 1
+        self.totals.add(result)
         self.last_call = now
 
     def past(self, now: float) -> Past:
@@ -89,7 +135,7 @@ class Tally:
             if run.is_unlikely:
                 self._subtract(run)
 
-    def item(self, run: Run | None, now: float) -> dict[str, Any]:
+    def item(self, run: Run | None, now: float, *, has_counts: bool) -> dict[str, Any]:
         """Return an item of the report."""
         past = run.past if run else self.past(now)
         item: dict[str, Any] = {
@@ -104,6 +150,8 @@ class Tally:
                 "began_ms": _milliseconds(now - run.began),
                 "last_ms": _milliseconds(now - run.last),
             }
+        if has_counts:
+            item["counts"] = asdict(self.totals)
         return item
 
     def dump(self, now: float) -> dict[str, Any]:
@@ -115,6 +163,7 @@ class Tally:
             "period_end": now - self._period_end,
             "newer": list(self._newer),
             "older": list(self._older),
+            "totals": asdict(self.totals),
             "runs": [
                 [run.kind, run.past.counts, run.past.seconds, now - run.began, now - run.last, run.results]
                 for run in self.runs
@@ -128,6 +177,7 @@ class Tally:
         tally._period_end = saved_at - saved["period_end"]
         tally._newer = saved["newer"]
         tally._older = saved["older"]
+        tally.totals = Totals(**saved["totals"])
         for kind, counts, seconds, began, last, results in saved["runs"]:
             tally.runs.append(Run(kind, Past(counts, seconds), saved_at - began, saved_at - last, results))
         return tally

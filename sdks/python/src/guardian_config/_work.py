@@ -51,7 +51,10 @@ class WorkCounters:
             if is_locked:
                 for work in self.open.copy():
                     work.count_if_slow(now)
-            return {"signals": self.signals.counts(), "measures": self._measures(now), **self._routes(now)}
+            measures = self._measures(now)
+            # The seconds give an idle process good events too.
+            good_log_events = measures.get("work", {}).get("finished", 0) + measures["uptime_ms"] // 1000
+            return {"signals": self.signals.report(good_log_events), "measures": measures, **self._routes(now)}
 
     def preview(self) -> dict[str, Any]:
         """Return the part of the report that may forbid it to wait."""
@@ -131,7 +134,8 @@ class Work:
 
             counters.finished += 1
             if status < 400:
-                counters.durations[bisect_left(DURATION_BOUNDS_MS, seconds * 1000)] += 1
+                bucket = self.call.bucket = bisect_left(DURATION_BOUNDS_MS, seconds * 1000)
+                counters.durations[bucket] += 1
             elif status >= 500:
                 counters.failed += 1
             elif status == 429:
