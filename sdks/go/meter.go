@@ -56,13 +56,13 @@ type measures struct {
 }
 
 type workCounts struct {
-	Started      uint64                            `json:"started"`
-	Finished     uint64                            `json:"finished"`
-	Failed       uint64                            `json:"failed"`
-	ClientErrors uint64                            `json:"client_errors"`
-	Throttled    uint64                            `json:"throttled"`
-	OldestOpenMS int64                             `json:"oldest_open_ms"`
-	Durations    [len(durationBoundsMS) + 1]uint64 `json:"durations"`
+	Started      uint64         `json:"started"`
+	Finished     uint64         `json:"finished"`
+	Failed       uint64         `json:"failed"`
+	ClientErrors uint64         `json:"client_errors"`
+	Throttled    uint64         `json:"throttled"`
+	OldestOpenMS int64          `json:"oldest_open_ms"`
+	Durations    durationCounts `json:"durations"`
 }
 
 // A task is a job, or a request until its response starts.
@@ -73,6 +73,7 @@ type task struct {
 	// The meter's lock guards these until the task ends.
 	older, newer *task
 	ended        time.Duration // like began; zero until then, and for a probe
+	time         workTime
 	countedSlow  bool
 	isExcused    bool
 }
@@ -141,7 +142,8 @@ func (m *meter) end(t *task, status int) time.Duration {
 	case status >= http.StatusBadRequest:
 		m.counts.ClientErrors++
 	default:
-		m.counts.Durations[bucketOf(duration)]++
+		t.time = workTime{bucket: uint8(bucketOf(duration)), isCounted: true}
+		m.counts.Durations[t.time.bucket]++
 	}
 	return duration
 }

@@ -53,7 +53,7 @@ func TestACallerMayLeaveAStream(t *testing.T) {
 	defer func() {
 		equal(t, recover(), any(http.ErrAbortHandler))
 		equal(t, workOf(f).Failed, 0)
-		equal(t, f.signals.counts()[httpSignal], signalCounts{Total: 1})
+		equal(t, signalsOf(f)[httpSignal], signalCounts{Total: 1})
 	}()
 	handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, "/", nil))
 }

@@ -37,7 +37,7 @@ func TestMiddlewareCounts(t *testing.T) {
 				f := newFake(t)
 				defer func() {
 					equal(t, recover(), test.panics)
-					equal(t, f.signals.counts(), map[string]signalCounts{"http": {1, test.bad}, "http_slow": {1, test.slow}})
+					equal(t, signalsOf(f), map[string]signalCounts{"http": {1, test.bad}, "http_slow": {1, test.slow}})
 				}()
 				handler := f.Middleware(http.HandlerFunc(func(w writer, _ *http.Request) { test.handle(w) }))
 				handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil))
@@ -193,7 +193,7 @@ func TestAnUpgradedRequestIsNoFailure(t *testing.T) {
 
 	equal(t, readStart(t, server, "/", 5), "hello")
 	<-ended
-	equal(t, f.signals.counts()["http"], signalCounts{Total: 1})
+	equal(t, signalsOf(f)["http"], signalCounts{Total: 1})
 }
 
 func TestARefusedFlushStartsNoResponse(t *testing.T) {
@@ -204,5 +204,5 @@ func TestARefusedFlushStartsNoResponse(t *testing.T) {
 		}
 	}))
 	http.TimeoutHandler(handler, time.Hour, "").ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil))
-	equal(t, f.signals.counts()["http"], signalCounts{Total: 1, Bad: 1})
+	equal(t, signalsOf(f)["http"], signalCounts{Total: 1, Bad: 1})
 }

@@ -109,25 +109,19 @@ func (c *Client) reportLocked() *report {
 	return r
 }
 
-// readCounters puts the measures and the signals into a report. It may log, so it runs without the client's lock.
-func (c *Client) readCounters(r *report) {
+// readCounters puts the measures and the signals into a report, and returns a number that grows with each event of
+// the work or of a signal. It may log, so it runs without the client's lock.
+func (c *Client) readCounters(r *report) (events uint64) {
 	reading, newlySlow := c.meter.read(c.settings.slowAfter)
 	for range newlySlow {
 		c.Observe(slowSignal, false)
 	}
 	r.Measures = reading
-	r.Signals = c.signals.counts()
-}
-
-// events returns a number that grows whenever a counter of work or of a signal does.
-func (r *report) events() (sum uint64) {
-	if work := r.Measures.Work; work != nil {
-		sum = work.Started + work.Finished + work.Failed
+	r.Signals, events = c.signals.read(reading)
+	if work := reading.Work; work != nil {
+		events += work.Started + work.Finished + work.Failed
 	}
-	for _, counts := range r.Signals {
-		sum += counts.Total
-	}
-	return sum
+	return events
 }
 
 func firstItems[T any](items []T) []T { return items[:min(len(items), maxReportItems)] }

@@ -101,8 +101,7 @@ func (r *reporter) run() {
 // owesReport reports whether a closed client knows something by which a rollout is judged: a crash, a rejection, or the
 // last work of a short-lived process. It also owes a report that was waiting, and the used keys that are due.
 func (r *reporter) owesReport() bool {
-	var counters report
-	r.readCounters(&counters)
+	events := r.readCounters(&report{})
 	hasRejected := len(r.Status().RejectedCandidates) > 0
 
 	r.mu.Lock()
@@ -112,7 +111,7 @@ func (r *reporter) owesReport() bool {
 	}
 	hasNews := r.reports.wanted > r.reports.answered
 	hasKeys := len(r.dueKeysLocked(r.api.server(r.reports.node+r.failures)).keys) > 0
-	return r.reports.enabled && (r.closingPanic != nil || hasRejected && hasNews || hasKeys || counters.events() > r.events)
+	return r.reports.enabled && (r.closingPanic != nil || hasRejected && hasNews || hasKeys || events > r.events)
 }
 
 func (r *reporter) sendLast(ctx context.Context) {
@@ -138,7 +137,7 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 		r.reports.delay.beginReport()
 		used = r.dueKeysLocked(r.api.server(r.node))
 	})
-	r.readCounters(body)
+	events := r.readCounters(body)
 	body.Routes = r.routes.report(body.Measures.Work != nil)
 	body.Used, body.UsesMore = used.keys, used.next != "" && r.ctx.Err() != nil
 	r.retireKey(ctx)
@@ -149,7 +148,7 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 		r.locked(r.usedKeys.repeat)
 		return 0, err
 	}
-	r.events = body.events()
+	r.events = events
 	r.update(func() {
 		r.usedKeys.noteAccepted(used)
 		r.reports.delay.accepted = body
@@ -168,7 +167,8 @@ func (r *reporter) put(ctx context.Context, body *report) (time.Duration, error)
 	}
 	discardBody(response)
 	asked := parseAskedRoutes(response.Header.Get("Guardian-Routes"))
-	r.routes.use(func(table *routeTable, _ time.Duration) { table.asked = asked })
+	isAskedForAll := response.Header.Get("Guardian-All-Routes") == "true"
+	r.routes.use(func(table *routeTable, _ time.Duration) { table.asked, table.isAskedForAll = asked, isAskedForAll })
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
 }
 

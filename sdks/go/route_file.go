@@ -17,7 +17,7 @@ import (
 const (
 	routeFileEnding = ".routes"
 	// routeFileFormat is a part of the checksum, so that a file of another format counts as damaged.
-	routeFileFormat = "go/2"
+	routeFileFormat = "go/3"
 )
 
 type savedRoutes struct {
@@ -29,6 +29,7 @@ type savedRoutes struct {
 	NewerPaths     map[uint64]string
 	OlderPaths     map[uint64]string
 	Asked          []uint32
+	IsAskedForAll  bool
 	ChangedAt      time.Duration
 	FlagsChangedAt map[string]time.Duration
 	Candidates     map[uint64]takenCandidate
@@ -121,6 +122,7 @@ func (t *routeTable) saved(now time.Duration) *savedRoutes {
 		NewerPaths:     names(t.paths.newer),
 		OlderPaths:     names(t.paths.older),
 		Asked:          t.asked,
+		IsAskedForAll:  t.isAskedForAll,
 		ChangedAt:      t.changedAt,
 		FlagsChangedAt: t.flagsChangedAt,
 		Candidates:     candidates,
@@ -129,7 +131,7 @@ func (t *routeTable) saved(now time.Duration) *savedRoutes {
 
 func (s *savedRoutes) table() *routeTable {
 	t := newRouteTable()
-	t.unearned, t.asked, t.changedAt = s.Unearned, s.Asked, s.ChangedAt
+	t.unearned, t.asked, t.isAskedForAll, t.changedAt = s.Unearned, s.Asked, s.IsAskedForAll, s.ChangedAt
 	maps.Copy(t.flagsChangedAt, s.FlagsChangedAt)
 	maps.Copy(t.inherited, s.Candidates)
 

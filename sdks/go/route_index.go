@@ -102,7 +102,7 @@ func (x *routeIndex) findSegments(call *routeCall, status int, now time.Duration
 		x.routes[entry.Name] = entry
 		return entry
 	}
-	entry.add(callResult{kind: kindOf(status), at: now}, nil)
+	entry.add(call.result(status, now), nil)
 	return nil
 }
 

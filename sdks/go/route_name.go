@@ -36,6 +36,7 @@ type routeCall struct {
 	target   string // the path, or the name of a job
 	pattern  string // empty unless a router has matched the request
 	variants *variantSet
+	time     workTime
 }
 
 func hasRoutes(method string) bool {

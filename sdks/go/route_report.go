@@ -1,4 +1,4 @@
-// The member "routes" of a report, and the header by which a node asks for routes.
+// The member "routes" of a report, and the headers by which a node asks for routes.
 
 package guardian
 
@@ -13,6 +13,7 @@ import (
 const (
 	maxUnlikelyItems = 8
 	maxAskedRoutes   = 16
+	maxRecentRoutes  = 100
 )
 
 var runKindNames = [...]string{kindRedirect: "redirect", kindClientError: "client_error", kindFailure: "failure"}
@@ -23,12 +24,13 @@ type routesReport struct {
 }
 
 type routeItem struct {
-	Name       string     `json:"name"`
-	Flag       string     `json:"flag,omitempty"`
-	Variant    string     `json:"variant,omitempty"`
-	LastCallMS int64      `json:"last_call_ms"`
-	Past       pastReport `json:"past"`
-	Run        *runReport `json:"run,omitempty"`
+	Name       string        `json:"name"`
+	Flag       string        `json:"flag,omitempty"`
+	Variant    string        `json:"variant,omitempty"`
+	LastCallMS int64         `json:"last_call_ms"`
+	Past       pastReport    `json:"past"`
+	Run        *runReport    `json:"run,omitempty"`
+	Counts     *countsReport `json:"counts,omitempty"`
 }
 
 type pastReport struct {
@@ -64,25 +66,51 @@ func (t *routeTable) report(now time.Duration) *routesReport {
 		}
 	}
 	for _, number := range t.asked {
-		entry := numbered[number]
-		if entry == nil {
+		if entry := numbered[number]; entry != nil {
+			listed = withEntry(listed, entry)
+		} else {
 			report.Unknown = append(report.Unknown, number)
-			continue
 		}
-		if len(entry.Runs) == 0 {
-			listed = append(listed, listedRun{entry: entry})
-		}
-		for _, run := range entry.Runs {
-			if asked := (listedRun{entry, run}); !slices.Contains(listed, asked) {
-				listed = append(listed, asked)
-			}
+	}
+	if t.isAskedForAll {
+		for _, entry := range calledLast(entries, now) {
+			listed = withEntry(listed, entry)
 		}
 	}
 
 	for _, listing := range listed {
-		report.Items = append(report.Items, listing.item(now))
+		item := listing.item(now)
+		if t.isAskedForAll {
+			item.Counts = listing.entry.Totals.report()
+		}
+		report.Items = append(report.Items, item)
 	}
 	return &report
+}
+
+// withEntry adds each run of an entry, or else its present past, unless that is listed already.
+func withEntry(listed []listedRun, entry *tally) []listedRun {
+	runs := entry.Runs
+	if len(runs) == 0 {
+		runs = []*routeRun{nil}
+	}
+	for _, run := range runs {
+		if listing := (listedRun{entry, run}); !slices.Contains(listed, listing) {
+			listed = append(listed, listing)
+		}
+	}
+	return listed
+}
+
+func calledLast(entries []*tally, now time.Duration) []*tally {
+	recent := slices.DeleteFunc(slices.Clone(entries), func(entry *tally) bool { return now-entry.LastCall >= routeMemory })
+	slices.SortFunc(recent, func(a, b *tally) int {
+		if a.LastCall == b.LastCall {
+			return cmp.Compare(a.number(), b.number())
+		}
+		return cmp.Compare(b.LastCall, a.LastCall)
+	})
+	return recent[:min(len(recent), maxRecentRoutes)]
 }
 
 func (t *routeTable) unlikelyRuns(entries []*tally, now time.Duration) []listedRun {

@@ -22,7 +22,9 @@ type routeTable struct {
 	routeIndex
 	all      *tally // nil before the first request
 	variants map[tallyKey]*tally
-	asked    []uint32 // the numbers in the last Guardian-Routes
+
+	asked         []uint32 // the numbers in the last Guardian-Routes
+	isAskedForAll bool     // by Guardian-All-Routes in the same response
 
 	changedAt      time.Duration
 	flagsChangedAt map[string]time.Duration
@@ -71,7 +73,8 @@ func (t *routeTable) entries() []*tally {
 }
 
 func (t *routeTable) count(call *routeCall, status int, now time.Duration) {
-	result := callResult{kind: kindOf(status), at: now, followsChange: now-t.changedAt <= repairTime}
+	result := call.result(status, now)
+	result.followsChange = now-t.changedAt <= repairTime
 	route := t.find(call, status, now)
 	var all *tally
 	isRequest := call.origin == originHTTP || call.origin == originGRPC

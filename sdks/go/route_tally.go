@@ -98,6 +98,7 @@ type tally struct {
 	PeriodEnd           time.Duration // of Newer
 	Newer, Older        resultCounts
 	Runs                []*routeRun // at most one of failures, and one of redirects or of client errors
+	Totals              routeTotals
 
 	pattern string // as the router has spelled it, which spares most requests the making of a name
 }
@@ -108,9 +109,15 @@ func newTally(key tallyKey, now time.Duration) *tally {
 
 // A callResult is what a call adds to each of its tallies.
 type callResult struct {
+	status        int
 	kind          resultKind
+	time          workTime
 	at            time.Duration
 	followsChange bool // within repairTime
+}
+
+func (c *routeCall) result(status int, now time.Duration) callResult {
+	return callResult{status: status, kind: kindOf(status), time: c.time, at: now}
 }
 
 // add counts a result. A variant passes its route, which has not yet counted that result, and a route passes nil.
@@ -123,6 +130,7 @@ func (t *tally) add(result callResult, route *tally) {
 		t.extendRun(result, route)
 	}
 	t.Newer[result.kind]++
+	t.Totals.add(result)
 	t.LastCall = result.at
 }
 

@@ -29,6 +29,7 @@ func (r *routeCounter) now() time.Duration { return r.clockAtStart + time.Since(
 // count gives a success the time at which its task has ended, which spares most calls a reading of the clock. The time
 // of a long response is then that of the latest call or report.
 func (r *routeCounter) count(call *routeCall, status int, t *task) {
+	call.time = t.time
 	now := r.clockAtStart + t.ended
 	if kindOf(status) != kindSuccess || t.ended == 0 {
 		now = r.now()

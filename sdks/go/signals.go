@@ -11,18 +11,20 @@ const (
 	slowSignal  = "http_slow"
 	jobSignal   = "job"
 	flagsSignal = "flags"
+	logsSignal  = "logs"
 )
 
 // Observe counts one event of a signal. A rollout aborts if its candidate raises the share of events that are not ok.
 // Observe takes no lock and does no I/O.
 //
 // A name has up to 63 lower-case letters, digits and "._-", and begins with a letter. Other names, and those after the
-// eighth, are dropped with one warning. The signals "job" and "flags" are not among these eight.
+// eighth, are dropped with one warning. The signals "job" and "flags" are not among these eight. After a call of
+// [Client.LogHandler], the name "logs" is dropped too.
 func (c *Client) Observe(name string, ok bool) {
 	switch counter := c.signals.counter(name); {
 	case counter == nil:
 		if !c.signals.warned.Swap(true) {
-			c.settings.log().Warn("guardian: dropped a signal with an invalid name, or a ninth one", "name", c.mask.apply(name))
+			c.settings.log().Warn("guardian: dropped a signal with an invalid or reserved name, or a ninth one", "name", c.mask.apply(name))
 		}
 	case ok:
 		counter.good.Add(1)
@@ -35,6 +37,9 @@ type signals struct {
 	slots      [maxSignals]atomic.Pointer[signalCounter]
 	job, flags signalCounter
 	warned     atomic.Bool
+
+	countsLogs   atomic.Bool
+	loggedErrors atomic.Uint64
 }
 
 // A signalCounter has no total, so that no report can see more bad events than events.
@@ -54,6 +59,10 @@ func (s *signals) counter(name string) *signalCounter {
 		return &s.job
 	case flagsSignal:
 		return &s.flags
+	case logsSignal:
+		if s.countsLogs.Load() {
+			return nil
+		}
 	}
 	for i := range s.slots {
 		slot := &s.slots[i]
@@ -70,16 +79,32 @@ func (s *signals) counter(name string) *signalCounter {
 	return nil
 }
 
-func (s *signals) counts() map[string]signalCounts {
-	counts := map[string]signalCounts{}
+// read returns the signals of a report, and a number that grows with each event. The passing of time is no event.
+func (s *signals) read(reading *measures) (counts map[string]signalCounts, events uint64) {
+	counts = map[string]signalCounts{}
 	for i := range s.slots {
 		if counter := s.slots[i].Load(); counter != nil {
 			counter.addTo(counts, counter.name)
 		}
 	}
+	_, wasLogsObserved := counts[logsSignal]
+	hasRoomForLogs := len(counts) < maxSignals || wasLogsObserved
 	s.job.addTo(counts, jobSignal)
 	s.flags.addTo(counts, flagsSignal)
-	return counts
+	for _, signal := range counts {
+		events += signal.Total
+	}
+
+	if s.countsLogs.Load() && hasRoomForLogs {
+		// The seconds give an idle process good events too.
+		bad, good := s.loggedErrors.Load(), uint64(reading.UptimeMS/1000)
+		if reading.Work != nil {
+			good += reading.Work.Finished
+		}
+		counts[logsSignal] = signalCounts{Total: good + bad, Bad: bad}
+		events += bad
+	}
+	return counts, events
 }
 
 func (c *signalCounter) addTo(counts map[string]signalCounts, name string) {

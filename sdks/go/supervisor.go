@@ -46,7 +46,7 @@ func (c *Client) attempt(name routine, run func()) bool {
 	var previous error
 	c.update(func() { previous, c.faults[name] = c.faults[name], fault })
 	if previous == nil || previous.Error() != fault.Error() {
-		_ = guard(func() error { c.settings.log().Error(fault.Error()); return nil }) // The logger may be the cause.
+		_ = guard(func() error { c.logOwnError(fault.Error()); return nil }) // The logger may be the cause.
 	}
 	return false
 }
