@@ -251,7 +251,7 @@ class SpringRoutesTest {
 
   private void awaitResult() throws InterruptedException {
     requests++;
-    await(() -> fake.signals.counts().at("/http/total").asInt() >= requests);
+    await(() -> fake.signals.counts(0).at("/http/total").asInt() >= requests);
   }
 
   private void assertCounted(String line) {

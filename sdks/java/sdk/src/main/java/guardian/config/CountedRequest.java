@@ -175,6 +175,7 @@ public sealed class CountedRequest extends Call permits Exchange {
     firstStatus = status;
     if (isWork()) {
       time(!isAgeExact || ageNanos <= slowNanos);
+      noteDuration(status, ageNanos);
       signals.work.finish(this, Work.Outcome.of(status), ageNanos);
     }
   }
@@ -192,6 +193,9 @@ public sealed class CountedRequest extends Call permits Exchange {
     }
 
     long now = System.nanoTime();
+    if (isWork() && firstStatus == NOT_STARTED) {
+      noteDuration(last, now - startedAt);
+    }
     // Spring gives every unknown path to its handler for static files.
     if (last == 404 && pattern != null && pattern.endsWith("/**")) {
       pattern = null;

@@ -52,6 +52,19 @@ public final class Integration {
     }
   }
 
+  /**
+   * Makes a client report the errors of a log in the signal {@code logs}. Returns false, and does
+   * not use the log, if the client is closed or has one already.
+   */
+  public static boolean countErrors(Guardian guardian, ErrorLog log) {
+    ClosedNotice closed = guardian.changes.closed;
+    if (closed.isClosed() || !guardian.signals.attach(log)) {
+      return false;
+    }
+    closed.onClose(log::detach);
+    return true;
+  }
+
   /** Returns the warning that the start has logged, for a framework whose logging starts later. */
   public Optional<String> startWarning() {
     return guardian.startWarning;
@@ -139,6 +152,18 @@ public final class Integration {
               key -> all.set(key, documents.has(key) ? documents.get(key) : Json.object()));
           return parser.parse(all);
         });
+  }
+
+  /** The application's logging library. Methods must not block. */
+  public interface ErrorLog {
+    /**
+     * Returns the number of errors so far, without those of the logger {@code guardian.config}. It
+     * is called for each report, also after {@link #detach}.
+     */
+    long count();
+
+    /** Stops counting, because the client closes. */
+    void detach();
   }
 
   /** How an application uses a config that it has read for its start. Methods must not block. */

@@ -31,6 +31,7 @@ final class JobTimer implements AutoCloseable {
     Call.exit(outer);
     int status = hasSucceeded ? 200 : 500;
     long now = System.nanoTime();
+    call.noteDuration(status, now - call.startedAt);
     call.routes.count(call, status, now);
     synchronized (signals.work) {
       signals.work.finish(call, Work.Outcome.of(status), now - call.startedAt);

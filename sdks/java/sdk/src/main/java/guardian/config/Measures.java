@@ -17,7 +17,7 @@ final class Measures {
     this.routes = routes;
   }
 
-  /** Returns a number that grows whenever a counter of work or of a signal does. */
+  /** Returns a number that grows with each event of the work or of a signal. */
   long events() {
     return signals.events() + signals.work.events();
   }
@@ -34,8 +34,9 @@ final class Measures {
     synchronized (signals.work) {
       events = events();
       signals.work.describe(measures);
-      measures.put("uptime_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bootedAt));
-      report.set("signals", signals.counts());
+      long uptimeMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bootedAt);
+      measures.put("uptime_ms", uptimeMs);
+      report.set("signals", signals.counts(uptimeMs));
     }
 
     // A successor reports before it has a filter. Without the inherited runs, a stage could pass.

@@ -207,7 +207,8 @@ final class Reporter {
     try (Response response = transport.sendAs(apiKey, node, request, deadline)) {
       response.json(deadline); // The connection is reused only after the end of the body.
       changes.isolation.restart(System.nanoTime());
-      changes.routes.ask(response.header("Guardian-Routes"));
+      changes.routes.ask(
+          response.header("Guardian-Routes"), response.header("Guardian-All-Routes"));
       long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
       return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));
     }

@@ -90,7 +90,7 @@ final class RouteFile {
   }
 
   /** Another layout needs another text, so that its files are ignored. */
-  private static final String FORMAT = "guardian java routes 2";
+  private static final String FORMAT = "guardian java routes 3";
 
   private static final String ENDING = ".routes";
   private static final int BYTES_MAX = 1 << 22;

@@ -29,10 +29,10 @@ final class RouteIndex {
   private boolean hasSeenPattern;
 
   /** Returns the route that must count a result, or null. */
-  Tally find(Call call, Tally.Kind kind, long now) {
+  Tally find(Call call, Tally.Result result, long now) {
     return switch (call.origin) {
-      case HTTP -> METHODS.contains(call.method) ? findRequest(call, kind, now) : null;
-      case PROBE -> findProbe("probe " + call.target, kind, now);
+      case HTTP -> METHODS.contains(call.method) ? findRequest(call, result, now) : null;
+      case PROBE -> findProbe("probe " + call.target, result.kind(), now);
       case GRPC -> {
         String name = "gRPC " + call.target.substring(call.target.startsWith("/") ? 1 : 0);
         yield call.isEarned ? findOrAdd(name, now) : known(name);
@@ -76,7 +76,7 @@ final class RouteIndex {
     hasSeenPattern = !paths.isEmpty();
   }
 
-  private Tally findRequest(Call call, Tally.Kind kind, long now) {
+  private Tally findRequest(Call call, Tally.Result result, long now) {
     if (call.pattern != null) {
       hasSeenPattern = true;
       return findMatched(call, now);
@@ -85,7 +85,7 @@ final class RouteIndex {
     if (matched != null) {
       return findOrAdd(matched, now);
     }
-    return hasSeenPattern ? null : findSegments(call, kind, now);
+    return hasSeenPattern ? null : findSegments(call, result, now);
   }
 
   private Tally findMatched(Call call, long now) {
@@ -98,7 +98,7 @@ final class RouteIndex {
   }
 
   /** Counts the result here, unless the segments are a route or become one with it. */
-  private Tally findSegments(Call call, Tally.Kind kind, long now) {
+  private Tally findSegments(Call call, Tally.Result result, long now) {
     String name = segments(call.method, call.target);
     Tally route = routes.get(name);
     if (route != null) {
@@ -109,11 +109,11 @@ final class RouteIndex {
     trim(unearned, UNEARNED_MAX);
     Tally.Past past = tally.past(now);
     long earlier = past.of(Tally.Kind.SUCCESS) + past.of(Tally.Kind.REDIRECT);
-    if (kind.isBelow400() && earlier + 1 >= Tally.RESULTS_MIN && makeRoom(now)) {
+    if (result.kind().isBelow400() && earlier + 1 >= Tally.RESULTS_MIN && makeRoom(now)) {
       routes.put(name, unearned.remove(name));
       return tally;
     }
-    tally.add(kind, now, Routes.NEVER, null);
+    tally.add(result, now, Routes.NEVER, null);
     return null;
   }
 

@@ -39,6 +39,7 @@ final class Routes {
   private static final int VARIANTS_MAX = 200;
   private static final int UNLIKELY_ITEMS_MAX = 8;
   private static final int ASKED_MAX = 16;
+  private static final int RECENT_MAX = 100;
   private static final long WATCH_TIME = TimeUnit.MINUTES.toNanos(15);
 
   final RouteIndex index = new RouteIndex();
@@ -50,6 +51,7 @@ final class Routes {
   private final Map<Long, Candidate> candidates = new LinkedHashMap<>();
 
   private final List<Long> asked = new ArrayList<>();
+  private boolean isAskedForAll;
 
   /** It is null before the first request. */
   private Tally all;
@@ -62,8 +64,8 @@ final class Routes {
 
   synchronized void count(Call call, int status, long time) {
     long now = advance(time);
-    Tally.Kind kind = Tally.Kind.of(status);
-    Tally route = index.find(call, kind, now);
+    var result = new Tally.Result(status, call.bucket);
+    Tally route = index.find(call, result, now);
     boolean isRequest = call.origin == Call.Origin.HTTP || call.origin == Call.Origin.GRPC;
     boolean countsInAll = isRequest && (route != null || status != 404);
     if (countsInAll && all == null) {
@@ -72,15 +74,15 @@ final class Routes {
 
     // The variants come first, because a run of theirs may keep the route's past without this call.
     if (route != null) {
-      addVariants(route.key, call, kind, now, route);
+      addVariants(route.key, call, result, now, route);
     }
     if (countsInAll) {
       // With the past of all requests, a route that has always failed would blame its flag.
-      addVariants(ALL_REQUESTS, call, kind, now, route != null ? route : all);
-      all.add(kind, now, changedAt, null);
+      addVariants(ALL_REQUESTS, call, result, now, route != null ? route : all);
+      all.add(result, now, changedAt, null);
     }
     if (route != null) {
-      route.add(kind, now, changedAt, null);
+      route.add(result, now, changedAt, null);
     }
   }
 
@@ -146,8 +148,9 @@ final class Routes {
         .filter(suspect -> suspect.earlierFailures() < 0.5);
   }
 
-  /** Takes the value of {@code Guardian-Routes}, which is empty if a response lacks it. */
-  synchronized void ask(String header) {
+  /** Takes {@code Guardian-Routes} and {@code Guardian-All-Routes}. A missing header is empty. */
+  synchronized void ask(String header, String allHeader) {
+    isAskedForAll = allHeader.equals("true");
     asked.clear();
     Arrays.stream(header.split(","))
         .map(String::strip)
@@ -174,14 +177,21 @@ final class Routes {
       Tally tally = byNumber.get(number);
       if (tally == null) {
         routes.withArray("/unknown").add(number);
-      } else if (tally.runs().isEmpty()) {
-        items.add(new Item(tally, null));
       } else {
-        tally.runs().forEach(run -> items.add(new Item(tally, run)));
+        items.addAll(itemsOf(tally));
       }
     }
+    if (isAskedForAll) {
+      calledLast(now).forEach(tally -> items.addAll(itemsOf(tally)));
+    }
 
-    items.forEach(item -> routes.withArray("/items").add(item.tally().item(item.run(), now)));
+    for (Item item : items) {
+      ObjectNode listed = item.tally().item(item.run(), now);
+      if (isAskedForAll) {
+        item.tally().totals.describe(listed.putObject("counts"));
+      }
+      routes.withArray("/items").add(listed);
+    }
     return routes;
   }
 
@@ -200,6 +210,7 @@ final class Routes {
     out.writeEach(Stream.ofNullable(all).toList(), tally -> tally.write(out));
     out.writeEach(variants.values(), tally -> tally.write(out));
     out.writeEach(asked, out::writeLong);
+    out.writeBoolean(isAskedForAll);
 
     out.writeTime(changedAt);
     out.writeEach(
@@ -227,6 +238,7 @@ final class Routes {
       variants.put(tally.key, tally);
     });
     in.readEach(() -> asked.add(in.readLong()));
+    isAskedForAll = in.readBoolean();
 
     changedAt = in.readTime();
     in.readEach(() -> flagsChangedAt.put(in.readUTF(), in.readTime()));
@@ -250,7 +262,7 @@ final class Routes {
     return latest;
   }
 
-  private void addVariants(RouteKey under, Call call, Tally.Kind kind, long now, Tally route) {
+  private void addVariants(RouteKey under, Call call, Tally.Result result, long now, Tally route) {
     if (call.variants().isEmpty()) {
       return;
     }
@@ -260,9 +272,21 @@ final class Routes {
               new RouteKey(under.name(), variant.getKey(), variant.getValue()),
               key -> variants.size() < VARIANTS_MAX ? new Tally(key, now) : null);
       if (tally != null) {
-        tally.add(kind, now, changedAt, route);
+        tally.add(result, now, changedAt, route);
       }
     }
+  }
+
+  private static List<Item> itemsOf(Tally tally) {
+    List<Item> runs = tally.runs().stream().map(run -> new Item(tally, run)).toList();
+    return runs.isEmpty() ? List.of(new Item(tally, null)) : runs;
+  }
+
+  private Stream<Tally> calledLast(long now) {
+    return entries()
+        .filter(tally -> !tally.isIdle(now))
+        .sorted(Comparator.comparingLong(Tally::lastAt).reversed())
+        .limit(RECENT_MAX);
   }
 
   private List<Item> unlikelyRuns(long now) {

@@ -11,6 +11,7 @@ final class Signals {
   private record Counter(LongAdder good, LongAdder bad) {}
 
   private static final int SIGNALS_MAX = 8;
+  private static final String LOGS = "logs";
 
   /** These do not count towards the maximum. */
   private static final Set<String> BUILT_IN = Set.of("job", "flags");
@@ -19,6 +20,19 @@ final class Signals {
 
   private final Map<String, Counter> counters = new ConcurrentHashMap<>();
   private boolean hasWarned;
+
+  /** It is null while no logging library is attached. */
+  private volatile Integration.ErrorLog errorLog;
+
+  /** Returns false if there is a log already. */
+  synchronized boolean attach(Integration.ErrorLog log) {
+    if (errorLog != null) {
+      return false;
+    }
+    errorLog = log;
+    counters.remove(LOGS);
+    return true;
+  }
 
   void observe(String name, boolean ok) {
     Counter counter = counters.get(name);
@@ -30,27 +44,42 @@ final class Signals {
     }
   }
 
+  /** The passing of time is no event. */
   long events() {
-    return counters.values().stream().mapToLong(each -> each.good().sum() + each.bad().sum()).sum();
+    long observed =
+        counters.values().stream().mapToLong(each -> each.good().sum() + each.bad().sum()).sum();
+    return observed + (errorLog == null ? 0 : errorLog.count());
   }
 
-  ObjectNode counts() {
+  ObjectNode counts(long uptimeMs) {
     ObjectNode counts = Json.object();
     counters.forEach((name, counter) -> {
       long bad = counter.bad().sum();
       counts.putObject(name).put("total", counter.good().sum() + bad).put("bad", bad);
     });
+    if (errorLog != null && hasRoom()) {
+      // The seconds give an idle process good events too.
+      long bad = errorLog.count();
+      counts.putObject(LOGS).put("total", bad + work.finished() + uptimeMs / 1000).put("bad", bad);
+    }
     return counts;
   }
 
+  private boolean hasRoom() {
+    return counters.keySet().stream().filter(each -> !BUILT_IN.contains(each)).count()
+        < SIGNALS_MAX;
+  }
+
   private synchronized Counter register(String name) {
-    long taken = counters.keySet().stream().filter(each -> !BUILT_IN.contains(each)).count();
-    boolean hasRoom = taken < SIGNALS_MAX || BUILT_IN.contains(name);
-    if (hasRoom && Settings.LABEL_NAME.matcher(name).matches()) {
+    boolean isReserved = errorLog != null && name.equals(LOGS);
+    if (!isReserved
+        && (hasRoom() || BUILT_IN.contains(name))
+        && Settings.LABEL_NAME.matcher(name).matches()) {
       counters.putIfAbsent(name, new Counter(new LongAdder(), new LongAdder()));
     } else if (!hasWarned && !counters.containsKey(name)) {
       hasWarned = true;
-      Log.warn("the signal " + Json.quote(name) + " is dropped: at most 8, named like labels");
+      String rule = isReserved ? "it counts the logged errors" : "at most 8, named like labels";
+      Log.warn("the signal " + Json.quote(name) + " is dropped: " + rule);
     }
     return counters.get(name);
   }

@@ -37,6 +37,13 @@ final class Tally {
     }
   }
 
+  /** The status of a call, and the bucket of its duration or {@link Work#NO_BUCKET}. */
+  record Result(int status, int bucket) {
+    Kind kind() {
+      return Kind.of(status);
+    }
+  }
+
   /** The results by kind, and the time that they cover. */
   record Past(long[] counts, long elapsed) {
     long of(Kind kind) {
@@ -98,6 +105,7 @@ final class Tally {
   private static final long REPAIR_TIME = TimeUnit.MINUTES.toNanos(1);
 
   final RouteKey key;
+  final RouteTotals totals = new RouteTotals();
 
   private final long firstAt;
   private final long[] older = new long[Kind.ALL.size()];
@@ -123,7 +131,8 @@ final class Tally {
    * @param route for a variant, the route of the call, before it has counted this result; otherwise
    *     null
    */
-  void add(Kind kind, long now, long changedAt, Tally route) {
+  void add(Result result, long now, long changedAt, Tally route) {
+    Kind kind = result.kind();
     advance(now);
     boolean isAfterChange = now <= changedAt + REPAIR_TIME;
     if (failures != null && kind != Kind.FAILURE) {
@@ -141,6 +150,7 @@ final class Tally {
       refusals = extend(refusals, kind, now, null);
     }
     newer[kind.ordinal()]++;
+    totals.add(result);
     lastAt = now;
   }
 
@@ -153,6 +163,10 @@ final class Tally {
 
   List<Run> runs() {
     return Stream.of(failures, refusals).filter(Objects::nonNull).toList();
+  }
+
+  long lastAt() {
+    return lastAt;
   }
 
   boolean isIdle(long now) {
@@ -192,6 +206,7 @@ final class Tally {
     out.writeTime(lastAt);
     out.writeCounts(older);
     out.writeCounts(newer);
+    totals.write(out);
     out.writeEach(
         runs(),
         run -> {
@@ -210,6 +225,7 @@ final class Tally {
     tally.lastAt = in.readTime();
     in.readCounts(tally.older);
     in.readCounts(tally.newer);
+    tally.totals.read(in);
     in.readEach(() -> tally.readRun(in));
     return tally;
   }

@@ -30,8 +30,16 @@ final class Work {
   static class Unit {
     final long startedAt = System.nanoTime();
 
+    /** The bucket in which the work counts its duration, if it does. */
+    int bucket = NO_BUCKET;
+
     final long ageNanos() {
       return System.nanoTime() - startedAt;
+    }
+
+    /** Notes how the unit finishes. Its route is counted before the work, and needs the bucket. */
+    final void noteDuration(int status, long ageNanos) {
+      bucket = Outcome.of(status) == Outcome.GOOD ? bucket(ageNanos) : NO_BUCKET;
     }
 
     /** Counts what has happened to open work without a notification. */
@@ -47,10 +55,13 @@ final class Work {
     10_000, 15_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 3_600_000
   };
 
+  static final int BUCKETS = BOUNDS_MS.length + 1;
+  static final int NO_BUCKET = -1;
+
   /** The oldest comes first. */
   private final Set<Unit> open = new LinkedHashSet<>();
 
-  private final long[] durations = new long[BOUNDS_MS.length + 1];
+  private final long[] durations = new long[BUCKETS];
   private boolean isEnabled;
   private long started;
   private long finished;
@@ -97,6 +108,10 @@ final class Work {
   /** Returns a number that grows whenever a counter does. */
   synchronized long events() {
     return started + finished + failed;
+  }
+
+  synchronized long finished() {
+    return finished;
   }
 
   synchronized Totals totals(long now) {

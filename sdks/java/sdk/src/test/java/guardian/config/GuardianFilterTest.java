@@ -266,10 +266,10 @@ class GuardianFilterTest {
   }
 
   private int awaitBad(String signal, int total) throws InterruptedException {
-    while (fake.signals.counts().path(signal).path("total").asInt() < total) {
+    while (fake.signals.counts(0).path(signal).path("total").asInt() < total) {
       Thread.sleep(10);
     }
-    assertEquals(total, fake.signals.counts().path(signal).path("total").asInt());
-    return fake.signals.counts().path(signal).path("bad").asInt();
+    assertEquals(total, fake.signals.counts(0).path(signal).path("total").asInt());
+    return fake.signals.counts(0).path(signal).path("bad").asInt();
   }
 }

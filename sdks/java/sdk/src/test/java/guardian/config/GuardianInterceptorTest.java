@@ -100,7 +100,7 @@ class GuardianInterceptorTest {
     assertEquals(List.of("* 1 0 10 6", "gRPC shop.Cart/Add 1 0 10 6"), RouteLines.counts(fake));
     assertEquals(6, work().get("failed").asInt());
     assertEquals(1, work().get("throttled").asInt());
-    assertEquals(6, fake.signals.counts().at("/http/bad").asInt());
+    assertEquals(6, fake.signals.counts(0).at("/http/bad").asInt());
   }
 
   @Test
@@ -126,7 +126,7 @@ class GuardianInterceptorTest {
     cancelBeforeDeadline(ADD, 1);
     cancelBeforeDeadline(ADD, 0);
     assertEquals(List.of("* 0 0 0 3", "gRPC shop.Cart/Add 0 0 0 3"), RouteLines.counts(fake));
-    assertEquals(3, fake.signals.counts().at("/http/bad").asInt());
+    assertEquals(3, fake.signals.counts(0).at("/http/bad").asInt());
 
     cancelBeforeDeadline(FOLLOW, 1);
     assertEquals(3, work().get("failed").asInt());

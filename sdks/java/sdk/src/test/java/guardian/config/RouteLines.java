@@ -28,6 +28,21 @@ final class RouteLines {
     return lines;
   }
 
+  /** Returns the counts of each item, with the throttled calls before the failures. */
+  static List<String> totals(Routes routes, long now) {
+    var lines = new ArrayList<String>();
+    for (JsonNode item : routes.describe(now).path("items")) {
+      var line = new StringBuilder(item.get("name").asText());
+      for (String kind :
+          List.of("successes", "redirects", "client_errors", "throttled", "failures")) {
+        line.append(" " + item.path("counts").get(kind));
+      }
+      long timed = item.at("/counts/durations").valueStream().mapToLong(JsonNode::asLong).sum();
+      lines.add(line + ", " + timed + " timed");
+    }
+    return lines;
+  }
+
   private static String line(JsonNode item) {
     var line = new StringBuilder(item.get("name").asText());
     if (item.has("flag")) {

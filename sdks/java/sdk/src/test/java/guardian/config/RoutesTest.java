@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The rules for routes, on a fake clock. The conformance suite has those that need no time. */
 class RoutesTest {
+  /** One job in the format 2. */
+  private static final String FILE_WITHOUT_COUNTS =
+      "ABZndWFyZGlhbiBqYXZhIHJvdXRlcyAyAAAAAQAIam9iIG1haWwAGPjPr4MG31YY+M+vgwbfVhj4z6+D"
+          + "Bt9WAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAQAAAAAAAAAAAAAAAAAAAAAA"
+          + "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAANj4z6+DBt9WAAAAAAAAAAAAAAAAM4rJ/Q==";
+
   private Routes routes = new Routes();
   private long now;
   @TempDir Path cache;
@@ -29,7 +36,7 @@ class RoutesTest {
     jobs("mail", 200, 3);
     now += MINUTES.toNanos(20);
     jobs("mail", 200, 2);
-    routes.ask(" x, 99999999999, " + new RouteKey("job mail").number());
+    routes.ask(" x, 99999999999, " + new RouteKey("job mail").number(), "");
     assertEquals(List.of("job mail 5 0 0 0"), items());
     assertEquals(MINUTES.toMillis(20), firstItem().at("/past/elapsed_ms").asLong());
     assertFalse(routes.describe(now).has("unknown"));
@@ -81,7 +88,7 @@ class RoutesTest {
       var call = new Call(routes, Call.Origin.HTTP, "GET", "/broken");
       countWithVariants(call, 500, "on", "cart");
     }
-    routes.ask("" + new RouteKey("*", "cart", "on").number());
+    routes.ask("" + new RouteKey("*", "cart", "on").number(), "");
     assertEquals(
         List.of("* 10 0 0 9, then 4 failure", "* cart=on 0 0 0 10, then 3 failure"), items());
   }
@@ -242,7 +249,7 @@ class RoutesTest {
     routes.take(7, Set.of("cart"), ++now);
     jobWithVariants("on", "cart");
     jobs("mail", 500, 30);
-    routes.ask("" + new RouteKey("job mail", "cart", "on").number());
+    routes.ask("" + new RouteKey("job mail", "cart", "on").number(), "");
     recycle();
 
     assertEquals(Optional.empty(), routes.suspect());
@@ -256,6 +263,77 @@ class RoutesTest {
     routes.keepOnly(Set.of(), true, now);
     request("GET", "/orders/1", null, 403);
     assertEquals(List.of("* 1 0 1 0", "job mail 21 0 0 0", "GET /orders/{id} 1 0 1 0"), counts());
+  }
+
+  @Test
+  void countsHaveEachKindAndTheDurationsOfTheWork() {
+    var fake = FakeGuardian.of(Map.of());
+    routes = fake.changes.routes;
+    // The segments become a route only with the last of these.
+    for (int status : new int[] {429, 404, 500, 302, 200, 200, 200, 304}) {
+      CountedRequest.begin(fake, "GET", "/a", null, null).complete(status, null);
+    }
+    for (int last : new int[] {200, 500}) {
+      var stream = CountedRequest.begin(fake, "GET", "/a", null, null);
+      stream.respond(200, null);
+      stream.complete(last, null);
+    }
+    CountedRequest.begin(fake, "GET", "/up", "kube-probe/1", null).complete(200, null);
+    fake.job(() -> {});
+
+    routes.ask("", "true");
+    now = System.nanoTime();
+    assertEquals(
+        Set.of(
+            "GET /a 5 1 1 1 2, 6 timed",
+            "* 5 1 0 1 2, 6 timed",
+            "job 1 0 0 0 0, 1 timed",
+            "probe /up 1 0 0 0 0, 0 timed"),
+        Set.copyOf(totals()));
+  }
+
+  @Test
+  void countsOutlastPeriodsDroppedRunsAndTheProcess() {
+    var slow = new Call(routes, Call.Origin.JOB, "", "mail");
+    slow.noteDuration(200, 12_000_000);
+    routes.count(slow, 200, now);
+    jobs("mail", 200, 19);
+    routes.take(7, Set.of(), ++now);
+    jobs("mail", 500, 6);
+    assertFalse(firstItem().has("counts"));
+
+    routes.keepOnly(Set.of(), true, now);
+    now += MINUTES.toNanos(60);
+    jobs("mail", 429, 1);
+    routes.ask("", "true");
+    recycle();
+    assertEquals(List.of("job mail 20 0 0 1 6, 1 timed"), totals());
+    assertEquals("[0,0,1]", firstItem().at("/counts/durations").toString());
+  }
+
+  @Test
+  void allRoutesAreTheHundredThatWereCalledLast() {
+    for (int index = 0; index < 150; index++) {
+      now++;
+      jobs("" + index, 200, 1);
+    }
+    routes.ask(new RouteKey("job 0").number() + "," + new RouteKey("job 149").number(), "true");
+    assertEquals(101, totals().size());
+    assertTrue(totals().contains("job 0 1 0 0 0 0, 0 timed"));
+    assertTrue(totals().contains("job 50 1 0 0 0 0, 0 timed"));
+
+    routes.ask("", "true");
+    now += MINUTES.toNanos(31);
+    jobs("3", 200, 1);
+    assertEquals(List.of("job 3 2 0 0 0 0, 0 timed"), totals());
+  }
+
+  @Test
+  void aFileWithoutCountsIsIgnored() throws IOException {
+    jobs("mail", 200, 1);
+    file("own").save(routes, now);
+    Files.write(onlyFile().toPath(), Base64.getDecoder().decode(FILE_WITHOUT_COUNTS));
+    assertIgnored();
   }
 
   @Test
@@ -372,6 +450,10 @@ class RoutesTest {
 
   private List<String> items() {
     return RouteLines.items(routes, now);
+  }
+
+  private List<String> totals() {
+    return RouteLines.totals(routes, now);
   }
 
   private JsonNode firstItem() {

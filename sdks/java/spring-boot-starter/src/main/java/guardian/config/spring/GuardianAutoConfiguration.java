@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -26,7 +27,10 @@ import org.springframework.core.Ordered;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Adds {@link LiveProperties}, and for a client also a filter and a health indicator. */
+/**
+ * Adds {@link LiveProperties}, and for a client also a filter, a health indicator and a count of
+ * logged errors.
+ */
 @AutoConfiguration
 public final class GuardianAutoConfiguration {
   GuardianAutoConfiguration() {}
@@ -112,6 +116,16 @@ public final class GuardianAutoConfiguration {
     @ConditionalOnBean(Guardian.class)
     ReactiveFilter guardianReactiveFilter(Guardian guardian) {
       return new ReactiveFilter(guardian);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "ch.qos.logback.classic.LoggerContext")
+  static class LogbackConfiguration {
+    /** A bean of this type is created also if the application asks for lazy beans. */
+    @Bean
+    SmartInitializingSingleton guardianLoggedErrors(ObjectProvider<Guardian> guardian) {
+      return () -> guardian.ifUnique(LogbackErrors::attach);
     }
   }
 

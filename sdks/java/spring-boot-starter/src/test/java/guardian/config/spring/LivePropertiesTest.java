@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import guardian.config.FakeGuardian;
 import guardian.config.GuardianException;
 import guardian.config.Live;
@@ -18,11 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -155,17 +156,17 @@ class LivePropertiesTest {
 
   @Test
   void loggingLevelsChangeAndReturn() {
-    Logger till = Logger.getLogger("till");
-    Logger bank = Logger.getLogger("bank");
-    bank.setLevel(Level.SEVERE);
+    Logger till = (Logger) LoggerFactory.getLogger("till");
+    Logger bank = (Logger) LoggerFactory.getLogger("bank");
+    bank.setLevel(Level.ERROR);
 
     set("{'logging.level.money': 'debug'}");
-    assertEquals(Level.FINE, till.getLevel());
-    assertEquals(Level.FINE, bank.getLevel());
+    assertEquals(Level.DEBUG, till.getLevel());
+    assertEquals(Level.DEBUG, bank.getLevel());
 
     set("{}");
     assertNull(till.getLevel());
-    assertEquals(Level.SEVERE, bank.getLevel());
+    assertEquals(Level.ERROR, bank.getLevel());
   }
 
   private <T> Live<T> bind(Class<T> type) {
