@@ -95,6 +95,11 @@ impl InstanceCondition {
         }
     }
 
+    /// Forgets the candidates of these change requests, so that [`Self::take`] treats them as new.
+    pub fn forget(&mut self, requests: &BTreeSet<u64>) {
+        self.candidates.retain(|id, _| !requests.contains(id));
+    }
+
     /// Records that the application gets other stable configs.
     pub fn take_stable_change(&mut self) {
         self.has_unproven_change |= self.was_healthy();

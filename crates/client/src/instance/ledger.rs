@@ -69,6 +69,11 @@ impl OfferLedger {
         is_same
     }
 
+    /// Forgets the verdicts of candidates that have got other documents.
+    pub(super) fn forget(&mut self, requests: &BTreeSet<u64>) {
+        self.status.changes.retain(|id, _| !requests.contains(id));
+    }
+
     pub(super) fn status(&self) -> InstanceStatus {
         let mut status = self.status.clone();
         status.rejected.extend(self.refused.clone());
@@ -153,7 +158,9 @@ impl OfferLedger {
         if offer.number < self.answered || self.has_rejected_candidate(offer) {
             return;
         }
-        let offered = offer.candidates.iter().filter(|id| self.newest.candidates().contains(**id));
+        let newest = self.newest.candidates();
+        let replaced = newest.replaced_since(offer.stable.candidates());
+        let offered = offer.candidates.iter().filter(|id| newest.contains(**id) && !replaced.contains(*id));
         self.status.changes.extend(offered.map(|id| (*id, Ok(()))));
         let changed = offer.stable.differing_keys(&self.accepted.0);
         if !changed.is_empty() {

@@ -25,6 +25,14 @@ impl InstanceLink {
     pub(super) fn receive(&self, state: Arc<SnapshotState>) {
         self.ledger.send_modify(|ledger| {
             self.reporter.allow(state.report_allowance);
+            let replaced = state.candidates().replaced_since(ledger.newest.candidates());
+            if !replaced.is_empty() {
+                ledger.forget(&replaced);
+                self.reporter.amend(|order| {
+                    order.condition.forget(&replaced);
+                    order.status = Some(ledger.status());
+                });
+            }
             if ledger.receive(state) {
                 self.reporter.advance(ledger.status().revision);
             }

@@ -37,6 +37,18 @@ impl OfferedCandidates {
         self.errors.get(&request).map(|error| error.detail.as_str())
     }
 
+    /// The requests that had other documents in an earlier offer, and so are new candidates. The candidate of a guard has
+    /// the id of its change, and follows that change's own candidate directly if states were skipped.
+    pub fn replaced_since(&self, earlier: &Self) -> BTreeSet<u64> {
+        let is_readable = |id: u64| self.error(id).is_none() && earlier.error(id).is_none();
+        let differs = |id: u64| {
+            let [now, before] = [self, earlier]
+                .map(|offer| offer.configs(id).map(|(key, put)| (key, put.map(|put| &put.content))));
+            now.ne(before)
+        };
+        self.requests().filter(|id| earlier.contains(*id) && is_readable(*id) && differs(*id)).collect()
+    }
+
     /// Adds a candidate of a state stream, or a part of one.
     pub(super) fn add(&mut self, part: StateCandidate) {
         let configs = self.configs.entry(part.id).or_default();
@@ -149,6 +161,23 @@ mod tests {
         let stable: Vec<_> = stable.iter().map(|put| (put.meta.key.as_str(), put.meta.revision)).collect();
         assert_eq!(stable, [("other", 2), ("changed", 1), ("deleted", 3)]);
         assert_eq!(keys(&candidates, 7), [("changed", true), ("created", true), ("deleted", false)]);
+    }
+
+    #[test]
+    fn only_other_documents_replace_a_candidate() {
+        let offer = |configs: [(u64, WatchPut); 2]| {
+            let mut snapshot = MixedSnapshot::new(Vec::new());
+            for (id, put) in configs {
+                snapshot.add(put, Some(id));
+            }
+            snapshot.candidates
+        };
+        let mut same_document = put("b", 1);
+        same_document.meta.revision = 2;
+
+        let earlier = offer([(7, put("a", 1)), (8, put("b", 1))]);
+        assert_eq!(offer([(7, put("a", 2)), (8, same_document)]).replaced_since(&earlier), [7].into());
+        assert!(earlier.replaced_since(&OfferedCandidates::default()).is_empty());
     }
 
     #[test]

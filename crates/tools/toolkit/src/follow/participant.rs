@@ -106,7 +106,7 @@ impl Participant {
 
     /// Waits until the application may restart for `next`. The cluster has already paced a new candidate.
     pub fn restart_turn(&self, next: &Replica) -> impl Future<Output = ()> + use<> {
-        let must_ask = next.running().is_subset(&self.taken.running());
+        let must_ask = next.new_since(&self.taken).is_empty();
         let revision = next.state.as_ref().filter(|_| must_ask).map(|state| state.revision);
         let reporter = self.reporter.clone();
         async move {
@@ -120,8 +120,10 @@ impl Participant {
     /// its present ones.
     pub async fn take(&mut self, next: Replica, differs: bool) {
         let is_stable_change = differs && stable_configs(&next) != stable_configs(&self.taken);
-        let has_new_candidate = !next.running().is_subset(&self.taken.running());
+        let new = next.new_since(&self.taken);
+        let has_new_candidate = !new.is_empty();
         self.reporter.condition(|condition| {
+            condition.forget(&new);
             condition.take(&next.running());
             if is_stable_change {
                 condition.take_stable_change();
@@ -129,7 +131,7 @@ impl Participant {
         });
         if let Some(silence) = &mut self.silence {
             let running = next.running();
-            let new = if differs { &running - &self.taken.running() } else { BTreeSet::new() };
+            let new = if differs { new } else { BTreeSet::new() };
             silence.take(&running, &new);
             self.reporter.signals().note_change(differs, &running, &self.taken.promoted_in(&next));
         }

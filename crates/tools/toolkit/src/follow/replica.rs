@@ -104,6 +104,14 @@ impl Replica {
         running
     }
 
+    /// The running requests that `earlier` has not run, or has run with other documents.
+    pub(super) fn new_since(&self, earlier: &Self) -> BTreeSet<u64> {
+        let offers = self.offer.as_ref().zip(earlier.offer.as_ref());
+        let replaced =
+            offers.map_or_default(|(now, before)| now.candidates.replaced_since(&before.candidates));
+        &self.running() - &(&earlier.running() - &replaced)
+    }
+
     /// The running requests whose documents are stable in `next`.
     pub(super) fn promoted_in(&self, next: &Self) -> BTreeSet<u64> {
         let Some((offer, stable)) = self.offer.as_ref().zip(next.stable()) else { return BTreeSet::new() };
@@ -209,7 +217,8 @@ impl Replica {
             let outcome = outcome(&earlier, id, &stable);
             note(&format!("change request {id}: the rollout has ended for this instance; {outcome}"));
         }
-        self.verdicts.retain(|id, _| candidates.contains(*id));
+        let replaced = candidates.replaced_since(&earlier);
+        self.verdicts.retain(|id, _| candidates.contains(*id) && !replaced.contains(id));
         self.state = Some(stable.clone());
         if candidates.requests().next().is_some() {
             self.offer = Some(CandidateOffer { stable, candidates, protected: protected.into() });
@@ -296,11 +305,12 @@ fn is_stable(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState
 }
 
 /// How a rollout has ended. The stream does not say it, but the state that ends a candidate has its documents if it passed.
+/// The candidate of a guard has the documents from before the change, so its becoming stable is an undo.
 fn outcome(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> &'static str {
     if candidates.error(request).is_some() {
         "the stable configs apply, with the change if it passed"
     } else if is_stable(candidates, request, stable) {
-        "the change is now stable"
+        "its candidate is now stable"
     } else {
         "the change was aborted or taken from this instance, and the stable configs apply"
     }
