@@ -100,6 +100,8 @@ pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 pub use guardian_api as api;
 #[cfg(feature = "open-feature")]
 pub use instance::GuardianProvider;
+#[cfg(feature = "tracing-subscriber")]
+pub use instance::LogLayer;
 pub use instance::{
     ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding,
     InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,

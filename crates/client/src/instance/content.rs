@@ -93,9 +93,11 @@ impl ReportContent {
         let mut report = body::describe(&self.fixed, &status, &order.condition);
 
         let cpu = locked(&self.cpu).as_mut().and_then(CpuClock::read);
-        let reading = self.signals.read();
+        let mut reading = self.signals.read();
         let events = reading.events();
-        let mut counters = MeasuresBody::new(milliseconds(self.began.elapsed()));
+        let uptime = self.began.elapsed();
+        reading.add_logs(uptime);
+        let mut counters = MeasuresBody::new(milliseconds(uptime));
         counters.cpu_ms = cpu.map(milliseconds);
         counters.work = reading.work;
 

@@ -4,6 +4,7 @@ use super::lock::locked;
 use super::routes::{CallTarget, EvaluatedFlag, FinishedCall, RouteCounter};
 use parking_lot::Mutex;
 use std::sync::Arc;
+use std::time::Duration;
 
 tokio::task_local! {
     static CURRENT: Arc<EvaluationList>;
@@ -41,9 +42,15 @@ impl CallEvaluations {
     }
 
     /// Counts the result of the call under its route, and under these variants.
-    pub(super) fn record(&self, routes: &RouteCounter, target: CallTarget<'_>, status: u16) {
+    pub(super) fn record(
+        &self,
+        routes: &RouteCounter,
+        target: CallTarget<'_>,
+        status: u16,
+        took: Option<Duration>,
+    ) {
         let flags = self.0.as_ref().map_or_default(|list| std::mem::take(&mut *locked(&list.flags)));
-        routes.with(|table, now| table.record(FinishedCall { target, status, flags: &flags }, now));
+        routes.with(|table, now| table.record(FinishedCall { target, status, took, flags: &flags }, now));
     }
 }
 

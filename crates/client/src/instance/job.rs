@@ -6,6 +6,7 @@ use super::signals::{InstanceSignals, WorkTimer};
 use super::work::WorkOutcome;
 use std::future::poll_fn;
 use std::pin::pin;
+use std::time::Duration;
 
 const SIGNAL: &str = "job";
 
@@ -16,6 +17,8 @@ struct OpenJob<'a> {
     evaluations: CallEvaluations,
     /// `None` until it ends.
     status: Option<u16>,
+    /// `None` unless it has succeeded.
+    took: Option<Duration>,
 }
 
 impl InstanceSignals {
@@ -29,15 +32,20 @@ impl InstanceSignals {
     /// is sent to the cluster, and must not have ids: an instance counts at most 200 routes.
     pub async fn named_job<T, E>(&self, name: &str, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
         let timer = WorkTimer::begin(self, SIGNAL, None);
-        let mut open =
-            OpenJob { signals: self, name, evaluations: CallEvaluations::new(self.routes()), status: None };
+        let mut open = OpenJob {
+            signals: self,
+            name,
+            evaluations: CallEvaluations::new(self.routes()),
+            status: None,
+            took: None,
+        };
         let mut job = pin!(job);
         let result = poll_fn(|context| open.evaluations.within(|| job.as_mut().poll(context))).await;
 
         if result.is_ok() {
             open.status = Some(200);
             self.observe(SIGNAL, true);
-            timer.end(WorkOutcome::Good);
+            open.took = timer.end(WorkOutcome::Good);
         } else {
             open.status = Some(FAILED);
             timer.end(WorkOutcome::Failed);
@@ -49,7 +57,12 @@ impl InstanceSignals {
 impl Drop for OpenJob<'_> {
     fn drop(&mut self) {
         if let Some(status) = self.status.or_else(|| std::thread::panicking().then_some(FAILED)) {
-            self.evaluations.record(self.signals.routes(), CallTarget::Job { name: self.name }, status);
+            self.evaluations.record(
+                self.signals.routes(),
+                CallTarget::Job { name: self.name },
+                status,
+                self.took,
+            );
         }
     }
 }

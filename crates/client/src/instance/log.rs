@@ -4,7 +4,7 @@ use std::io::{self, Write as _};
 use tracing::subscriber::NoSubscriber;
 use tracing::{Dispatch, dispatcher};
 
-const TARGET: &str = "guardian_client";
+pub(super) const TARGET: &str = "guardian_client";
 
 pub(super) fn error(text: &str) {
     if has_subscriber() {

@@ -15,6 +15,8 @@ mod link;
 mod live;
 mod lock;
 mod log;
+#[cfg(feature = "tracing-subscriber")]
+mod log_layer;
 mod mask;
 mod observed;
 mod options;
@@ -50,6 +52,8 @@ pub use live::GuardianProvider;
 pub use live::{
     ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
 };
+#[cfg(feature = "tracing-subscriber")]
+pub use log_layer::LogLayer;
 pub use mask::SecretMask;
 pub use observed::ObservedRequest;
 pub use options::InstanceOptions;
@@ -157,11 +161,12 @@ impl InstanceClient {
             return std::future::pending().await;
         }
         loop {
-            let candidates = self.ledger.borrow().offer.candidates.clone();
-            reporter.condition(|condition| condition.take(&candidates.iter().copied().collect()));
+            let taken = self.ledger.borrow().offer.clone();
+            reporter.condition(|condition| condition.take(&taken.candidates.iter().copied().collect()));
             reporter.announced().await;
             let offer = self.ledger.borrow().offer.clone();
-            if offer.candidates == candidates {
+            let replaced = offer.stable.candidates().replaced_since(taken.stable.candidates());
+            if offer.candidates == taken.candidates && replaced.is_empty() {
                 let change = offer.change_from(&self.delivered);
                 reporter.signals().routes().with(|table, now| table.take_change(change, now));
                 self.delivered = offer.clone();

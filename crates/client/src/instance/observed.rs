@@ -83,7 +83,8 @@ impl InstanceSignals {
         }
         // An upgraded connection has no result.
         if status != 101 {
-            let call = FinishedCall { target: request.target(), status, flags: &[] };
+            let took = request.duration.filter(|_| !is_probe);
+            let call = FinishedCall { target: request.target(), status, took, flags: &[] };
             self.routes().with(|table, now| table.record(call, now));
         }
     }
@@ -159,6 +160,22 @@ mod tests {
         assert_eq!(work.durations[..3], [0, 1, 0], "an unknown duration is in no bucket");
         assert_eq!(reading.signals["http"], SignalCountsBody::new(6, 2));
         assert_eq!(reading.signals["http_slow"], SignalCountsBody::new(6, 2));
+    }
+
+    #[test]
+    fn a_route_has_the_durations_that_the_work_counts() {
+        let signals = signals();
+        let slow = |status| ObservedRequest { duration: Some(Duration::from_millis(7)), ..get("/", status) };
+        let probe = ObservedRequest { user_agent: Some("kube-probe/1.30"), ..slow(200) };
+        for request in [slow(200), slow(302), slow(403), slow(500), get("/", 200), probe] {
+            signals.count_request(&request);
+        }
+
+        signals.routes().with(|table, _| table.ask_for_all(Some("true")));
+        let items = signals.routes().with(|table, now| table.report(now).items);
+        let durations =
+            |name| items.iter().find(|item| item.name == name)?.counts.clone().map(|counts| counts.durations);
+        assert_eq!([durations("*"), durations("probe /")], [Some(vec![0, 2]), Some(vec![])]);
     }
 
     #[test]

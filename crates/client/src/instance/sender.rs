@@ -17,8 +17,8 @@ use crate::request::Request;
 use crate::watch::Selection;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use guardian_api::{
-    Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER, RESTART_HEADER,
-    ROUTES_HEADER, ROUTES_REPORT_VERSION, Secret,
+    ALL_ROUTES_HEADER, Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER,
+    RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION, Secret,
 };
 use reqwest::Method;
 use std::sync::Arc;
@@ -173,8 +173,11 @@ impl ReportSender {
                 (Ok(answer), self.content.used_keys().accepted(&report.body))
             }
         };
-        let asked = sent.as_ref().ok().and_then(|answer| answer.header(ROUTES_HEADER));
-        self.content.signals.routes().with(|table, _| table.ask(asked));
+        let header = |name| sent.as_ref().ok().and_then(|answer| answer.header(name));
+        self.content.signals.routes().with(|table, _| {
+            table.ask(header(ROUTES_HEADER));
+            table.ask_for_all(header(ALL_ROUTES_HEADER));
+        });
 
         self.reported_events = report.events;
         self.note_refusal(environment, sent.as_ref().err());

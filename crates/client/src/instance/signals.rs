@@ -9,6 +9,7 @@ use super::work::{WorkOutcome, WorkTally};
 use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
 use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -16,6 +17,7 @@ use std::time::Duration;
 /// The number of signals that a report may have, beside the built-in ones.
 const SIGNALS_MAX: usize = 8;
 pub(super) const SLOW_SIGNAL: &str = "http_slow";
+const LOGS_SIGNAL: &str = "logs";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their
 /// counts, and work on any thread.
@@ -26,6 +28,8 @@ pub struct InstanceSignals(Arc<SignalCounters>);
 struct SignalCounters {
     slots: [OnceLock<SignalCounter>; SIGNALS_MAX],
     built_in: [SignalCounter; BUILT_IN_SIGNALS.len()],
+    /// Present once the client is attached to the application's logging.
+    logged_errors: OnceLock<Arc<AtomicU64>>,
     work: Mutex<WorkTally>,
     routes: RouteCounter,
     flag_use: FlagUse,
@@ -46,9 +50,10 @@ struct SignalCounter {
 pub(super) struct SignalsAndWork {
     pub(super) signals: BTreeMap<String, SignalCountsBody>,
     pub(super) work: Option<WorkBody>,
+    logged_errors: Option<u64>,
 }
 
-/// A request or a job, which is counted when this is dropped. A panic is a failure.
+/// A request or a job, which counts as abandoned if this is dropped without an end. A panic is a failure.
 #[derive(Debug)]
 pub(super) struct WorkTimer {
     signals: InstanceSignals,
@@ -56,7 +61,7 @@ pub(super) struct WorkTimer {
     number: Option<u64>,
     /// The signal that counts a failure. The owner counts a success, because a response may still be cut off.
     signal: &'static str,
-    outcome: WorkOutcome,
+    has_ended: bool,
 }
 
 impl InstanceSignals {
@@ -66,6 +71,7 @@ impl InstanceSignals {
         Self(Arc::new(SignalCounters {
             slots,
             built_in,
+            logged_errors: OnceLock::new(),
             work: Mutex::default(),
             routes: RouteCounter::new(),
             flag_use: FlagUse::default(),
@@ -78,20 +84,33 @@ impl InstanceSignals {
     /// Counts one event, such as a response. After the first event of a name, it neither locks nor allocates.
     ///
     /// A name has the form of a label's name, such as `http`. Invalid names, and those after the eighth, are ignored
-    /// with one notice.
+    /// with one notice. So is `logs` while the client counts logged errors.
     pub fn observe(&self, name: &str, ok: bool) {
         self.observe_many(name, ok, 1);
     }
 
     pub(super) fn observe_many(&self, name: &str, ok: bool, events: u64) {
-        if let Some(counter) = self.counter(name) {
+        if name == LOGS_SIGNAL && self.logged_errors().get().is_some() {
+            self.warn_once(name, "the client counts logged errors under this name");
+        } else if let Some(counter) = self.counter(name) {
             let count = if ok { &counter.good } else { &counter.bad };
             count.fetch_add(events, Ordering::Relaxed);
-        } else if !self.0.has_warned.swap(true, Ordering::Relaxed) {
-            self.0.options.notify(&format!(
-                "the signal {name:?} is ignored: an instance has at most {SIGNALS_MAX} signals, named like labels"
-            ));
+        } else {
+            self.warn_once(
+                name,
+                format_args!("an instance has at most {SIGNALS_MAX} signals, named like labels"),
+            );
         }
+    }
+
+    fn warn_once(&self, name: &str, reason: impl Display) {
+        if !self.0.has_warned.swap(true, Ordering::Relaxed) {
+            self.0.options.notify(&format!("the signal {name:?} is ignored: {reason}"));
+        }
+    }
+
+    pub(super) fn logged_errors(&self) -> &OnceLock<Arc<AtomicU64>> {
+        &self.0.logged_errors
     }
 
     pub(super) fn work(&self) -> MutexGuard<'_, WorkTally> {
@@ -116,8 +135,9 @@ impl InstanceSignals {
             self.observe(SLOW_SIGNAL, false);
         }
 
+        let logged_errors = self.logged_errors().get().map(|errors| errors.load(Ordering::Relaxed));
         let work = self.work();
-        SignalsAndWork { signals: self.counts(), work: work.counts() }
+        SignalsAndWork { signals: self.counts(), work: work.counts(), logged_errors }
     }
 
     fn counts(&self) -> BTreeMap<String, SignalCountsBody> {
@@ -149,7 +169,19 @@ impl SignalsAndWork {
     /// Grows whenever a counter does.
     pub(super) fn events(&self) -> u64 {
         let signals: u64 = self.signals.values().map(|counts| counts.total).sum();
-        signals + self.work.as_ref().map_or(0, |work| work.started + work.finished + work.failed)
+        let work = self.work.as_ref().map_or(0, |work| work.started + work.finished + work.failed);
+        signals + work + self.logged_errors.unwrap_or(0)
+    }
+
+    /// Adds the signal `logs`, if it is counted and a report has room for it. Each second is a good event, so that an
+    /// idle process has some too.
+    pub(super) fn add_logs(&mut self, uptime: Duration) {
+        let Some(bad) = self.logged_errors else { return };
+        let is_other = |name: &&String| *name != LOGS_SIGNAL && !BUILT_IN_SIGNALS.contains(&name.as_str());
+        if self.signals.keys().filter(is_other).count() < SIGNALS_MAX {
+            let good = self.work.as_ref().map_or(0, |work| work.finished) + uptime.as_secs();
+            self.signals.insert(LOGS_SIGNAL.to_owned(), SignalCountsBody::new(good + bad, bad));
+        }
     }
 }
 
@@ -161,29 +193,39 @@ impl WorkTimer {
     ) -> Self {
         signals.faults().note_work();
         let number = Some(signals.work().begin(slow_after));
-        Self { signals: signals.clone(), number, signal, outcome: WorkOutcome::Abandoned }
+        Self { signals: signals.clone(), number, signal, has_ended: false }
     }
 
     pub(super) fn of_probe(signals: &InstanceSignals, signal: &'static str) -> Self {
-        Self { signals: signals.clone(), number: None, signal, outcome: WorkOutcome::Abandoned }
+        Self { signals: signals.clone(), number: None, signal, has_ended: false }
     }
 
-    pub(super) fn end(mut self, outcome: WorkOutcome) {
-        self.outcome = outcome;
+    /// Returns the duration that the work has counted; `None` for a probe.
+    pub(super) fn end(mut self, outcome: WorkOutcome) -> Option<Duration> {
+        self.count(outcome)
+    }
+
+    /// Only the first call counts.
+    fn count(&mut self, outcome: WorkOutcome) -> Option<Duration> {
+        if std::mem::replace(&mut self.has_ended, true) {
+            return None;
+        }
+        let outcome = if std::thread::panicking() { WorkOutcome::Failed } else { outcome };
+        if outcome == WorkOutcome::Failed {
+            self.signals.observe(self.signal, false);
+        }
+
+        let duration = self.signals.work().end(self.number?, outcome)?;
+        if let Some(is_in_time) = duration.is_in_time {
+            self.signals.observe(SLOW_SIGNAL, is_in_time);
+        }
+        Some(duration.took)
     }
 }
 
 impl Drop for WorkTimer {
     fn drop(&mut self) {
-        let outcome = if std::thread::panicking() { WorkOutcome::Failed } else { self.outcome };
-        if outcome == WorkOutcome::Failed {
-            self.signals.observe(self.signal, false);
-        }
-
-        let is_in_time = self.number.and_then(|number| self.signals.work().end(number, outcome));
-        if let Some(is_in_time) = is_in_time {
-            self.signals.observe(SLOW_SIGNAL, is_in_time);
-        }
+        self.count(WorkOutcome::Abandoned);
     }
 }
 

@@ -38,6 +38,13 @@ pub(super) struct WorkProgress {
     pub(super) stuck: u64,
 }
 
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WorkDuration {
+    pub(super) took: Duration,
+    /// `None` if that is not known, or was counted before.
+    pub(super) is_in_time: Option<bool>,
+}
+
 #[derive(Debug)]
 struct OpenWork {
     began: Instant,
@@ -65,14 +72,15 @@ impl WorkTally {
         self.counts.started
     }
 
-    /// Returns whether the work was in time, if that is known and was not counted before.
-    pub(super) fn end(&mut self, number: u64, outcome: WorkOutcome) -> Option<bool> {
+    /// Returns `None` if the work is not open.
+    pub(super) fn end(&mut self, number: u64, outcome: WorkOutcome) -> Option<WorkDuration> {
         let work = self.open.remove(&number)?;
         let took = work.began.elapsed();
         let is_in_time = work.slow_after.map(|limit| took <= limit);
 
         self.finish(outcome, Some(took));
-        is_in_time.filter(|is_in_time| outcome != WorkOutcome::Abandoned || !is_in_time)
+        let is_in_time = is_in_time.filter(|is_in_time| outcome != WorkOutcome::Abandoned || !is_in_time);
+        Some(WorkDuration { took, is_in_time })
     }
 
     /// Counts work that has ended in another process.
@@ -97,8 +105,7 @@ impl WorkTally {
         match outcome {
             WorkOutcome::Good => {
                 if let Some(took) = took {
-                    let bucket = DURATION_BOUNDS_MS.partition_point(|ms| Duration::from_millis(*ms) < took);
-                    self.counts.durations[bucket] += 1;
+                    self.counts.durations[bucket_of(took)] += 1;
                 }
             }
             WorkOutcome::ClientError => self.counts.client_errors += 1,
@@ -137,6 +144,11 @@ impl WorkTally {
     }
 }
 
+/// The position of a duration in `durations`. A bound belongs to its bucket.
+pub(super) fn bucket_of(took: Duration) -> usize {
+    DURATION_BOUNDS_MS.partition_point(|ms| Duration::from_millis(*ms) < took)
+}
+
 pub(super) fn milliseconds(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
@@ -153,14 +165,14 @@ mod tests {
         let late = tally.begin(limit);
         let left_early = tally.begin(limit);
         let left_late = tally.begin(limit);
-        assert_eq!(tally.end(left_early, WorkOutcome::Abandoned), None);
+        assert_eq!(tally.end(left_early, WorkOutcome::Abandoned).expect("open work").is_in_time, None);
 
         advance(Duration::from_millis(10)).await;
-        assert_eq!(tally.end(left_late, WorkOutcome::Abandoned), Some(false));
+        assert_eq!(tally.end(left_late, WorkOutcome::Abandoned).expect("open work").is_in_time, Some(false));
         assert_eq!(tally.take_slow(), 1);
         assert_eq!(tally.take_slow(), 0);
         assert_eq!(tally.counts().expect("work").oldest_open_ms, 10);
-        assert_eq!(tally.end(late, WorkOutcome::Good), None);
+        assert_eq!(tally.end(late, WorkOutcome::Good).expect("open work").is_in_time, None);
 
         let counts = tally.counts().expect("work");
         assert_eq!([counts.started, counts.finished, counts.oldest_open_ms], [3, 1, 0]);

@@ -7,6 +7,7 @@ use crate::instance::routes::FAILED;
 use crate::instance::signals::{InstanceSignals, WorkTimer};
 use crate::instance::work::WorkOutcome;
 use http::{HeaderMap, StatusCode};
+use std::time::Duration;
 
 /// Counts its result when it is dropped. A panic is a failure.
 #[derive(Debug)]
@@ -20,17 +21,27 @@ pub(super) struct CountedRequest {
     pub(super) has_started: bool,
     /// `None` once the handler has returned.
     timer: Option<WorkTimer>,
+    /// The time until the handler returned. A probe has none.
+    took: Option<Duration>,
 }
 
 impl CountedRequest {
     pub(super) fn new(signals: InstanceSignals, head: CountedHead, timer: WorkTimer) -> Self {
         let evaluations = CallEvaluations::new(signals.routes());
-        Self { signals, head, evaluations, end: CallEnd::NoResult, has_started: false, timer: Some(timer) }
+        Self {
+            signals,
+            head,
+            evaluations,
+            end: CallEnd::NoResult,
+            has_started: false,
+            timer: Some(timer),
+            took: None,
+        }
     }
 
     pub(super) fn end_work(&mut self, outcome: WorkOutcome) {
         if let Some(timer) = self.timer.take() {
-            timer.end(outcome);
+            self.took = timer.end(outcome);
         }
     }
 
@@ -75,7 +86,7 @@ impl Drop for CountedRequest {
         }
 
         if let CallEnd::Status(status) = self.end {
-            self.evaluations.record(self.signals.routes(), self.head.target(status), status);
+            self.evaluations.record(self.signals.routes(), self.head.target(status), status, self.took);
         }
     }
 }

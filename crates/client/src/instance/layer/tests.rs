@@ -43,6 +43,26 @@ impl Body for TrailingBody {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_route_has_the_time_until_the_response_starts_or_the_job_ends() -> Result<(), Infallible> {
+    let signals = signals();
+    let work = async || {
+        tokio::time::advance(Duration::from_millis(7)).await;
+        Ok::<_, Infallible>(Response::new(TrailingBody(None)))
+    };
+    signals.job(work()).await?;
+    let service = service_fn(|_: Request<()>| work());
+    let response = signals.layer().layer(service).oneshot(Request::new(())).await?;
+    tokio::time::advance(Duration::from_secs(9)).await;
+    drop(response);
+
+    signals.routes().with(|table, _| table.ask_for_all(Some("true")));
+    let items = signals.routes().with(|table, now| table.report(now).items);
+    let durations: Vec<_> = items.into_iter().filter_map(|item| Some(item.counts?.durations)).collect();
+    assert_eq!(durations, [[0, 1], [0, 1]]);
+    Ok(())
+}
+
 #[tokio::test]
 async fn bodies_and_upgrades_pass_unchanged() -> Result<(), Infallible> {
     let signals = signals();

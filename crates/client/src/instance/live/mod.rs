@@ -176,6 +176,12 @@ impl Guardian {
         self.core.signals.layer()
     }
 
+    /// See [`InstanceSignals::log_layer`].
+    #[cfg(feature = "tracing-subscriber")]
+    pub fn log_layer(&self) -> super::LogLayer {
+        self.core.signals.log_layer()
+    }
+
     /// See [`InstanceSignals::job`].
     pub async fn job<T, E>(&self, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
         self.core.signals.job(job).await

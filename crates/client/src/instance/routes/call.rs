@@ -1,6 +1,7 @@
 //! A call that has ended, as its source describes it.
 
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
 /// The status of an exception, of a response that is cut off, and of a job that has failed.
 pub(crate) const FAILED: u16 = 500;
@@ -10,6 +11,8 @@ pub(crate) struct FinishedCall<'a> {
     pub(crate) target: CallTarget<'a>,
     /// An HTTP status, or the one that stands for the result.
     pub(crate) status: u16,
+    /// The duration that the work has counted for it, if any.
+    pub(crate) took: Option<Duration>,
     /// The watched flags that it has evaluated.
     pub(crate) flags: &'a [EvaluatedFlag],
 }

@@ -4,10 +4,13 @@ use super::entries::RouteEntry;
 use super::results::{PAST_MS, ResultKind, ResultRun};
 use super::table::RouteTable;
 use guardian_api::{RouteBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody};
+use std::cmp::Reverse;
 use std::ptr;
 
 const UNLIKELY_RUNS_MAX: usize = 8;
 const ASKED_MAX: usize = 16;
+/// How many entries `Guardian-All-Routes` adds.
+const ALL_ROUTES_MAX: usize = 100;
 
 impl RouteTable {
     /// Takes the header `Guardian-Routes` of a response to a report.
@@ -19,30 +22,58 @@ impl RouteTable {
         self.asked.dedup();
     }
 
+    /// Takes the header `Guardian-All-Routes` of a response to a report.
+    pub(crate) fn ask_for_all(&mut self, header: Option<&str>) {
+        self.lists_all = header == Some("true");
+    }
+
     pub(crate) fn report(&mut self, now: u64) -> RoutesBody {
         self.drop_unwatched(now);
         let unlikely = self.unlikely_runs(now);
+        let (asked, unknown) = self.asked_entries(now);
+
+        let mut listed: Vec<_> = unlikely.iter().map(|(entry, run)| (*entry, Some(*run))).collect();
+        let is_listed = |run: &ResultRun| unlikely.iter().any(|(_, listed)| ptr::eq(*listed, run));
+        for entry in asked {
+            if entry.history.runs().next().is_none() {
+                listed.push((entry, None));
+            }
+            listed.extend(entry.history.runs().filter(|run| !is_listed(run)).map(|run| (entry, Some(run))));
+        }
+
         let mut body = RoutesBody::new();
-        body.items.extend(unlikely.iter().map(|(entry, run)| item(entry, Some(run), now)));
+        body.unknown = unknown;
+        for (entry, run) in listed {
+            let mut item = item(entry, run, now);
+            item.counts = self.lists_all.then(|| entry.history.counts.clone());
+            body.items.push(item);
+        }
+        body
+    }
+
+    /// Each entry that either header has asked for, once, and the numbers that belong to no entry.
+    fn asked_entries(&self, now: u64) -> (Vec<&RouteEntry>, Vec<u32>) {
+        let mut entries = Vec::new();
+        let mut unknown = Vec::new();
+        if self.lists_all {
+            entries
+                .extend(self.entries().filter(|entry| now.saturating_sub(entry.history.last_at) <= PAST_MS));
+            entries.sort_by_key(|entry| Reverse(entry.history.last_at));
+            entries.truncate(ALL_ROUTES_MAX);
+        }
         if self.asked.is_empty() {
-            return body;
+            return (entries, unknown);
         }
 
         let numbered: Vec<_> = self.entries().map(|entry| (entry.number(), entry)).collect();
-        let is_listed = |run: &ResultRun| unlikely.iter().any(|(_, listed)| ptr::eq(*listed, run));
         for asked in &self.asked {
             match numbered.iter().find(|(number, _)| number == asked) {
-                None => body.unknown.push(*asked),
-                Some((_, entry)) if entry.history.runs().next().is_none() => {
-                    body.items.push(item(entry, None, now));
-                }
-                Some((_, entry)) => {
-                    let runs = entry.history.runs().filter(|run| !is_listed(run));
-                    body.items.extend(runs.map(|run| item(entry, Some(run), now)));
-                }
+                None => unknown.push(*asked),
+                Some((_, entry)) if entries.iter().any(|listed| ptr::eq(*listed, *entry)) => {}
+                Some((_, entry)) => entries.push(*entry),
             }
         }
-        body
+        (entries, unknown)
     }
 
     fn unlikely_runs(&self, now: u64) -> Vec<(&RouteEntry, &ResultRun)> {

@@ -5,6 +5,7 @@
 mod call;
 mod changes;
 mod counter;
+mod counts;
 mod entries;
 mod file;
 mod listing;

@@ -1,7 +1,10 @@
 //! The results of one route: their counts in two periods, and their runs.
 
+use super::counts::add_result;
+use guardian_api::RouteCountsBody;
 use serde::{Deserialize, Serialize};
 use std::array;
+use std::time::Duration;
 
 const PERIOD_MS: u64 = 15 * 60_000;
 /// The longest time that the counts cover.
@@ -26,6 +29,9 @@ pub(super) enum ResultKind {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TimedResult {
     pub(super) kind: ResultKind,
+    /// Whether it is the client error 429.
+    pub(super) is_throttled: bool,
+    pub(super) took: Option<Duration>,
     pub(super) at: u64,
     /// Whether the running configs have changed within the minute before it.
     pub(super) follows_change: bool,
@@ -62,6 +68,9 @@ pub(super) struct ResultHistory {
     failures: Option<ResultRun>,
     /// The run of redirects, or of client errors.
     refusals: Option<ResultRun>,
+    /// All results since the first call. A file of version 0.5.0 lacks them.
+    #[serde(default)]
+    pub(super) counts: RouteCountsBody,
 }
 
 impl ResultKind {
@@ -125,6 +134,7 @@ impl ResultHistory {
             older: CountsByKind::default(),
             failures: None,
             refusals: None,
+            counts: RouteCountsBody::default(),
         }
     }
 
@@ -192,6 +202,7 @@ impl ResultHistory {
         let count = &mut self.newer[result.kind as usize];
         *count = count.saturating_add(1);
         self.last_at = result.at;
+        add_result(&mut self.counts, result);
     }
 
     fn subtract(&mut self, run: &ResultRun) {

@@ -13,6 +13,7 @@ const ROUTES_MAX: usize = 199;
 const VARIANTS_MAX: usize = 200;
 const PROBES_MAX: usize = 8;
 const NOT_FOUND: u16 = 404;
+const TOO_MANY_REQUESTS: u16 = 429;
 
 #[derive(Debug, Default, Deserialize, Serialize)]
 pub(crate) struct RouteTable {
@@ -27,12 +28,21 @@ pub(crate) struct RouteTable {
     pub(super) changes: RecentChanges,
     /// The numbers in the last `Guardian-Routes`.
     pub(super) asked: Vec<u32>,
+    /// Whether the last response had `Guardian-All-Routes`. A file of version 0.5.0 lacks it.
+    #[serde(default)]
+    pub(super) lists_all: bool,
 }
 
 impl RouteTable {
     pub(crate) fn record(&mut self, call: FinishedCall<'_>, now: u64) {
         let kind = ResultKind::of(call.status);
-        let result = TimedResult { kind, at: now, follows_change: self.changes.is_recent(now) };
+        let result = TimedResult {
+            kind,
+            is_throttled: call.status == TOO_MANY_REQUESTS,
+            took: call.took,
+            at: now,
+            follows_change: self.changes.is_recent(now),
+        };
 
         let route = self.route_of(call.target, result).and_then(|key| self.routes.by_key.get_mut(&key));
         let route_past = route.as_ref().map(|route| route.history.past(now));

@@ -17,14 +17,14 @@ struct TestTable {
 impl TestTable {
     fn call(&mut self, target: CallTarget<'_>, status: u16, count: usize) {
         for _ in 0..count {
-            self.table.record(FinishedCall { target, status, flags: &[] }, self.now);
+            self.table.record(FinishedCall { target, status, took: None, flags: &[] }, self.now);
         }
     }
 
     fn call_with(&mut self, variant: &str, status: u16, count: usize) {
         let flags = [EvaluatedFlag { key: "cart".to_owned(), variant: variant.to_owned() }];
         for _ in 0..count {
-            self.table.record(FinishedCall { target: MAIL, status, flags: &flags }, self.now);
+            self.table.record(FinishedCall { target: MAIL, status, took: None, flags: &flags }, self.now);
         }
     }
 
@@ -273,6 +273,63 @@ fn only_the_newest_candidate_of_an_application_that_worked_is_suspected() {
     }
 }
 
+#[test]
+fn the_counts_keep_what_the_past_forgets_and_are_sent_only_on_demand() {
+    let mut test = TestTable::default();
+    test.call(MAIL, 200, 20);
+    test.change(candidates(&[7]));
+    test.call(MAIL, 500, 5);
+    test.change(candidates(&[]));
+    test.now += 60 * MINUTE;
+    for (status, count) in [(302, 1), (403, 2), (429, 3)] {
+        test.call(MAIL, status, count);
+    }
+
+    test.table.ask_for_all(Some("true"));
+    let counts = test.item("job mail").and_then(|item| item.counts).expect("counts");
+    let by_kind =
+        [counts.successes, counts.redirects, counts.client_errors, counts.throttled, counts.failures];
+    assert_eq!(by_kind, [20, 1, 2, 3, 5]);
+    test.table.ask_for_all(None);
+    assert_eq!(test.item("job mail").expect("a route").counts, None);
+}
+
+#[test]
+fn all_routes_are_the_100_that_were_called_last_in_30_minutes_beside_those_that_are_named() {
+    let mut test = TestTable::default();
+    for number in 0..150 {
+        test.now = number.into();
+        test.call(CallTarget::Job { name: &word(number) }, 200, 1);
+    }
+    let name = |number| format!("job {}", word(number));
+    test.table.ask(Some(&format!("{}, {}", names::number_of(&[&name(0)]), names::number_of(&[&name(149)]))));
+    test.table.ask_for_all(Some("true"));
+
+    for (now, oldest) in [(MINUTE, 50), (30 * MINUTE + 140, 140)] {
+        let listed: Vec<_> = test.table.report(now).items.into_iter().map(|item| item.name).collect();
+        assert_eq!(listed, (oldest..150).rev().chain([0]).map(name).collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn a_saved_table_keeps_its_counts_and_one_of_an_older_client_keeps_its_past() -> serde_json::Result<()> {
+    let mut test = TestTable::default();
+    test.call(MAIL, 200, 20);
+    test.table.ask_for_all(Some("true"));
+    let mut saved = serde_json::to_value(&test.table)?;
+    test.table = serde_json::from_value(saved.clone())?;
+    assert_eq!(test.item("job mail").and_then(|item| item.counts).map(|counts| counts.successes), Some(20));
+
+    let remove = |from: &mut serde_json::Value, name| from.as_object_mut()?.remove(name);
+    remove(&mut saved, "lists_all").expect("a member");
+    for entry in saved["routes"]["by_key"].as_object_mut().expect("routes").values_mut() {
+        remove(&mut entry["history"], "counts").expect("a member");
+    }
+    test.table = serde_json::from_value(saved)?;
+    assert_eq!(test.counts("job mail"), Some([20, 0, 0]));
+    Ok(())
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_successor_continues_the_table_for_30_minutes() -> Result<(), Box<dyn std::error::Error>> {
     let folder = std::env::temp_dir().join(format!("guardian-routes-{}", std::process::id()));
@@ -294,7 +351,10 @@ async fn a_successor_continues_the_table_for_30_minutes() -> Result<(), Box<dyn 
         file.resume(&next, after(minutes));
         let report = next.with(|table, now| {
             table.take_change(RunningChange { has_other_documents: false, ..candidates(&[7]) }, now);
-            table.record(FinishedCall { target: get("/orders/1", None), status: 500, flags: &[] }, now);
+            table.record(
+                FinishedCall { target: get("/orders/1", None), status: 500, took: None, flags: &[] },
+                now,
+            );
             assert_eq!(table.suspect().map(|(request, _)| request), expected.and(Some(7)));
             table.report(now)
         });
