@@ -1,6 +1,7 @@
 //! The output of commands: tables for users, JSON and YAML for programs. Nothing else writes to the terminal.
 
 mod amount;
+mod comparison;
 mod detection;
 mod diff;
 mod evidence;

@@ -1,6 +1,7 @@
 //! The progress of a rollout and of its guard as text for users.
 
 use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
+use super::comparison::comparison_lines;
 use super::evidence::{by_state, counts_text, group_lines, history_line, percentage, rounded, signal_text};
 use super::measures::{folded_measures, measure_table, measure_warnings, worse_measures};
 use super::plan::{bounds, cohort, untested_line};
@@ -144,11 +145,23 @@ impl<'a> RolloutView<'a> {
         for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
             lines.extend(self.instances(states).iter().map(|line| format!("  {line}")));
         }
+        lines.extend(self.comparisons());
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());
         lines.extend(untested_line(&self.rollout.untested));
         lines.extend(self.untested_routes());
         lines
+    }
+
+    fn comparisons(self) -> impl Iterator<Item = String> {
+        let shown = [self.rollout.detail.as_str(), self.reason()];
+        self.rollout.groups.iter().flat_map(move |group| comparison_lines(group, &shown))
+    }
+
+    /// Why the request or its guard has ended. It is empty before that.
+    fn reason(self) -> &'a str {
+        let ChangeRequestBody { guard, reason, .. } = self.request;
+        guard.as_ref().map_or(reason, |guard| &guard.reason).as_deref().unwrap_or_default()
     }
 
     fn untested_routes(self) -> Option<String> {
@@ -250,9 +263,7 @@ impl<'a> RolloutView<'a> {
     /// What the server says that the rollout waits for, or why it stopped. The reason of an end is left out, because
     /// the status of the request is printed with it.
     fn sentence(self) -> String {
-        let ChangeRequestBody { guard, reason, .. } = self.request;
-        let reason = guard.as_ref().map_or(reason, |guard| &guard.reason).as_deref().unwrap_or_default();
-        let text = inert(&self.rollout.detail.replacen(&format!(" ({reason})"), "", 1));
+        let text = inert(&self.rollout.detail.replacen(&format!(" ({})", self.reason()), "", 1));
         if !self.is_held_for_route() {
             return self.hints.complete(&text);
         }
@@ -449,6 +460,33 @@ mod tests {
         let line = "Untested: the routes of web in prod, whose SDK is too old to report them.".to_owned();
         assert!(view.folded_block().contains(&line));
         assert_eq!(view.summary(), [line]);
+    }
+
+    #[test]
+    fn a_comparison_is_shown_once_and_each_switch_back_has_a_line() -> serde_json::Result<()> {
+        let sentence = "POST /checkout failed 31 of 64 calls with the change, and 1 of 70 without it";
+        let mut request = request();
+        let group = &mut request.rollout.as_mut().expect("a rollout").groups[0];
+        group.comparison =
+            serde_json::from_value(json!({"sentence": format!("{sentence}."), "history": []}))?;
+        group.switch_backs = serde_json::from_value(json!([
+            {"instances": 1, "began_at": "T1", "ended_at": "T2", "recovered": true},
+            {"instances": 2, "began_at": "T3"},
+        ]))?;
+        let hints = HintOptions::default();
+        let lines =
+            |request: &ChangeRequestBody| RolloutView::of(request, &hints).expect("a rollout").block();
+
+        let expected = [
+            &format!("Comparison of web in prod: {sentence}."),
+            "Switch back of web in prod: 1 instance got the earlier documents T1, and the change again T2. \
+             The trouble had ended for all instances.",
+            "Switch back of web in prod: 2 instances got the earlier documents T3.",
+        ];
+        assert_eq!(lines(&request)[9..12], expected);
+        request.rollout.as_mut().expect("a rollout").detail = format!("It is held ({sentence}).");
+        assert_eq!(lines(&request)[9..11], expected[1..]);
+        Ok(())
     }
 
     #[test]
