@@ -337,7 +337,9 @@ fn the_client_is_a_small_dependency() {
     let built_with = tree("guardian-client");
     assert!(built_with.contains("reqwest"), "cargo tree lists no reqwest");
     assert!(built_with.len() <= CLIENT_TREE_MAX, "{} packages: {built_with:?}", built_with.len());
-    for name in ["ring", "native-tls", "utoipa", "granit-parser", "open-feature", "axum", "tracing-subscriber"] {
+    for name in
+        ["ring", "native-tls", "utoipa", "granit-parser", "open-feature", "axum", "tracing-subscriber"]
+    {
         assert!(!built_with.contains(name), "guardian-client is built with {name}");
     }
 }
