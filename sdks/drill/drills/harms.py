@@ -39,14 +39,15 @@ class Harm:
         return f"{verdict}, {rollout.harmed(self.symptom, pods_at_most)}"
 
 
-ERRORS = Harm("fail", ends_as(Outcome.ERROR), {"error_rate"})
+# These services have one route, so a verdict may be about that route or about all requests.
+ERRORS = Harm("fail", ends_as(Outcome.ERROR), {"error_rate", "failed_route"})
 HANG = Harm("hang", ends_as(Outcome.TIMEOUT), {"hang"})
 UNCAUGHT_ERROR = Harm("crash", ends_as(Outcome.DROPPED), {"crashed"})
 # A killed process cannot report, so it is lost if its successor starts late.
 KILL = Harm("crash", ends_as(Outcome.DROPPED), {"crashed", "lost"})
 POLITE_EXIT = Harm("exit", ends_as(Outcome.DROPPED), {"repeated_exits", "restart_loop"})
-DENIAL = Harm("deny", ends_as(Outcome.DENIED), {"failed_route"})
-CUT = Harm("cut", ends_as(Outcome.CUT), {"error_rate"})
+DENIAL = Harm("deny", ends_as(Outcome.DENIED), {"client_errors", "failed_route"})
+CUT = Harm("cut", ends_as(Outcome.CUT), ERRORS.codes)
 SLOWDOWN = Harm("slow", lambda call: call.body == NEW and call.seconds >= 0.3, {"slowdown"})
 SPIN = Harm("spin", lambda call: call.body == NEW, {"cpu_usage"})
 WITHDRAWAL = Harm("withdraw", ends_as(Outcome.NO_ROUTE), {"lost_traffic"})
@@ -115,7 +116,7 @@ async def failing_flag(service: Service) -> str:
     await service.start()
     command = await service.operator.run("flag", "set", FLAG, "--variant=on=yes", "--variant=off=no", STAGES)
     rollout = Rollout(service, command)
-    verdict = await rollout.aborts(ERRORS.codes)
+    verdict = await rollout.aborts({"error_rate"})
     await service.serves("true")
     return f"{verdict}, {rollout.harmed(lambda call: call.body == 'false', at_most=1)}"
 

@@ -26,12 +26,12 @@ async def started(service: Service, pods: int, *further_pages: Page) -> SmallFle
     return fleet
 
 
-async def stays(fleet: SmallFleet, verdict: Verdict, excused_status: int | None = None) -> str:
+async def stays(fleet: SmallFleet, verdict: Verdict, *excused_statuses: int | None) -> str:
     """Demands that the whole guard has passed, that all callers get the change, and that it has harmed none."""
     if verdict.guard.get("state") != "passed" or verdict.guard.get("ended_early"):
         raise Failure(f"the change is harmless, but it was {verdict}: {verdict.reason}")
     await until("all callers get the change", lambda: set(fleet.labels.values()) == {NEW})
-    if any(visit.is_harmed and visit.response.status != excused_status for visit in fleet.visits):
+    if any(visit.is_harmed and visit.response.status not in excused_statuses for visit in fleet.visits):
         raise Failure(f"calls have failed: {fleet.harms()}")
     return str(verdict)
 
@@ -105,7 +105,7 @@ async def dependency_outage(service: Service) -> str:
 
     fleet = await started(service, 3)
     service.spawn(interrupt())
-    summary = await stays(fleet, await fleet.change("answer"), excused_status=502)
+    summary = await stays(fleet, await fleet.change("answer"), 502)
     has_seen(fleet, fleet.pages[0], 502)
     return summary
 

@@ -1,17 +1,24 @@
 """Changes that break a part of a small service. They must be aborted or undone, with a reason that names that part."""
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 
-from harness.checks import Failure, equal
+from harness.checks import Failure, contains, equal
 from rig.case import Case
 from rig.connections import NO_RESPONSE
 from rig.frameworks import DATASETTE, FASTAPI_SHOP, FLASK_SHOP, GRPC, RECYCLED_FLASK_SHOP
 from rig.peers import Firewall, WebhookReceiver
 from rig.processes import until
+from rig.rollout import COUNTS
 from rig.service import FLAG, Service
-from rig.small_fleet import SmallFleet, Verdict, follow
+from rig.small_fleet import SmallFleet, Verdict, Visit, follow
 
-RUN = r" [\d,]+ times in a row with the change\. Before, [\d,]+ of [\d,]+ calls"
+ALL_REQUESTS = "the service"
+Symptom = Callable[[Visit], bool]
+
+
+def gets(status: int) -> Symptom:
+    return lambda visit: visit.is_harmed and visit.response.status == status
 
 
 @dataclass(frozen=True)
@@ -20,8 +27,10 @@ class Harm:
     action: str
     # What its victims get.
     status: int
-    # How the reason begins to describe the run.
-    words: str
+    # The reason must name this part of the service, and say with this verb what has happened to its calls.
+    subject: str
+    verb: str = "failed"
+    code: str = "failed_route"
 
     async def play(self, service: Service) -> str:
         fleet = SmallFleet(service)
@@ -30,37 +39,42 @@ class Harm:
         return await self.is_named(fleet, await fleet.change(self.action))
 
     async def is_named(self, fleet: SmallFleet, verdict: Verdict) -> str:
-        summary = await is_stopped(fleet, verdict, self.status)
-        self.is_in("the reason", verdict.reason)
+        summary = await is_stopped(fleet, verdict, gets(self.status))
+        equal(f"the code of a change that was {summary}", verdict.code, self.code)
+        self.is_in(f"the reason of a change that was {verdict}", verdict.reason)
         self.is_in("the command's output", verdict.output)
+        if self.subject != ALL_REQUESTS:
+            route = self.subject.partition(" with the variant ")[0]
+            contains("the command's advice", verdict.output, f"--ignore-route '{route}'")
         return summary
 
     def is_in(self, what: str, text: str) -> None:
-        if not re.search(re.escape(self.words) + RUN, text):
-            raise Failure(f"{what}: expected a run after {self.words!r} in {text!r}")
+        if not re.search(rf"{re.escape(self.subject)} {self.verb}{COUNTS}", text):
+            raise Failure(f"{what}: expected the counts of both sides after '{self.subject} {self.verb}' in {text!r}")
 
 
-async def is_stopped(fleet: SmallFleet, verdict: Verdict, status: int) -> str:
-    """Demands that callers have got this status, that the change was taken back, and that they are served again."""
-    if verdict.change["state"] != "aborted" and verdict.guard.get("state") != "undone":
-        raise Failure(f"the change is harmful, but it was {verdict}; failed calls: {fleet.harms()}")
-    if not any(visit.is_harmed and visit.response.status == status for visit in fleet.visits):
-        raise Failure(f"no caller got the status {status}, and the change was {verdict}: {verdict.reason}")
+async def is_stopped(fleet: SmallFleet, verdict: Verdict, symptom: Symptom) -> str:
+    """Demands that callers have seen this symptom, that the change was taken back, and that they are served again."""
+    if not verdict.is_taken_back:
+        raise Failure(f"the change is harmful, but it was {verdict}; {sum(map(symptom, fleet.visits))} calls show "
+                      f"the harm; failed calls: {fleet.harms()}")
+    if not any(map(symptom, fleet.visits)):
+        raise Failure(f"no caller saw the harm, and the change was {verdict}: {verdict.reason}")
 
-    await fleet.serves_again()
-    harmed = [visit.pod for visit in fleet.visits if visit.is_harmed]
+    await fleet.serves_again(symptom)
+    harmed = [visit.pod for visit in fleet.visits if visit.is_harmed or symptom(visit)]
     return f"{verdict}, {len(harmed)} failed calls on {len(set(harmed))} of {len(fleet.labels)} pods: {verdict.reason}"
 
 
-DEAD_ROUTE = Harm(2, "break-checkout", 500, "POST /checkout failed")
-HIDDEN_TABLE = Harm(3, "hide-orders", 403, "GET /shop/orders.json was refused with a 4xx status")
-FAILING_LOGIN = Harm(1, "break-login", 500, "POST /login failed")
-REDIRECT_LOOP = Harm(2, "redirect-all", 301, "requests were redirected")
-RATE_LIMIT = Harm(3, "throttle-all", 429, "requests were refused with a 4xx status")
-FAILING_PROBE = Harm(1, "break-probe", NO_RESPONSE, "probe /readyz failed")
-REFUSED_PROBE = Harm(1, "refuse-probe", NO_RESPONSE, "probe /readyz was refused with a 4xx status")
-FAILING_VARIANT = Harm(2, "", 500, f"GET /products with the variant on of {FLAG} failed")
-FAILING_METHOD = Harm(2, "break-checkout", 500, "gRPC shop.Shop/Checkout failed")
+DEAD_ROUTE = Harm(2, "break-checkout", 500, "POST /checkout")
+HIDDEN_TABLE = Harm(3, "hide-orders", 403, "GET /shop/orders.json", "refused")
+FAILING_LOGIN = Harm(1, "break-login", 500, "POST /login")
+REDIRECT_LOOP = Harm(2, "redirect-all", 301, ALL_REQUESTS, "redirected")
+RATE_LIMIT = Harm(3, "throttle-all", 429, ALL_REQUESTS, "(refused|throttled)", "client_errors")
+FAILING_PROBE = Harm(1, "break-probe", NO_RESPONSE, "probe /readyz")
+REFUSED_PROBE = Harm(1, "refuse-probe", NO_RESPONSE, "probe /readyz", "refused")
+FAILING_VARIANT = Harm(2, "", 500, f"GET /products with the variant on of {FLAG}")
+FAILING_METHOD = Harm(2, "break-checkout", 500, "gRPC shop.Shop/Checkout")
 
 
 async def dead_route_with_webhook(service: Service) -> str:
@@ -83,7 +97,7 @@ async def failing_variant(service: Service) -> str:
     return await FAILING_VARIANT.is_named(fleet, await follow(service.operator, "flag", "set", FLAG, "--split=on=5"))
 
 
-async def cut_off(service: Service) -> str:
+async def cut_off(service: Service, pods: int = 2) -> str:
     """The change blocks outgoing connections. Its pod never hears from Guardian again, so it must recover alone."""
     async def block() -> None:
         for pod in await fleet.changed_pods():
@@ -92,7 +106,7 @@ async def cut_off(service: Service) -> str:
     fleet = SmallFleet(service)
     await fleet.configure()
     firewalls = {}
-    for _ in range(2):
+    for _ in range(pods):
         firewall = Firewall(service.operator.project.cluster.entry.port)
         service.callback(firewall.close)
         service.variables["GUARDIAN_SERVER"] = firewall.url
@@ -100,7 +114,7 @@ async def cut_off(service: Service) -> str:
     await fleet.start(len(firewalls))
 
     service.spawn(block())
-    summary = await is_stopped(fleet, await fleet.change("block-connections"), 502)
+    summary = await is_stopped(fleet, await fleet.change("block-connections"), gets(502))
     equal("the pods that are still cut off", sum(firewall.blocks for firewall in firewalls.values()), 1)
     return summary
 

@@ -18,10 +18,12 @@ class Case:
     # The change goes to a base, the config has a secret value, and another rollout is running.
     is_messy: bool = False
     runs_alone: bool = False
+    # The name begins with this, or else with the framework.
+    prefix: str = ""
 
     @property
     def name(self) -> str:
-        return f"{self.framework.name}-{self.topic}"
+        return f"{self.prefix or self.framework.name}-{self.topic}"
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,7 @@
 """Requests to one pod over kept connections, as a load balancer sends them."""
 import asyncio
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 # A busy machine must not fail a call.
 PATIENCE_S = 60
@@ -14,6 +14,8 @@ class Response:
     status: int
     # The label of the config that the application runs.
     label: str = ""
+    # This is only the start of the body, and empty if that came in chunks.
+    body: str = field(default="", compare=False)
 
 
 class ConnectionPool:
@@ -42,7 +44,7 @@ class ConnectionPool:
 
     async def _exchange(self, connection: Connection, request_head: str) -> Response:
         reader, writer = connection
-        is_kept = False
+        is_kept, body = False, b""
         try:
             writer.write(request_head.encode())
             head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
@@ -51,11 +53,11 @@ class ConnectionPool:
                 while await reader.readexactly(int(await reader.readuntil(b"\r\n"), 16) + 2) != b"\r\n":
                     pass
             else:
-                await reader.readexactly(int(headers["content-length"]))
+                body = await reader.readexactly(int(headers["content-length"]))
             is_kept = headers.get("connection") != "close"
         finally:
             if is_kept:
                 self._idle.append(connection)
             else:
                 writer.close()
-        return Response(int(head.split()[1]), headers.get("label", ""))
+        return Response(int(head.split()[1]), headers.get("label", ""), body[:20].decode(errors="replace"))

@@ -44,3 +44,5 @@ FLASK_SHOP = Framework("small-flask", "python", f"{SHOP_GUNICORN} --threads 4 --
 RECYCLED_FLASK_SHOP = Framework("small-recycled", "python", f"{SHOP_GUNICORN} --max-requests 60", recycles_workers=True)
 DATASETTE = Framework("small-datasette", "python", f"-m uvicorn datasette_app:app {SHOP_UVICORN}")
 GRPC = Framework("small-grpc", "python", "-m grpc_shop")
+OUTAGE_SHOP = Framework("outage", "python",
+                        "-m gunicorn outage_shop:app --bind 127.0.0.1:{port} --timeout 120 --threads 8 --keep-alive 75")

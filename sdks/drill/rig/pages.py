@@ -41,10 +41,14 @@ DATASETTE_PAGES = (
     Page("GET /shop/stores/{}.json", 4),
     Page("GET /-/settings.json", 1),
 )
+# The applications in other languages than Python have only these.
+FEW_PAGES = (Page("GET /products", 60), Page("GET /products/{}", 36), Page("POST /checkout", 4))
 GRPC_METHODS = ("Home", "Products", "Product", "Search", "Cart", "Account", "Login", "Checkout", "Order", "Terms")
 GRPC_PAGES = tuple(Page(f"POST /shop.Shop/{method}", page.percent)
                    for method, page in zip(GRPC_METHODS, SHOP_PAGES, strict=True))
 
 
 def pages_of(framework: Framework) -> list[Page]:
+    if framework.language != "python":
+        return list(FEW_PAGES)
     return list({DATASETTE: DATASETTE_PAGES, GRPC: GRPC_PAGES}.get(framework, SHOP_PAGES))

@@ -1,6 +1,8 @@
 """An application under a supervisor that probes and restarts it with the default periods of Kubernetes."""
 import asyncio
 import contextlib
+import os
+import signal
 import time
 from collections.abc import Awaitable
 from pathlib import Path
@@ -9,7 +11,7 @@ from harness.driver import isolated_variables
 
 from .calls import Call, Outcome, request, submit_job, timed
 from .frameworks import Framework
-from .processes import running
+from .processes import running, until
 
 PROBE_PERIOD_S = 10
 PROBE_TIMEOUT_S = 1
@@ -69,6 +71,15 @@ class Pod:
                     await self._process.wait()
             except TimeoutError:
                 self._process.kill()
+
+    async def kill(self) -> None:
+        """Fails no call, because the pod has no traffic from before its end until it is ready again."""
+        self.has_traffic = False
+        await asyncio.sleep(2)
+        starts = self.starts
+        os.killpg(self._process.pid, signal.SIGKILL)
+        await until(f"{self.folder.name} is ready again", lambda: self.starts > starts and self.has_route)
+        self.has_traffic = True
 
     async def remove(self) -> None:
         """Lets the last requests end first."""

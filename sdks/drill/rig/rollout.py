@@ -1,6 +1,7 @@
 """A rollout with the default thresholds, and the checks of its end against what the callers saw."""
 import asyncio
 import json
+import re
 import time
 from collections.abc import Callable, Collection
 from typing import Any
@@ -18,6 +19,8 @@ ENDS_WITHIN_S = 900
 POLL_PAUSE_S = 3
 # The codes with which Guardian says that processes have ended.
 ENDS = {"crashed", "lost", "repeated_exits", "restart_loop"}
+# A verdict has these counts after its subject and its verb. A single instance can only be compared with its past.
+COUNTS = r" [\d,]+ of [\d,]+ calls with the change, and [\d,]+ of [\d,]+ (without it|without that variant|before it)"
 Symptom = Callable[[Call], bool]
 
 
@@ -57,6 +60,8 @@ class Rollout:
             codes = {*codes, *ENDS}
         if self.change["state"] != "aborted" or self.change["stage"] != 1 or self.code not in codes:
             raise Failure(f"expected an abort in stage 1 with {' or '.join(sorted(codes))}, but {self}")
+        if self.code in ("failed_route", "client_errors") and not re.search(COUNTS, self.change["reason"]):
+            raise Failure(f"expected the counts of both sides in the reason, but {self}")
         return f"`{self.code}` after {self.seconds:.0f} s"
 
     def harmed(self, symptom: Symptom, at_most: int) -> str:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Coroutine
 from harness.driver import PROGRAMS
 
 from .calls import PATIENCE_S, Call, Outcome, timed
-from .frameworks import CELERY, GO, Framework
+from .frameworks import CELERY, GO, OUTAGE_SHOP, Framework
 from .pod import CeleryPod, Pod
 from .processes import reserved_port, running, until
 from .server import Operator
@@ -64,7 +64,7 @@ class Service(contextlib.AsyncExitStack):
         async with contextlib.nullcontext() if self.pods else STARTS:
             return [await self._add_pod() for _ in range(count)]
 
-    def spawn(self, work: Coroutine[object, object, None]) -> None:
+    def spawn(self, work: Coroutine[object, object, None]) -> asyncio.Task[None]:
         """Runs the work until the case ends. An exception in it fails the case."""
         def forget(task: asyncio.Task[None]) -> None:
             if task.cancelled() or not task.exception():
@@ -73,6 +73,7 @@ class Service(contextlib.AsyncExitStack):
         task = asyncio.create_task(work)
         self._tasks.add(task)
         task.add_done_callback(forget)
+        return task
 
     def forget_calls(self) -> None:
         for pod in self.pods:
@@ -92,6 +93,14 @@ class Service(contextlib.AsyncExitStack):
 
         await until(f"all callers of {self.path} get {body!r}", lambda: earlier and all(map(does, earlier)), within_s)
 
+    async def set_further_configs(self) -> None:
+        """Writes what the application reads beside LIMITS."""
+        if self.framework in (GO, OUTAGE_SHOP):
+            await self.operator.set(BANNER, {"text": OLD})
+        if self.framework is GO:
+            await self.operator.set(POOL, {"size": 10})
+            await self.operator.run("flag", "set", FLAG, "--on")
+
     async def _configure(self, action: str) -> None:
         operator = self.operator
         if self.is_messy:
@@ -103,10 +112,7 @@ class Service(contextlib.AsyncExitStack):
         if self.is_messy:
             await operator.set(LIMITS, {"region": "eu"}, "--merge", "--env=prod")
             await operator.run("set", LIMITS, "--secret=/password", "--env=prod", typed="correct horse")
-        if self.framework is GO:
-            await operator.set(BANNER, {"text": OLD})
-            await operator.set(POOL, {"size": 10})
-            await operator.run("flag", "set", FLAG, "--on")
+        await self.set_further_configs()
 
     async def _start_broker(self) -> None:
         port = self.enter_context(reserved_port())

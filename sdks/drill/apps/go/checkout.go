@@ -69,6 +69,18 @@ func (c *checkout) answer(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprint(w, current.Label)
 }
 
+// page answers the callers of a small fleet, and fails one in a hundred with any config.
+func (c *checkout) page(w http.ResponseWriter, r *http.Request) {
+	current := c.limits()
+	w.Header().Set("Label", current.Label)
+	switch {
+	case rand.IntN(100) == 0:
+		w.WriteHeader(http.StatusServiceUnavailable)
+	case current.Action == "break-checkout" && r.URL.Path == "/checkout":
+		w.WriteHeader(http.StatusInternalServerError)
+	}
+}
+
 // announce tells the load balancer which paths this instance serves.
 func (c *checkout) announce(w http.ResponseWriter, _ *http.Request) {
 	if c.limits().Action != "withdraw" {

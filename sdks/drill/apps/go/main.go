@@ -56,6 +56,9 @@ func run() error {
 	shop := &checkout{limits: current.Get}
 	mux.HandleFunc("GET /{$}", shop.answer)
 	mux.HandleFunc("GET /routes", shop.announce)
+	for _, pattern := range []string{"GET /products", "GET /products/{number}", "POST /checkout"} {
+		mux.HandleFunc(pattern, shop.page)
+	}
 
 	// A job is submitted beside the middleware, so that only the job timer counts it.
 	outer := http.NewServeMux()
@@ -102,6 +105,7 @@ func routes(g *guardian.Client) (*http.ServeMux, error) {
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
+	mux.HandleFunc("GET /readyz", func(http.ResponseWriter, *http.Request) {})
 	mux.HandleFunc("GET /poll", func(http.ResponseWriter, *http.Request) { time.Sleep(45 * time.Second) })
 	mux.HandleFunc("GET /banner", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, greeting.Get().Text) })
 	mux.HandleFunc("GET /pool", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, connections.Size) })

@@ -12,6 +12,16 @@ function fail() {
   throw new Error('there are no shards');
 }
 
+// Answers the callers of a small fleet, and fails one in a hundred with any config.
+function page(request, response) {
+  const { label, action } = limits.get();
+  // A kept connection would leave one of the two workers without requests.
+  response.set({ Label: label, Connection: 'close' });
+  if (Math.random() < 0.01) response.status(503).send('busy');
+  else if (action === 'break-checkout' && request.path === '/checkout') fail();
+  else response.send('ok');
+}
+
 if (cluster.isPrimary) {
   cluster.fork();
   cluster.fork();
@@ -21,6 +31,10 @@ if (cluster.isPrimary) {
   const app = express();
   app.use(guardian.middleware());
   app.get('/healthz', (_request, response) => response.send('ok'));
+  app.get('/readyz', (_request, response) => response.send('ok'));
+  app.get('/products', page);
+  app.get('/products/:number', page);
+  app.post('/checkout', page);
   app.get('/', (_request, response) => {
     const { label, action } = limits.get();
     if (action === 'fail') fail();

@@ -5,7 +5,9 @@ import guardian.config.spring.LiveProperties;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** The drill's service on Spring Boot. */
@@ -37,7 +39,22 @@ public class Checkout {
     return current.label();
   }
 
-  @GetMapping("/healthz")
+  /** Answers the callers of a small fleet, and fails one in a hundred with any config. */
+  @GetMapping({"/products", "/products/{number}"})
+  ResponseEntity<String> page() {
+    int status = Math.random() < 0.01 ? 503 : 200;
+    return ResponseEntity.status(status).header("Label", limits.get().label()).body("shop");
+  }
+
+  @PostMapping("/checkout")
+  ResponseEntity<String> order() {
+    if (limits.get().action().equals("break-checkout")) {
+      throw new IllegalStateException("there is no such column");
+    }
+    return page();
+  }
+
+  @GetMapping({"/healthz", "/readyz"})
   String health() {
     return "ok";
   }
