@@ -71,22 +71,25 @@ test('a route holds a rollout, is named by its abort, and is ignored by the retr
   await openAs(page, demo, ADMIN, `${root}/changes/1`);
 
   const past = { elapsed_ms: 900_000, successes: 1828, redirects: 0, client_errors: 0, failures: 2 };
-  const run = { kind: 'failure', results: 14, began_ms: 0, last_ms: 0 };
-  const routes = { items: [{ name, past, last_call_ms: 0, run }] };
-  const told = `${name} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed.`;
-  instances.extras.set('web-1', { routes });
+  const began = Date.now();
+  let bad = 0;
+  let hasSignal = false;
+  instances.extras.set('web-1', {
+    get routes() {
+      bad += 10;
+      const run = { kind: 'failure', results: bad, began_ms: Date.now() - began, last_ms: 0 };
+      return { items: [{ name, past, last_call_ms: 0, run }] };
+    },
+    get signals() {
+      return hasSignal ? { http: { total: bad, bad } } : undefined;
+    },
+  });
+  const told = /GET \/<img.*`guardian get` failed [\d,]+ of [\d,]+ calls with the change, and 2 of 1,830 before it\./;
   await expect(rollout(page).getByRole('heading', { level: 2 })).toContainText('Held for a route');
   await expect(rollout(page)).toContainText(told);
 
-  // The route alone would abort after 90 seconds. The error rate needs only 20.
-  let bad = 0;
-  instances.extras.set('web-1', {
-    routes,
-    get signals() {
-      bad += 10;
-      return { http: { total: bad, bad } };
-    },
-  });
+  // The route alone would abort after two minutes. A signal needs only 20 seconds.
+  hasSignal = true;
   await expect(rollout(page).getByRole('heading', { level: 2 })).toContainText('Stopped in stage 1');
   await expect(rollout(page)).toContainText(told);
   await expect(group(page, 'web in prod')).toContainText(`failed route ${name}`);
@@ -95,9 +98,68 @@ test('a route holds a rollout, is named by its abort, and is ignored by the retr
 
   await button(page, 'Retry').click();
   await page.getByRole('checkbox', { name }).check();
-  await page.getByRole('checkbox', { name: 'errors' }).check();
   await button(page.getByRole('dialog'), 'Retry').click();
-  await expect(rollout(page)).toContainText(`It ignores errors, the route ${name}.`);
+  await expect(rollout(page)).toContainText(`It ignores the route ${name}.`);
+});
+
+test('a group shows its calls with the change and without it, and its switch backs', async ({
+  page,
+  demo,
+  instances,
+}) => {
+  const { root, config } = await createProject(demo, 'switched');
+  await instances.start(demo, root, 3);
+  const plan = encodeURIComponent(JSON.stringify({ stages: [{ bake_seconds: 3600 }] }));
+  await demo.api('PUT', `${config}?overwrite=true&propose=true&plan=${plan}`, { content: { items: 20 } });
+  await demo.api('POST', `${root}/changes/1/apply`);
+  await expect.poll(async () => (await demo.api('GET', `${root}/changes/1`)).rollout.groups?.length).toBe(1);
+
+  // The server needs minutes of reports for several switch backs.
+  const change = await demo.api('GET', `${root}/changes/1`);
+  const now = Date.now();
+  const time = (step: number) => new Date(now + (step - 30) * 10_000).toISOString();
+  const sentence = 'job <img src=x> `guardian get` failed 31 of 64 calls with the change, and 1 of 70 without it';
+  const history = Array.from({ length: 30 }, (_, step) => {
+    const worse = (step > 3 && step < 11) || step > 20;
+    const stable = (step > 8 && step < 15) || step > 24 ? 0.01 : undefined;
+    return { at: time(step), cohort: worse ? 0.4 + (step % 3) / 20 : 0.02, stable, worse };
+  });
+  change.rollout.reason_code = 'switched_back';
+  change.rollout.detail = `Stage 1 waits for a switch back: ${sentence}. That was in group web.`;
+  Object.assign(change.rollout.groups[0], {
+    comparison: { sentence, history },
+    signals: [{ name: 'logs', state: 'passing', events: 345, rate: 0, history: [] }],
+    switch_backs: [
+      { instances: 1, began_at: time(-40), ended_at: time(-4) },
+      { instances: 1, began_at: time(8), ended_at: time(14), recovered: true },
+      { instances: 2, began_at: time(24) },
+    ],
+  });
+  await page.route(new RegExp(`/api/v1${root}/changes/1(\\?|$)`), (route) => route.fulfill({ json: change }));
+  await openAs(page, demo, ADMIN, `${root}/changes/1`);
+
+  const comparison = group(page, 'Comparison');
+  await expect(comparison.getByRole('paragraph')).toHaveText([
+    `In this group, ${sentence}.`,
+    /gave 1 instance the earlier configs for 6m, and the trouble did not end/,
+    /gave 1 instance the earlier configs for 1m, and the trouble ended for all/,
+    /is giving 2 instances the earlier configs/,
+  ]);
+  await expect(rollout(page).locator('header')).toContainText('Held for a switch back');
+  await expect(rollout(page).locator('header')).toContainText(sentence);
+  await expect(list(page, 'Signals')).toContainText('errors that the application logged');
+  const chart = comparison.getByRole('img', { name: 'stable between 1% and 1%, cohort between 2% and 50%' });
+  // The first switch back is older than the chart. The second one begins at the ninth value.
+  await expect(chart.locator('rect')).toHaveCount(2);
+  const x = await chart.locator('rect').first().getAttribute('x');
+  await expect(chart.locator('.dot, .cross').nth(8)).toHaveAttribute('d', new RegExp(`^M${x} `));
+  await expectFitsDarkPhone(page);
+
+  change.rollout.phase = 'ended';
+  delete change.rollout.groups[0].comparison;
+  await page.reload();
+  await expect(comparison).toContainText('gave 2 instances the earlier configs, and lasted until the rollout ended.');
+  await expect(comparison.getByRole('img')).toHaveCount(0);
 });
 
 test('an exception frees a key from its policy, and a review names an untested key', async ({ page, demo }) => {
@@ -158,7 +220,9 @@ test('the command that the demo prints is stopped by the error rate of one servi
   const [status] = await once(spawn(command, { shell: true, env, stdio: 'ignore' }), 'exit');
   expect(status).toBe(13);
   await openAs(page, own, 'ana', '/projects/shop/changes/1');
-  await expect(rollout(page).locator('header')).toContainText(/Stopped in stage 1 of 2.*http.*retry 1 -p shop/);
+  await expect(rollout(page).locator('header')).toContainText(
+    /Stopped in stage 1 of 2.* of .* with the change.*retry 1 -p shop/,
+  );
   await expect(
     group(page, 'checkout in prod').getByRole('img', { name: /^http over time.* [1-9]\d* out of/ }),
   ).toBeVisible();

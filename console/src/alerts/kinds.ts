@@ -45,7 +45,7 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
     undo_failed: ended('A failing change could not be undone'),
     schedule_missed: ended('A scheduled change cannot be applied'),
     harm_after_change: id ? lead(harm, change, 'Open the request') : lead(harm, fleet(), 'Show the instances'),
-    shared_failure: lead('Stable instances fail too since a rollout began', change, 'Open the rollout'),
+    shared_failure: lead('Instances do worse since a rollout began', change, 'Open the rollout'),
     untested_guard: lead('The readers of a change have no work any more', change, 'Open the rollout'),
     guard_crash: lead('An instance has crashed during a guard', change, 'Open the rollout'),
     rollout_paused: lead('A rollout has been paused for a day', change, 'Resume or abort'),

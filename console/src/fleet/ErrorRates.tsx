@@ -8,7 +8,7 @@ import { When } from '../ui/controls';
 import { author, counted, percentage } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { Section } from '../ui/layout';
-import { WINDOW_SECONDS, ratesOf, withPoll, type Poll, type Rate } from './rates';
+import { LOGS_SIGNAL, WINDOW_SECONDS, ratesOf, withPoll, type Poll, type Rate } from './rates';
 
 const MARKED_RATE = 0.05;
 
@@ -45,14 +45,17 @@ function LastChange({ project, environment }: Place): ReactElement {
 }
 
 function RateTile({ rate: { service, signal, total, bad } }: { rate: Rate }): ReactElement {
-  const isMarked = total > 0 && bad / total >= MARKED_RATE;
+  const isLogs = signal === LOGS_SIGNAL;
+  const isMarked = !isLogs && total > 0 && bad / total >= MARKED_RATE;
+  const [value, meaning] = isLogs
+    ? [bad.toLocaleString('en'), bad === 1 ? 'error was logged' : 'errors were logged']
+    : [percentage(bad / total), `of ${counted(total, 'event')} failed`];
   return (
     <li className={`panel ${isMarked ? 'bad' : ''}`}>
       <span className="row">
         {isMarked && <Icon name="alert" />} {service || 'No service'}: {signal}
       </span>{' '}
-      <strong>{total > 0 ? percentage(bad / total) : '–'}</strong>{' '}
-      <small>{total > 0 ? `of ${counted(total, 'event')} failed` : 'No new event is reported yet'}</small>
+      <strong>{total > 0 ? value : '–'}</strong> <small>{total > 0 ? meaning : 'No new event is reported yet'}</small>
     </li>
   );
 }

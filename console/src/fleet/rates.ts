@@ -4,6 +4,8 @@ import type { Schemas } from '../api/request';
 export type Counting = Pick<Schemas['Instance'], 'id' | 'credential' | 'boot_id' | 'labels' | 'signals' | 'state'>;
 
 export const WINDOW_SECONDS = 30;
+/** The errors that an application logs. Its total includes seconds, so it is no amount of work. */
+export const LOGS_SIGNAL = 'logs';
 
 export interface Poll {
   /** In milliseconds. */

@@ -7,6 +7,7 @@ import { Badge, EnvironmentBadge } from '../ui/controls';
 import { counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Notice } from '../ui/states';
+import { Comparison } from './Comparison';
 import { Measures } from './Measures';
 import { RouteText } from './RouteText';
 import { Signals } from './Signals';
@@ -128,6 +129,7 @@ function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement
           </div>
         )}
       </div>
+      <Comparison group={group} hasEnded={hasEnded} />
       {evidence(isShown)}
       {foldedCount > 0 && (
         <details>

@@ -1,10 +1,8 @@
-// One measure over time: the cohort and the stable instances on one scale, which begins at zero.
+// Values over time: the cohort and the stable instances on one scale, which begins at zero.
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
-import { lookOf } from './measure';
 import { duration } from './plan';
 
-const WIDTH = 160;
 const HEIGHT = 52;
 const MARGIN = 6;
 /** The cohort is drawn last, and so on top. */
@@ -12,9 +10,17 @@ const SIDES = ['stable', 'cohort'] as const;
 
 type Side = (typeof SIDES)[number];
 
+interface Props {
+  name: string;
+  history: Schemas['MeasurePoint'][];
+  format: (value: number) => string;
+  /** In the units of the height. */
+  width?: number;
+  switchBacks?: Schemas['SwitchBack'][];
+}
+
 /** The stable line is wide and a worse value is a cross, so that they differ by more than their colours. */
-export function MeasureChart({ measure: { name, history } }: { measure: Schemas['MeasureResult'] }): ReactNode {
-  const { format } = lookOf(name);
+export function MeasureChart({ name, history, format, width = 160, switchBacks = [] }: Props): ReactNode {
   const valuesOf = (side: Side): number[] => history.flatMap((point) => point[side] ?? []);
   const sides = SIDES.filter((side) => valuesOf(side).length > 0);
   if (sides.length === 0) return null;
@@ -22,12 +28,12 @@ export function MeasureChart({ measure: { name, history } }: { measure: Schemas[
   const top = Math.max(...sides.flatMap(valuesOf));
   const times = history.map(({ at }) => Date.parse(at));
   const start = Math.min(...times);
-  const spanMs = Math.max(...times) - start;
-  const position = (time: string, value: number): string => {
-    const x = MARGIN + ((WIDTH - 2 * MARGIN) * (Date.parse(time) - start)) / (spanMs || 1);
-    const y = HEIGHT - MARGIN - ((HEIGHT - 2 * MARGIN) * value) / (top || 1);
-    return `${x} ${y}`;
-  };
+  const marked = switchBacks.filter(({ ended_at }) => !ended_at || Date.parse(ended_at) > start);
+  // A switch back may begin or end after the last value.
+  const spanMs = Math.max(...times, ...marked.map((one) => Date.parse(one.ended_at ?? one.began_at))) - start;
+  const x = (time: string): number => MARGIN + ((width - 2 * MARGIN) * (Date.parse(time) - start)) / (spanMs || 1);
+  const position = (time: string, value: number): string =>
+    `${x(time)} ${HEIGHT - MARGIN - ((HEIGHT - 2 * MARGIN) * value) / (top || 1)}`;
   // Missing data is a gap, and `h0` makes a single value visible.
   const line = (side: Side): string[] =>
     history.map(({ at: time, [side]: value }, at) => {
@@ -40,7 +46,12 @@ export function MeasureChart({ measure: { name, history } }: { measure: Schemas[
   const label = `${name} over time: ${sides.map(range).join(', ')}, ${history.filter(({ worse }) => worse).length} worse`;
   return (
     <figure>
-      <svg className="trend" role="img" aria-label={label} viewBox={`0 0 ${WIDTH} ${HEIGHT}`}>
+      <svg className="trend" role="img" aria-label={label} viewBox={`0 0 ${width} ${HEIGHT}`}>
+        {marked.map(({ began_at, ended_at }, at) => {
+          const left = Math.max(0, x(began_at));
+          const right = ended_at ? x(ended_at) : width;
+          return <rect key={at} className="switch-back" x={left} width={Math.max(1, right - left)} height={HEIGHT} />;
+        })}
         {sides.map((side) => (
           <path key={side} className={`of-${side}`} d={line(side).join('')} />
         ))}

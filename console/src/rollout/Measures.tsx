@@ -36,7 +36,7 @@ interface Context {
 }
 
 function Tile({ measure, hasEnded, hasEarlierRate }: Context & { measure: Measure }): ReactElement {
-  const { name, state, events, cohort, stable, earlier } = measure;
+  const { name, state, events, cohort, stable, earlier, history } = measure;
   const { meaning, format } = lookOf(name);
   const values = name === 'errors' && hasEarlierRate ? { cohort, stable } : { cohort, stable, before: earlier };
   return (
@@ -52,7 +52,7 @@ function Tile({ measure, hasEnded, hasEarlierRate }: Context & { measure: Measur
           </div>
         ))}
       </dl>
-      <MeasureChart measure={measure} />
+      <MeasureChart name={name} history={history} format={format} />
     </li>
   );
 }

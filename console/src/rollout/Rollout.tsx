@@ -3,6 +3,7 @@ import { useEffect, type ReactElement } from 'react';
 import { useActor } from '../api/session';
 import { isTakenBack, type ChangeRequest } from '../changes/change';
 import { Detail } from '../changes/Checks';
+import { visible } from '../ui/Diff';
 import { actorName, counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Cohort, reach } from './Cohort';
@@ -12,7 +13,7 @@ import { Caveats } from './Measures';
 import { Metrics } from './Metrics';
 import { NextSteps, Quote } from './NextSteps';
 import { duration, limitsText, type Plan } from './plan';
-import { splitAtRoute } from './route';
+import { ROUTE_MARK, splitAtRoute } from './route';
 import { RouteText } from './RouteText';
 import { Stages } from './Stages';
 import { ReturnNow, Steering } from './Steering';
@@ -28,6 +29,10 @@ interface Headline {
 }
 
 const HELD: Record<string, string> = { paused: 'Paused', manual: 'Waiting for Advance', blocked: 'Blocked' };
+const HELD_FOR: Record<string, string> = {
+  suspicious_route: 'Held for a route',
+  switched_back: 'Held for a switch back',
+};
 const GUARDED: Record<string, Headline> = {
   watching: { tone: 'accent', icon: 'shield', title: 'Applied, and under guard' },
   undone: { tone: 'bad', icon: 'restart', title: 'Undone after the last stage' },
@@ -70,12 +75,25 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
       text: `${actor} ${state === 'aborted' ? 'aborted' : 'ended'} the rollout after ${took}.`,
     };
   }
-  const held = rollout.reason_code === 'suspicious_route' ? 'Held for a route' : HELD[rollout.phase];
+  const held = HELD_FOR[rollout.reason_code ?? ''] ?? HELD[rollout.phase];
   return {
     tone: held ? 'warn' : 'accent',
     icon: held ? 'pause' : 'rollout',
     title: `${held ?? 'Rolling out'} in ${stage}${all > 0 ? `, at ${share}` : ''}`,
   };
+}
+
+function Verdict({ text }: { text: string }): ReactElement {
+  // Without the option that names it, a route cannot be told from the words around it, so none of them is rewritten.
+  const end = splitAtRoute(text).length === 1 ? Math.max(0, text.lastIndexOf(ROUTE_MARK)) : 0;
+  return (
+    <p className="verdict">
+      {visible(text.slice(0, end))}
+      {splitAtRoute(text.slice(end)).map((part, at) =>
+        at % 2 === 0 ? <Detail key={at} text={part} /> : <RouteText key={at} text={part} />,
+      )}
+    </p>
+  );
 }
 
 export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan }): ReactElement {
@@ -93,13 +111,7 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
         <Icon name={icon} />
         <div className="grows">
           <h2 aria-live="polite">{title}</h2>
-          {rollout && (
-            <p className="verdict">
-              {splitAtRoute(rollout.detail).map((part, at) =>
-                at % 2 === 0 ? <Detail key={at} text={part} /> : <RouteText key={at} text={part} />,
-              )}
-            </p>
-          )}
+          {rollout && <Verdict text={rollout.detail} />}
           {text && <p className="muted">{text}</p>}
           {isTakenBack(change) && <Quote change={change} />}
         </div>

@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { Badge } from '../ui/controls';
+import { LOGS_SIGNAL } from '../fleet/rates';
 import { counted, percentage } from '../ui/format';
 import { Trend } from './Trend';
 
@@ -12,11 +13,11 @@ const LOOKS: Record<string, { text: string; tone?: 'good' | 'bad' | 'warn' }> = 
   warning: { text: 'above its limit', tone: 'warn' },
 };
 
-function comparison({ events, earlier_rate, stable_rate }: Schemas['Signal']): string {
+function comparison({ name, events, earlier_rate, stable_rate }: Schemas['Signal']): string {
   const rates = Object.entries({ before: earlier_rate, stable: stable_rate }).flatMap(([name, rate]) =>
     typeof rate === 'number' ? [`${name} ${percentage(rate)}`] : [],
   );
-  return [counted(events, 'event'), ...rates].join(' · ');
+  return [name === LOGS_SIGNAL ? 'errors that the application logged' : counted(events, 'event'), ...rates].join(' · ');
 }
 
 export function Signals({ signals }: { signals: Schemas['Signal'][] }): ReactNode {
