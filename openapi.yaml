@@ -2977,6 +2977,7 @@ paths:
         '204':
           description: Stored
           headers:
+            Guardian-All-Routes: {$ref: '#/components/headers/Guardian-All-Routes'}
             Guardian-Report-After-Ms: {$ref: '#/components/headers/Guardian-Report-After-Ms'}
             Guardian-Report-Version: {$ref: '#/components/headers/Guardian-Report-Version'}
             Guardian-Restart: {$ref: '#/components/headers/Guardian-Restart'}
@@ -5823,6 +5824,9 @@ components:
       description: The instances of one service in one environment that read the same changed keys.
       required: [name, environment, keys, share, counts, untested, signals]
       properties:
+        comparison:
+          $ref: '#/components/schemas/Comparison'
+          description: The calls in which the cohort is most clearly worse than before. Absent while there are none.
         counts: {$ref: '#/components/schemas/CohortCounts', description: 'Its instances, by standing.'}
         environment: {type: string, description: The environment that they read.}
         failed_route:
@@ -5841,6 +5845,10 @@ components:
           description: Whether its cohort counts work, but has only minimal clients, which report no routes.
         share: {type: integer, format: int32, description: How many of them the present stage takes., minimum: 0}
         signals: {type: array, items: {$ref: '#/components/schemas/Signal'}, description: Its error rates.}
+        switch_backs:
+          type: array
+          items: {$ref: '#/components/schemas/SwitchBack'}
+          description: The times at which some of its instances were given the earlier documents, the oldest first.
         untested: {type: boolean, description: 'Whether all of them are sick, and none has taken the change.'}
     CohortInstance:
       type: object
@@ -5879,6 +5887,18 @@ components:
           format: int64
           description: The version. In an environment with a base, the version of its own layer, 0 without one.
           minimum: 0
+    Comparison:
+      type: object
+      description: The bad calls of one route, one signal or the whole service, with the change and without it.
+      required: [sentence, history]
+      properties:
+        history:
+          type: array
+          items: {$ref: '#/components/schemas/MeasurePoint'}
+          description: The share of bad calls on each side, from 0 to 1, the oldest first.
+        sentence:
+          type: string
+          description: Such as `POST /checkout failed 31 of 64 calls with the change, and 1 of 70 without it`. The words may change.
     Config:
       allOf:
       - $ref: '#/components/schemas/ConfigMeta'
@@ -10353,6 +10373,11 @@ components:
       description: What an instance has counted for one route.
       required: [name, past, last_call_ms]
       properties:
+        counts:
+          oneOf:
+          - {$ref: '#/components/schemas/RouteCounts', description: 'Only after a response with `Guardian-All-Routes`.'}
+          - type: 'null'
+          x-omitempty: true
         flag:
           type: [string, 'null']
           description: 'With `variant`: the item counts only the calls that have evaluated this flag.'
@@ -10385,6 +10410,32 @@ components:
           minLength: 1
           pattern: ^[^\x00-\x1f\x7f-\x9f]*$
           x-omitempty: true
+      additionalProperties: false
+    RouteCounts:
+      type: object
+      description: All results of a route since its first call. They only grow.
+      required: [successes, redirects, client_errors, throttled, failures, durations]
+      properties:
+        client_errors: {type: integer, format: int64, description: 'Responses from 400 to 499, except 429.', minimum: 0}
+        durations:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: |-
+            The successes and redirects whose durations are known, in the buckets of `measures.work.durations`. Empty
+            buckets at the end are left out.
+          maxItems: 30
+        failures:
+          type: integer
+          format: int64
+          description: Responses from 500 on, exceptions, and jobs that have failed.
+          minimum: 0
+        redirects: {type: integer, format: int64, description: Other responses below 400., minimum: 0}
+        successes:
+          type: integer
+          format: int64
+          description: Responses below 300 or with 304, and jobs that have succeeded.
+          minimum: 0
+        throttled: {type: integer, format: int64, description: Responses with the status 429., minimum: 0}
       additionalProperties: false
     RoutePast:
       type: object
@@ -10435,7 +10486,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Route'}
           description: One item for each run, and one for a route that was asked for and has none.
-          maxItems: 40
+          maxItems: 240
         unknown:
           type: array
           items: {type: integer, format: int64, minimum: 0}
@@ -11104,6 +11155,18 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
       additionalProperties: false
       example: {reason: incident 4711}
+    SwitchBack:
+      type: object
+      description: Instances that were given the earlier documents, to see whether the change is the cause of some trouble.
+      required: [instances, began_at]
+      properties:
+        began_at: {type: string, format: date-time, description: When they were switched back.}
+        ended_at:
+          type: string
+          format: date-time
+          description: When they got the change again. Absent while it lasts, and if the change was stopped meanwhile.
+        instances: {type: integer, format: int32, description: Their number., minimum: 0}
+        recovered: {type: boolean, description: Whether the trouble had ended for all instances by then.}
     TemporaryChange:
       type: object
       description: A temporary change that is in force.
@@ -12477,6 +12540,9 @@ components:
       example: 1
   headers:
     ETag: {schema: {type: string}, description: 'The entity tag: the version in quotes'}
+    Guardian-All-Routes:
+      schema: {type: [boolean, 'null']}
+      description: Whether the next report should list all routes, with their counts.
     Guardian-Change-Requests:
       schema: {type: string}
       description: 'For an instance: the change requests whose candidates the response has'

@@ -267,7 +267,7 @@ impl RoutePastBody {
 impl RouteBody {
     /// A body with the required fields. The other fields are not set.
     pub fn new(name: impl Into<String>, past: RoutePastBody, last_call_ms: u64) -> Self {
-        Self { name: name.into(), flag: None, variant: None, past, last_call_ms, run: None }
+        Self { name: name.into(), flag: None, variant: None, past, last_call_ms, run: None, counts: None }
     }
 }
 

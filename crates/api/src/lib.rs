@@ -168,9 +168,12 @@ pub use rollout::{
     CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, ReadersBody, ResetCandidates,
     RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
 };
-pub use rollout_evidence::{CohortGroupBody, GuardBody, MeasurementBody, SignalBody, UntestedKeyBody};
+pub use rollout_evidence::{
+    CohortGroupBody, ComparisonBody, GuardBody, MeasurementBody, SignalBody, SwitchBackBody, UntestedKeyBody,
+};
 pub use route::{
-    ROUTES_HEADER, ROUTES_REPORT_VERSION, RouteBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody,
+    ALL_ROUTES_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION, RouteBody, RouteCountsBody, RoutePastBody,
+    RouteRunBody, RoutesBody, RunKindBody,
 };
 pub use schema::{
     FailureListBody, NewSchema, SchemaChange, SchemaItem, SchemaModeBody, SchemaUseBody, SchemaVersionBody,

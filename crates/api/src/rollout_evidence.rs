@@ -31,6 +31,40 @@ pub struct CohortGroupBody {
     /// Whether its cohort counts work, but has only minimal clients, which report no routes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub routes_untested: bool,
+    /// The calls in which the cohort is most clearly worse than before. Absent while there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<ComparisonBody>,
+    /// The times at which some of its instances were given the earlier documents, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub switch_backs: Vec<SwitchBackBody>,
+}
+
+/// The bad calls of one route, one signal or the whole service, with the change and without it.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct ComparisonBody {
+    /// Such as `POST /checkout failed 31 of 64 calls with the change, and 1 of 70 without it`. The words may change.
+    pub sentence: String,
+    /// The share of bad calls on each side, from 0 to 1, the oldest first.
+    pub history: Vec<crate::MeasurePointBody>,
+}
+
+/// Instances that were given the earlier documents, to see whether the change is the cause of some trouble.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SwitchBackBody {
+    /// Their number.
+    pub instances: u32,
+    /// When they were switched back.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub began_at: String,
+    /// When they got the change again. Absent while it lasts, and if the change was stopped meanwhile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub ended_at: Option<String>,
+    /// Whether the trouble had ended for all instances by then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub recovered: bool,
 }
 
 /// The rate of bad events of one kind in a group. Rates are from 0 to 1.

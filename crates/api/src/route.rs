@@ -8,6 +8,8 @@ use utoipa::ToSchema;
 pub const ROUTES_REPORT_VERSION: u32 = 3;
 /// The response header of a report with the numbers of the routes that the next one should list: `17, 3826002220`.
 pub const ROUTES_HEADER: &str = "guardian-routes";
+/// The response header of a report whose value `true` asks the next one to list all routes with their counts.
+pub const ALL_ROUTES_HEADER: &str = "guardian-all-routes";
 
 /// The routes that may be broken, and those about which the node has asked. It is empty in a healthy service.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
@@ -17,7 +19,7 @@ pub const ROUTES_HEADER: &str = "guardian-routes";
 pub struct RoutesBody {
     /// One item for each run, and one for a route that was asked for and has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(feature = "openapi", schema(max_items = 40))]
+    #[cfg_attr(feature = "openapi", schema(max_items = 240))]
     pub items: Vec<RouteBody>,
     /// The numbers in `Guardian-Routes` for which it has counted no call.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -49,6 +51,31 @@ pub struct RouteBody {
     /// The latest results in a row that are of one kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run: Option<RouteRunBody>,
+    /// Only after a response with `Guardian-All-Routes`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counts: Option<RouteCountsBody>,
+}
+
+/// All results of a route since its first call. They only grow.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct RouteCountsBody {
+    /// Responses below 300 or with 304, and jobs that have succeeded.
+    pub successes: u64,
+    /// Other responses below 400.
+    pub redirects: u64,
+    /// Responses from 400 to 499, except 429.
+    pub client_errors: u64,
+    /// Responses with the status 429.
+    pub throttled: u64,
+    /// Responses from 500 on, exceptions, and jobs that have failed.
+    pub failures: u64,
+    /// The successes and redirects whose durations are known, in the buckets of `measures.work.durations`. Empty
+    /// buckets at the end are left out.
+    #[cfg_attr(feature = "openapi", schema(max_items = 30))]
+    pub durations: Vec<u64>,
 }
 
 /// The results of a route in at most 30 minutes.

@@ -112,8 +112,8 @@ pub use entities::rollout::cohort::{
 pub use entities::rollout::commands::{RolloutAction, RolloutCommand};
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
 pub use entities::rollout::findings::{
-    CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict, SignalResult,
-    SignalVerdict, StageFindings, TimedValue, UntestedGuard,
+    CallComparison, CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict,
+    SignalResult, SignalVerdict, StageFindings, TimedValue, UntestedGuard,
 };
 
 pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
@@ -123,6 +123,7 @@ pub use entities::rollout::progress::{
 };
 pub use entities::rollout::route::{FailedRoute, RouteId, RouteName, RouteVariant, RunKind};
 pub use entities::rollout::stop_code::StopCode;
+pub use entities::rollout::switch_back::{SwitchBack, SwitchStep};
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };

@@ -227,6 +227,10 @@ pub const CHECK_QUERY_BYTES_MAX: usize = 2000;
 pub const CHECK_INTERVAL_SECONDS_MAX: u32 = 3600;
 /// Maximum number of rollouts in progress that reach one environment.
 pub const ROLLOUTS_PER_ENVIRONMENT_MAX: usize = 8;
+/// Maximum number of instances in one switch back.
+pub const SWITCHED_INSTANCES_MAX: usize = 20;
+/// Maximum number of switch backs that a rollout remembers. The oldest one that has ended makes room.
+pub const SWITCH_BACKS_MAX: usize = 200;
 /// Maximum number of contracts of one config, and of consumers that a change request waives.
 pub const CONTRACTS_PER_CONFIG_MAX: usize = 50;
 /// Maximum number of contracts in one project.

@@ -3,20 +3,23 @@
 use crate::choosing::NextStep;
 use crate::invariant_checks::{check_observations, check_step};
 use crate::judging::{
-    BakeSkip, CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys, skipped_bakes,
+    BakeSkip, CheckMemory, StageEvidence, StageTimes, judge_stage, orphaned_switch_back,
+    refused_untested_keys, skipped_bakes,
 };
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations};
 use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
-use domain::UntestedGuard;
+use domain::{SwitchStep, UntestedGuard};
 
 #[derive(Debug)]
 pub struct RolloutDecision {
     pub verdict: StageVerdict,
     /// The step to commit. An abort has none.
     pub step: Option<NextStep>,
+    /// The start or the end of a switch back. It takes the place of a step, and nothing blocks it.
+    pub switch: Option<SwitchStep>,
     /// `Some` if the step ends a guard that has tested nothing.
     pub untested_guard: Option<UntestedGuard>,
     /// The queries to send. Each must get an answer, if only one without data.
@@ -31,8 +34,7 @@ pub struct RolloutDecision {
 /// Decides what a rollout or its guard does now. A step or an abort that could not be committed is simply decided again.
 pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> RolloutDecision {
     let validity = check_observations(&observations);
-    let Observations { moment, environments, leader, check_answers, blocker, refused_step, newer_guards } =
-        observations;
+    let Observations { moment, environments, leader, check_answers, blocker, refused_step } = observations;
     memory.catch_up(&moment, check_answers, refused_step);
     if let Err(invariant) = validity {
         return RolloutDecision::without_evidence(HoldReason::BrokenInvariant(invariant), memory);
@@ -64,11 +66,16 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     if moment.is_guard() && !moment.rules.judges_guard() {
         stage.verdict = StageVerdict::Pass;
     }
-    let verdict = memory.stage.guard_order.yield_to(newer_guards, stage.verdict, moment);
+    let verdict = memory.stage.guard_order.yield_to(moment.newer_guards, stage.verdict, moment);
 
     // Choose the actions.
     let queries = due_queries(&evidence, stage.times.bake_end, &mut memory.stage.checks);
     let (verdict, step) = choose_step(verdict, &evidence, blocker, &mut memory);
+    let switch = groups.iter().find_map(|group| group.switch.clone());
+    let switch =
+        switch.or_else(|| orphaned_switch_back(&survey, moment).filter(|_| !leader.may_lack_instances));
+    let switch = switch.filter(|_| !matches!(verdict, StageVerdict::Abort(_)));
+    let step = step.filter(|_| switch.is_none());
     if let Some(NextStep::Admit(wave)) = &step {
         memory.record_wave(wave, &survey, moment.now);
     }
@@ -78,7 +85,7 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
         None
     };
 
-    RolloutDecision { verdict, step, untested_guard, queries, memory, times: stage.times, survey }
+    RolloutDecision { verdict, step, switch, untested_guard, queries, memory, times: stage.times, survey }
 }
 
 /// Metric checks run from the moment at which there is something to measure.
@@ -148,6 +155,7 @@ impl RolloutDecision {
         Self {
             verdict: StageVerdict::Hold(reason),
             step: None,
+            switch: None,
             untested_guard: None,
             queries: Vec::new(),
             memory,

@@ -30,6 +30,8 @@
 //! |---|---|---|
 //! | service group | the instances of one service that read the same changed keys | group |
 //! | place | what an instance has in the cohort, and a replacement can take | seat, member |
+//! | control | the instances without the change, with which the calls of the cohort are compared | stable |
+//! | switch back | gives some instances the earlier documents for a while, to make a control | |
 //! | wave | one step that admits instances to the cohort | |
 //! | pace | how many instances of a service may switch at one time | `max_unavailable_percent` |
 //! | already unhealthy | unhealthy before it got the candidate | sick |
@@ -50,6 +52,8 @@
 //! 1. Add what instances report to [`MeasureCounters`], and its difference between two reports to [`WorkSample`].
 //! 2. Add it to [`domain::Measure`]. The compiler then asks for its value, for its comparison in
 //!    `judging/measures/comparison.rs`, for its [`domain::StopCode`], and for its sentences in `application`.
+//!
+//! What can be counted as good and bad calls needs no measure. It is one more [`CallKind`] or [`CallSubject`].
 //!
 //! # Adding a rule
 //!
@@ -77,17 +81,15 @@ mod verdict;
 pub use choosing::NextStep;
 pub use decision::{RolloutDecision, decide};
 pub use invariant::Invariant;
-pub use judging::{
-    RouteSuspicion, RouteWitness, SampleVerdict, StageTimes, fails_more_than, gravest_route, judge_samples,
-    pending_result,
-};
+pub use judging::{SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result};
 pub use memory::RolloutMemory;
 pub use observations::{
-    CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS,
-    EndKind, EnvironmentReports, IgnoredRoutes, InstanceHealth, InstanceHistory, InstanceIdentity,
-    InstanceReport, InstanceVitals, KnownInstance, LeaderKnowledge, MeasureCounters, NewerGuards,
-    Observations, PacedChanges, ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment,
-    RoutePast, RouteReport, RouteReports, RouteRun, StoppedChange, WorkCounters, WorkHistory, WorkSample,
+    CallCounts, CallKind, CallSubject, CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery,
+    DURATION_BOUNDS_MS, DURATION_BUCKETS, EndKind, EnvironmentReports, IgnoredRoutes, InstanceHealth,
+    InstanceHistory, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance, LOGS_SIGNAL,
+    LeaderKnowledge, MeasureCounters, NewerGuards, Observations, PacedChanges, ProcessEnd, ProcessSpan,
+    RecalledChange, RefusedStep, RolloutMoment, RoutePast, RouteReport, RouteReports, RouteRun,
+    StoppedChange, UnstagedChange, WorkCounters, WorkHistory, WorkSample, chance_of_run,
 };
 pub use planted::RolloutFault;
 pub use rule_set::RuleSet;
@@ -95,12 +97,13 @@ pub use survey::{
     ClassifiedInstance, EnvironmentPace, FleetSurvey, GroupDetection, RolloutForecast, ServiceGroup,
     StatusCause, count,
 };
+pub use thresholds::calls::UNUSUAL_RUN_CHANCE;
 pub use thresholds::instances::{LOST_AFTER, OVERDUE};
 pub use thresholds::stages::CHECK_FAILURES_MAX;
 pub use time::{ClockOffset, SteadyTime};
 pub use verdict::{
     AbortReason, AwaitedInstances, Blocker, CheckObstacle, ComparedCalls, EmptyCohort, FailedInstances,
-    HoldReason, NameSample, Obstacle, StageVerdict, StageWait,
+    HoldReason, NameSample, Obstacle, SharedCause, StageVerdict, StageWait, StoppedJob,
 };
 
 #[cfg(test)]

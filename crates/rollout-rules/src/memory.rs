@@ -8,7 +8,8 @@ use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMome
 use crate::survey::{FleetSurvey, InstanceMemory};
 use crate::thresholds::stages::REPORT_TRANSIT_TIME;
 use crate::time::SteadyTime;
-use domain::{CohortTag, CohortWave, MeasureResult, MetricResult, Revision, SignalResult};
+use crate::verdict::ComparedCalls;
+use domain::{CohortTag, CohortWave, MeasurePoint, MeasureResult, MetricResult, Revision, SignalResult};
 use std::collections::BTreeMap;
 
 /// Rule `new_leader`: this is not replicated. A new leader starts with the default, so its bakes, timeouts and
@@ -53,10 +54,8 @@ impl RolloutMemory {
 
     /// The signals of each service group that has any.
     pub fn signal_results(&self) -> BTreeMap<CohortTag, Vec<SignalResult>> {
-        let results = self
-            .groups
-            .iter()
-            .map(|(tag, group)| (*tag, group.signal_results().cloned().collect::<Vec<_>>()));
+        let results =
+            self.groups.iter().map(|(tag, group)| (*tag, group.signal_results().collect::<Vec<_>>()));
         results.filter(|(_, signals)| !signals.is_empty()).collect()
     }
 
@@ -64,6 +63,13 @@ impl RolloutMemory {
     pub fn measure_results(&self) -> BTreeMap<CohortTag, Vec<MeasureResult>> {
         let results = self.groups.iter().map(|(tag, group)| (*tag, group.measure_results()));
         results.filter(|(_, measures)| !measures.is_empty()).collect()
+    }
+
+    /// For each service group with trouble: its gravest, with the shares of bad calls over time.
+    pub fn comparisons(&self) -> impl Iterator<Item = (CohortTag, &ComparedCalls, &[MeasurePoint])> {
+        self.groups
+            .iter()
+            .filter_map(|(tag, group)| group.comparison().map(|(calls, history)| (*tag, calls, history)))
     }
 
     /// Takes in what has become of the earlier actions. What belongs to an earlier stage is dropped.
@@ -114,7 +120,7 @@ impl RolloutMemory {
             let mut memory = known
                 .remove(&group.tag)
                 .unwrap_or_else(|| GroupMemory::new(group, moment).continue_from_pool(group, known.values()));
-            judgements.push(memory.judge(group, moment));
+            judgements.push(memory.judge(group, &survey.pace, moment));
             self.groups.insert(group.tag, memory);
         }
         judgements

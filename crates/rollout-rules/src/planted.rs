@@ -79,46 +79,44 @@ faults! {
     OwnCrashesCounted,
     /// One crash during the guard undoes the change.
     SingleCrashUndoes,
-    /// A signal is shown as passing although it is above its limit.
-    StageRateHidden,
-    /// One slow moment of the stable instances excuses a slow cohort.
-    SlowdownForgotten,
     /// A service that leaves its pool takes the present error rate for its earlier one.
     PooledPastForgotten,
     /// An instance loses its place although it may have restarted at a node that is not heard.
     UnheardRestartReplaced,
-    /// A route that only fails does not count.
+    /// The failures of a route do not count.
     FailedRouteIgnored,
-    /// A route that only refuses or redirects does not count.
+    /// The refusals and redirects of a route do not count.
     RefusedRouteIgnored,
-    /// A variant that only fails does not count.
+    /// The calls of a variant do not count.
     VariantsIgnored,
-    /// A stage passes while a route is suspicious.
-    NoHoldForRoutes,
-    /// A route counts as broken although it fails on the stable instances too.
-    StableRoutesIgnored,
-    /// A run counts although it began before the change.
+    /// A route counts although it was broken before the change.
     EarlierRunCounted,
-    /// The run of one instance counts although the route works on the others.
-    NoRouteMajority,
-    /// One earlier result shows that a route used to work.
-    ShortPastTrusted,
-    /// A run aborts the rollout however short its time is.
-    ShortRunAborts,
-    /// Refusals abort the rollout although no better responses are missing.
-    NoMissingResponses,
     /// A route counts although the plan ignores it.
     IgnoredRouteJudged,
     /// The abort for an error rate does not name the broken route.
     RouteUnnamed,
-    /// The calls of the cohort are not compared with those of the stable instances.
+    /// Trouble counts against the change although the control has it too.
     NoControl,
     /// A burst of failed calls in the cohort aborts the rollout.
     BurstsCounted,
     /// The refused calls of a scanner count as those of users.
     ScannerCounted,
-    /// A route aborts the rollout while the signals still wait for the end of an outage.
-    RouteCutsOutageShort,
+    /// A cohort that is worse than its control must outlast an outage too.
+    ControlNeverDecides,
+    /// A stage passes on weak evidence of harm.
+    WeakEvidenceIgnored,
+    /// The slow calls of a route do not count.
+    SlowRouteIgnored,
+    /// Logged errors do not count.
+    LogsIgnored,
+    /// A job that no longer runs does not count.
+    StoppedJobIgnored,
+    /// No instance is ever switched back.
+    NoSwitchBack,
+    /// Trouble that returns after a switch back leads only to the next one.
+    ReturnedTroubleIgnored,
+    /// A guard takes the blame for a newer change without stages.
+    UnstagedChangeIgnored,
 }
 
 #[cfg(any(test, feature = "testing"))]

@@ -1,7 +1,8 @@
 //! Which rules apply to a rollout. Nothing else in this crate asks for a planted fault.
 
+use crate::observations::{CallKind, CallSubject, LOGS_SIGNAL};
 use crate::planted::RolloutFault;
-use domain::{ChangeRequest, Measure, RunKind};
+use domain::{ChangeRequest, Measure};
 
 /// Outside the simulations no fault is planted, and every `is_free_of` is true.
 #[derive(Clone, Copy, Debug)]
@@ -49,14 +50,6 @@ impl RuleSet {
         self.is_free_of(RolloutFault::SharedFailureIgnored)
     }
 
-    pub(crate) fn waits_out_simultaneous_failure(self) -> bool {
-        self.is_free_of(RolloutFault::OutageBlamed)
-    }
-
-    pub(crate) fn lets_routes_wait_out_outage(self) -> bool {
-        self.is_free_of(RolloutFault::RouteCutsOutageShort)
-    }
-
     pub(crate) fn compares_with_control(self) -> bool {
         self.is_free_of(RolloutFault::NoControl)
     }
@@ -80,14 +73,6 @@ impl RuleSet {
     /// An undo or a rollback may be what the victims need.
     pub(crate) fn spares_last_healthy(self) -> bool {
         !self.is_way_back
-    }
-
-    pub(crate) fn shows_stage_rate(self) -> bool {
-        self.is_free_of(RolloutFault::StageRateHidden)
-    }
-
-    pub(crate) fn lets_duration_settle(self) -> bool {
-        self.is_free_of(RolloutFault::SlowdownForgotten)
     }
 
     pub(crate) fn keeps_pooled_past(self) -> bool {
@@ -147,10 +132,6 @@ impl RuleSet {
         self.is_free_of(RolloutFault::UnheardExcused)
     }
 
-    pub(crate) fn counts_signals(self) -> bool {
-        self.is_free_of(RolloutFault::SignalsIgnored)
-    }
-
     pub(crate) fn judges_guard(self) -> bool {
         self.is_free_of(RolloutFault::BlindGuard)
     }
@@ -183,43 +164,53 @@ impl RuleSet {
         self.is_free_of(RolloutFault::IdleCohortKept)
     }
 
-    pub(crate) fn judges_run(self, kind: RunKind) -> bool {
-        self.is_free_of(match kind {
-            RunKind::Failure => RolloutFault::FailedRouteIgnored,
-            RunKind::ClientError | RunKind::Redirect => RolloutFault::RefusedRouteIgnored,
-        })
+    pub(crate) fn waits_out_outages(self) -> bool {
+        self.is_free_of(RolloutFault::OutageBlamed)
+    }
+
+    pub(crate) fn aborts_beside_control(self) -> bool {
+        self.is_free_of(RolloutFault::ControlNeverDecides)
+    }
+
+    pub(crate) fn excuses_broken_routes(self) -> bool {
+        self.is_free_of(RolloutFault::EarlierRunCounted)
+    }
+
+    pub(crate) fn holds_on_weak_evidence(self) -> bool {
+        self.is_free_of(RolloutFault::WeakEvidenceIgnored)
+    }
+
+    pub(crate) fn blames_returned_trouble(self) -> bool {
+        self.is_free_of(RolloutFault::ReturnedTroubleIgnored)
+    }
+
+    pub(crate) fn suspects_unstaged_changes(self) -> bool {
+        self.is_free_of(RolloutFault::UnstagedChangeIgnored)
+    }
+
+    pub(crate) fn judges_jobs(self) -> bool {
+        self.is_free_of(RolloutFault::StoppedJobIgnored)
+    }
+
+    /// An undo or a rollback leaves what is known to be bad.
+    pub(crate) fn switches_back(self) -> bool {
+        !self.is_way_back && self.is_free_of(RolloutFault::NoSwitchBack)
+    }
+
+    pub(crate) fn compares(self, subject: &CallSubject, kind: CallKind) -> bool {
+        match (subject, kind) {
+            (CallSubject::Signal(name), _) if name.as_str() == LOGS_SIGNAL => {
+                self.is_free_of(RolloutFault::LogsIgnored)
+            }
+            (CallSubject::Route(_), CallKind::Failure) => self.is_free_of(RolloutFault::FailedRouteIgnored),
+            (CallSubject::Route(_), CallKind::Slow) => self.is_free_of(RolloutFault::SlowRouteIgnored),
+            (CallSubject::Route(_), _) => self.is_free_of(RolloutFault::RefusedRouteIgnored),
+            (CallSubject::Signal(_) | CallSubject::Work(_), _) => true,
+        }
     }
 
     pub(crate) fn judges_variants(self) -> bool {
         self.is_free_of(RolloutFault::VariantsIgnored)
-    }
-
-    pub(crate) fn holds_for_routes(self) -> bool {
-        self.is_free_of(RolloutFault::NoHoldForRoutes)
-    }
-
-    pub(crate) fn compares_routes_with_stable(self) -> bool {
-        self.is_free_of(RolloutFault::StableRoutesIgnored)
-    }
-
-    pub(crate) fn needs_run_after_change(self) -> bool {
-        self.is_free_of(RolloutFault::EarlierRunCounted)
-    }
-
-    pub(crate) fn needs_route_majority(self) -> bool {
-        self.is_free_of(RolloutFault::NoRouteMajority)
-    }
-
-    pub(crate) fn needs_route_past(self) -> bool {
-        self.is_free_of(RolloutFault::ShortPastTrusted)
-    }
-
-    pub(crate) fn needs_lasting_run(self) -> bool {
-        self.is_free_of(RolloutFault::ShortRunAborts)
-    }
-
-    pub(crate) fn needs_missing_responses(self) -> bool {
-        self.is_free_of(RolloutFault::NoMissingResponses)
     }
 
     pub(crate) fn ignores_routes_of_plan(self) -> bool {

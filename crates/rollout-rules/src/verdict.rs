@@ -2,9 +2,10 @@
 //! is ever renamed.
 
 use crate::invariant::Invariant;
+use crate::observations::{CallKind, CallSubject};
 use domain::{
-    CheckName, CohortTag, ConfigKey, EventCounts, FailedRoute, InstanceName, LabelName, Measure,
-    MeasureResult, MetricValue, SignalResult, StopCode,
+    CheckName, CohortTag, ConfigKey, EventCounts, FailedRoute, InstanceName, Measure, MeasureResult,
+    MetricValue, RouteName, RunKind, StopCode,
 };
 use std::collections::BTreeSet;
 
@@ -24,20 +25,14 @@ pub enum AbortReason {
     /// As many instances have failed as the plan's `abort_after_failures`. See the rules `failed_instances`,
     /// `unexplained_crashes` and `tolerated_instances`.
     FailedInstances(Box<FailedInstances>),
-    /// See the rule `failed_signal`.
-    ErrorRate { group: String, signal: Box<SignalResult> },
-    /// See the rule `shared_failure`.
-    SharedFailure { group: String, signal: Box<SignalResult> },
-    /// See the rule `simultaneous_failure`.
-    SimultaneousFailure { group: String, signal: Box<SignalResult> },
+    /// See the rules `worse_than_control` and `lasting_harm`.
+    WorseCalls(Box<ComparedCalls>),
+    /// No control has done better.
+    SharedFailure { calls: Box<ComparedCalls>, cause: SharedCause },
+    /// See the rule `stopped_job`.
+    StoppedJob(StoppedJob),
     /// See the rules `confirmed_measure` and `hang_explains`.
     WorseMeasure { group: String, result: Box<MeasureResult>, cohort: NameSample<InstanceName> },
-    /// See the rule `worse_than_control`.
-    WorseThanControl(Box<ComparedCalls>),
-    /// See the rule `failed_route`.
-    FailedRoute { group: String, route: Box<FailedRoute> },
-    /// Another rule was quicker. See the rule `route_explains`.
-    ExplainedByRoute { reason: Box<Self>, group: String, route: Box<FailedRoute> },
     /// See the rule `repeated_exits`.
     RepeatedExits(NameSample<InstanceName>),
     /// See the rule `restart_loop`.
@@ -68,14 +63,34 @@ pub struct FailedInstances {
     pub tolerated: usize,
 }
 
-/// The failed or refused calls of a cohort and of the stable instances, in the same time.
+/// The bad calls of one kind, with the change and without it.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ComparedCalls {
     pub group: String,
-    /// That of errors or that of 4xx responses.
-    pub measure: Measure,
+    pub subject: CallSubject,
+    pub kind: CallKind,
     pub cohort: EventCounts,
-    pub control: EventCounts,
+    /// In the same time; `None` if it had no calls. For a variant, these are the other calls of its route.
+    pub control: Option<EventCounts>,
+    /// Before the change; `None` if that is unknown.
+    pub earlier: Option<EventCounts>,
+}
+
+/// Why trouble is blamed on a change although no control has done better.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum SharedCause {
+    /// See the rule `returned_trouble`.
+    Returned,
+    /// See the rule `shared_failure`.
+    BeganWithChange,
+    /// See the rule `unsettled_trouble`.
+    Lasting,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct StoppedJob {
+    pub group: String,
+    pub route: RouteName,
 }
 
 /// Why a stage or a guard has not passed yet.
@@ -132,20 +147,22 @@ pub enum Obstacle {
     Outage,
     /// These instances may have crashed. See the rule `unexplained_crashes`.
     OverdueReports(NameSample<InstanceName>),
-    /// See the rule `suspicious_signal`.
-    SuspiciousSignal { group: String, signal: LabelName },
-    /// The stable instances have more errors too. See the rule `suspicious_signal`, which has an example.
-    SharedErrors { group: String, signal: LabelName },
+    /// See the rules `worse_than_before` and `weak_evidence`.
+    WorseCalls(Box<ComparedCalls>),
+    /// The control has them too. See the rule `shared_trouble`.
+    SharedErrors(Box<ComparedCalls>),
     /// As `SharedErrors`, and they began with the change. See the rule `shared_failure`.
-    SharedFailure { group: String, signal: LabelName },
-    /// See the rule `simultaneous_failure`.
-    SimultaneousFailure { group: String, signal: LabelName },
+    SharedFailure(Box<ComparedCalls>),
+    /// There is no control. See the rule `lasting_harm`.
+    UnexplainedCalls(Box<ComparedCalls>),
+    /// See the rule `switch_back`.
+    SwitchedBack { calls: Box<ComparedCalls>, instances: usize },
+    /// A switch back has ended. See the rule `returned_trouble`.
+    GivenAgain { group: String },
+    /// See the rule `stopped_job`.
+    StoppedJob(StoppedJob),
     /// See the rule `confirmed_measure`.
     WorseMeasure { group: String, measure: Measure },
-    /// See the rule `worse_than_control`.
-    WorseThanControl(Box<ComparedCalls>),
-    /// See the rule `suspicious_route`.
-    SuspiciousRoute { group: String, route: Box<FailedRoute> },
     /// See the rule `too_little_work`.
     AwaitingWork { group: String },
     /// See the rules `repeated_exits` and `last_stable_instance`.
@@ -247,12 +264,11 @@ impl AbortReason {
             Self::FailedInstances(failed) if failed.crashed.count > 0 => StopCode::Crashed,
             Self::FailedInstances(failed) if failed.lost.count > 0 => StopCode::Lost,
             Self::FailedInstances(_) => StopCode::DuplicateId,
-            Self::ErrorRate { signal, .. } => code_of(Measure::of_signal(&signal.name)),
             Self::WorseMeasure { result, .. } => code_of(result.measure),
-            Self::WorseThanControl(calls) => code_of(calls.measure),
-            Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => StopCode::SharedFailure,
-            Self::FailedRoute { .. } => StopCode::FailedRoute,
-            Self::ExplainedByRoute { reason, .. } => reason.code(),
+            Self::WorseCalls(calls) if calls.failed_route().is_some() => StopCode::FailedRoute,
+            Self::WorseCalls(calls) => code_of(calls.subject.measure(calls.kind)),
+            Self::SharedFailure { .. } => StopCode::SharedFailure,
+            Self::StoppedJob(_) => StopCode::LostTraffic,
             Self::RepeatedExits(_) => StopCode::RepeatedExits,
             Self::RestartLoop(_) => StopCode::RestartLoop,
             Self::RepeatedBakes(_) => StopCode::RepeatedBakes,
@@ -264,12 +280,28 @@ impl AbortReason {
     }
 
     /// The route that it blames, with the name of its service group.
-    pub fn route(&self) -> Option<(&str, &FailedRoute)> {
-        if let Self::FailedRoute { group, route } | Self::ExplainedByRoute { group, route, .. } = self {
-            Some((group, route))
-        } else {
-            None
-        }
+    pub fn route(&self) -> Option<(&str, FailedRoute)> {
+        let Self::WorseCalls(calls) = self else { return None };
+        Some((&calls.group, calls.failed_route()?))
+    }
+}
+
+impl ComparedCalls {
+    /// `None` for slow calls, and for those that a measure of the whole service describes.
+    fn failed_route(&self) -> Option<FailedRoute> {
+        let CallSubject::Route(route) = &self.subject else { return None };
+        let kind = match self.kind {
+            CallKind::Failure => RunKind::Failure,
+            CallKind::Refusal | CallKind::Throttling => RunKind::ClientError,
+            CallKind::Redirect => RunKind::Redirect,
+            CallKind::Slow => return None,
+        };
+        (self.subject.part().is_some() || kind == RunKind::Redirect).then(|| FailedRoute {
+            route: route.clone(),
+            kind,
+            results: self.cohort.bad,
+            earlier: self.earlier.unwrap_or_default(),
+        })
     }
 }
 
@@ -313,11 +345,13 @@ impl Obstacle {
             Self::UnheardNode(_) => "unheard_node",
             Self::Outage => "outage",
             Self::OverdueReports(_) => "overdue_reports",
-            Self::SuspiciousSignal { .. } => "suspicious_signal",
-            Self::SharedErrors { .. } => "shared_errors",
-            Self::SharedFailure { .. } | Self::SimultaneousFailure { .. } => "shared_failure",
-            Self::WorseMeasure { .. } | Self::WorseThanControl(_) => "worse_measure",
-            Self::SuspiciousRoute { .. } => "suspicious_route",
+            Self::WorseCalls(calls) if matches!(calls.subject, CallSubject::Signal(_)) => "suspicious_signal",
+            Self::WorseCalls(calls) if calls.failed_route().is_some() => "suspicious_route",
+            Self::StoppedJob(_) => "suspicious_route",
+            Self::WorseCalls(_) | Self::WorseMeasure { .. } => "worse_measure",
+            Self::SharedErrors(_) => "shared_errors",
+            Self::SharedFailure(_) | Self::UnexplainedCalls(_) => "shared_failure",
+            Self::SwitchedBack { .. } | Self::GivenAgain { .. } => "switched_back",
             Self::AwaitingWork { .. } => "awaiting_work",
             Self::UnexplainedExits(_) => "unexplained_exits",
             Self::MostFailed { .. } => "most_failed",
@@ -338,11 +372,18 @@ impl Obstacle {
         matches!(
             self,
             Self::WorseMeasure { .. }
-                | Self::WorseThanControl(_)
-                | Self::SuspiciousRoute { .. }
+                | Self::WorseCalls(_)
+                | Self::SharedErrors(_)
+                | Self::GivenAgain { .. }
+                | Self::StoppedJob(_)
                 | Self::AwaitingWork { .. }
                 | Self::UnexplainedExits(_)
-        )
+        ) || self.needs_attention()
+    }
+
+    /// Whether callers suffer while Guardian finds out why, so that an alert is due.
+    pub fn needs_attention(&self) -> bool {
+        matches!(self, Self::SharedFailure(_) | Self::UnexplainedCalls(_) | Self::SwitchedBack { .. })
     }
 
     /// Whether the wait may need another instance in the cohort to end, which a pause prevents.

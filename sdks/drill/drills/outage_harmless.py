@@ -68,10 +68,10 @@ async def expire_a_token(fleet: SmallFleet) -> None:
 
 
 async def break_another_key(fleet: SmallFleet) -> None:
-    """An emergency change fails 45 % of the calls until its repair. An alert beside its own must name its key."""
+    """An emergency change fails 45 % of the calls until its repair. An alert beside its own must call it a suspect."""
     operator = fleet.service.operator
     await operator.set(BANNER, {"text": "broken"}, "--emergency=the banner is wrong")
-    await asyncio.gather(is_alerted(fleet, BANNER, except_kind="emergency_change"), asyncio.sleep(EMERGENCY_S))
+    await asyncio.gather(is_alerted(fleet, "the newer change at revision", except_kind="emergency_change"), asyncio.sleep(EMERGENCY_S))
     await operator.set(BANNER, {"text": OLD}, "--emergency=the banner fails")
 
 

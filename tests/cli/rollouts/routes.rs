@@ -29,14 +29,19 @@ async fn the_option_that_a_hold_prints_passes_through_a_shell_into_a_retry() {
 
     let mut change = Background::start(shell, &format!("set web 2 --project {project}"));
     change.prints("Rolling out change request 1").await;
+    // Calls around the switch belong to both configs, so the route fails only afterwards.
+    until("the stage bakes", EVENTUALLY, async || {
+        fleet.report("web-1", applied("a", 1));
+        shell.run_line("rollout show 1").ok().contains("the stage bakes").then_some(())
+    })
+    .await;
     let shown = until("the route holds the rollout", EVENTUALLY, async || {
         fleet.report("web-1", with_failing_route(1));
         let page = shell.run_line(&format!("rollout show 1 --project {project}")).ok();
         page.lines().find(|line| line.contains("--ignore-route")).map(str::to_owned)
     })
     .await;
-    let told =
-        format!(": {ROUTE} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed. ");
+    let told = format!(": {ROUTE} failed 14 of 14 calls with the change, and 2 of 1,830 before it. ");
     assert!(shown.contains(&told), "{shown}");
     assert!(shown.contains(&format!("`guardian change undo 1 --project {project}`")), "{shown}");
     change.prints(&shown).await;

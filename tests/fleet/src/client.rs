@@ -3,9 +3,10 @@
 
 use crate::cluster::{Served, TIMEOUT, config, environment};
 use crate::delay::{COMMON_KEY, without_progress};
+use crate::routes::FIRST_CONTROL_SEED;
 use crate::scenario::{Disturbance, SECOND, START};
 use crate::work::ProcessWork;
-use crate::world::{Ailment, PRESENT, ProcessEvent, World};
+use crate::world::{Ailment, PRESENT, ProcessEvent, Slot, World};
 use application::KeyFilter;
 use application::fleet::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
 use domain::{ConfigKey, EventCounts, LabelName, Revision};
@@ -43,16 +44,20 @@ pub struct Process {
     checked_at: u32,
     counted_at: u32,
     pub events: EventCounts,
+    pub logged_errors: u64,
     pub work: ProcessWork,
 }
 
 /// What a process does with one change.
 #[derive(Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the conditions are independent")]
 pub struct ChangeUse {
     served: Served,
     /// Since when it really runs the new value.
     pub since: Option<u32>,
     pub is_candidate: bool,
+    /// Whether that candidate is the inverse edit.
+    is_inverse: bool,
     is_confirmed: bool,
     pub is_rejected: bool,
 }
@@ -164,6 +169,7 @@ impl World<'_> {
         let startup = if process.is_starting { deployment.startup } else { 0 };
         self.oracle.has_news = true;
         self.note_of(slot, format_args!("loads; new values: {:?}", &runs[..self.scenario.changes.len()]));
+        self.mend_shared_harm();
         self.expose(slot);
         if ailment == Some(Ailment::Crashing) || (ailment == Some(Ailment::CrashingOnStable) && !runs[0]) {
             self.after(SECOND / 2, slot, ProcessEvent::Crash { load });
@@ -174,6 +180,14 @@ impl World<'_> {
         if !deployment.is_old || load == 1 {
             self.report_state(slot);
         }
+    }
+
+    /// What the change has broken for a whole deployment recovers once none of its processes runs the change.
+    fn mend_shared_harm(&mut self) {
+        let runs_change =
+            |slot: &&Slot| slot.process.as_ref().is_some_and(|process| process.changes[0].since.is_some());
+        let harming = self.slots.iter().filter(runs_change);
+        self.broken_deployments.retain(|broken| harming.clone().any(|slot| slot.deployment == *broken));
     }
 
     pub fn become_ready(&mut self, slot: usize) {
@@ -235,6 +249,7 @@ impl World<'_> {
         }
         let reply = send(report);
         self.slots[slot].routes.asked = reply.asked_routes;
+        self.slots[slot].routes.lists_all = reply.asks_all_routes && self.scenario.lists_all_routes();
         let asked = u32::try_from(reply.report_after.as_millis()).unwrap_or(INTERVAL);
         let delay = if self.now + 2 * INTERVAL < PRESENT {
             COARSE_INTERVAL.min(PRESENT - self.now - self.rng.random_range(0..INTERVAL))
@@ -255,6 +270,7 @@ impl World<'_> {
         self.count_events(slot);
         let now = self.now;
         let deployment = self.deployment(slot);
+        let logs_errors = self.scenario.seed >= FIRST_CONTROL_SEED;
         let process = self.process(slot);
         if !deployment.has_health || (process.is_serving() && !process.is_hung) {
             process.checked_at = now;
@@ -285,10 +301,20 @@ impl World<'_> {
         if deployment.events_per_second > 0 || counts_work {
             vitals.signals.insert(LabelName::parse("http").expect("a name"), process.events);
         }
+        if logs_errors {
+            let seconds = u64::from((now - process.started) / SECOND);
+            let total = process.logged_errors + process.work.counters.finished + seconds;
+            vitals.signals.insert(
+                LabelName::parse("logs").expect("a name"),
+                EventCounts { total, bad: process.logged_errors },
+            );
+        }
         let applied = process.applied;
         let mut changes = BTreeMap::new();
         for (number, change) in (1..).zip(process.changes).filter(|(_, change)| change.is_candidate) {
-            if change.is_rejected {
+            if change.is_inverse && !process.is_starting {
+                changes.insert(number, CandidateVerdict::Applied);
+            } else if change.is_rejected && !change.is_inverse {
                 changes.insert(number, CandidateVerdict::Rejected("it fails".to_owned()));
             } else if let Some(since) = change.since.filter(|_| change.is_confirmed) {
                 changes.insert(number, CandidateVerdict::Applied);
@@ -384,13 +410,15 @@ impl Process {
     }
 
     fn is_served_candidate(&self) -> bool {
-        self.changes.iter().any(|change| change.served == Served::Candidate)
+        self.changes.iter().any(|change| matches!(change.served, Served::Candidate | Served::Inverse))
     }
 
     fn has_new_candidate(&self) -> bool {
-        self.changes
-            .iter()
-            .any(|change| change.served == Served::Candidate && change.is_wanted() && change.since.is_none())
+        self.changes.iter().any(|change| match change.served {
+            Served::Candidate => change.is_wanted() && change.since.is_none(),
+            Served::Inverse => change.since.is_some(),
+            Served::Earlier | Served::Applied => false,
+        })
     }
 
     /// From now on, reports describe the state that was last served.
@@ -398,7 +426,8 @@ impl Process {
         self.applied = self.seen;
         self.restart_for = None;
         for change in &mut self.changes {
-            change.is_candidate = change.served == Served::Candidate;
+            change.is_inverse = change.served == Served::Inverse;
+            change.is_candidate = change.served == Served::Candidate || change.is_inverse;
         }
     }
 }

@@ -61,6 +61,8 @@ pub enum Served {
     Earlier,
     Candidate,
     Applied,
+    /// The earlier value as a candidate, in a switch back of the guard.
+    Inverse,
 }
 
 /// The view of one node. It is shared between requests, because a copy of the state costs more than a report.
@@ -163,6 +165,11 @@ impl SimulatedCluster {
         self.common_revision = self.revision;
     }
 
+    /// A change of another key that reaches all instances at once.
+    pub fn write_unstaged(&mut self, key: &str) {
+        self.put(&[key], self.written, "9", Precondition::Any);
+    }
+
     pub fn is_guarded(&self, within: &str) -> bool {
         self.guarded.iter().any(|name| name.as_str() == within)
     }
@@ -223,12 +230,12 @@ impl SimulatedCluster {
     pub fn read(&self, node: usize, ctx: &RequestContext, id: &ConfigId) -> Served {
         let read = self.nodes[node].app.configs.get(ctx, id, Moment::Now, Freshness::STALE);
         let found = block_on(read).expect("a config").item.config;
-        if found.content.as_ref().is_none_or(|content| content.as_str() != NEW_VALUE) {
-            Served::Earlier
-        } else if matches!(found.review_outcome.as_deref(), Some(ReviewOutcome::Candidate { .. })) {
-            Served::Candidate
-        } else {
-            Served::Applied
+        let is_new = found.content.as_ref().is_some_and(|content| content.as_str() == NEW_VALUE);
+        match (is_new, matches!(found.review_outcome.as_deref(), Some(ReviewOutcome::Candidate { .. }))) {
+            (false, false) => Served::Earlier,
+            (false, true) => Served::Inverse,
+            (true, true) => Served::Candidate,
+            (true, false) => Served::Applied,
         }
     }
 

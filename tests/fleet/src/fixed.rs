@@ -1,7 +1,9 @@
 //! The seeds of every CI run, and their committed outcomes. A seed determines its whole run, so the outcomes are
 //! compared exactly, and a changed verdict shows in a diff.
 
-use crate::routes::{FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, SERVICE_CASES};
+use crate::routes::{
+    CONTROL_CASES, FIRST_CONTROL_SEED, FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, SERVICE_CASES,
+};
 use crate::summary::SeedRun;
 use std::collections::BTreeSet;
 use std::fs;
@@ -40,6 +42,7 @@ const ORDINARY_SEEDS: Range<u64> = 0..80;
 const ROUTE_SEEDS: Range<u64> = FIRST_ROUTE_SEED..FIRST_ROUTE_SEED + RouteCase::COUNT;
 /// Three for each case.
 const SERVICE_SEEDS: Range<u64> = FIRST_SERVICE_SEED..FIRST_SERVICE_SEED + 3 * SERVICE_CASES.len() as u64;
+const CONTROL_SEEDS: Range<u64> = FIRST_CONTROL_SEED..FIRST_CONTROL_SEED + 2 * CONTROL_CASES.len() as u64;
 /// A single worker is recycled more often in a held stage than its processes are remembered.
 const RARE_ROUTE_SEED: u64 = FIRST_ROUTE_SEED + 700_015;
 
@@ -52,7 +55,7 @@ const HEADER: &str = "\
 
 pub fn seeds() -> Vec<u64> {
     let fleets = ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS].concat());
-    fleets.chain(ROUTE_SEEDS).chain([RARE_ROUTE_SEED]).chain(SERVICE_SEEDS).collect()
+    fleets.chain(ROUTE_SEEDS).chain([RARE_ROUTE_SEED]).chain(SERVICE_SEEDS).chain(CONTROL_SEEDS).collect()
 }
 
 /// Prints the faults of these runs, and returns whether there is none. With `UPDATE=1`, first writes their outcomes.

@@ -29,7 +29,7 @@ use oracle::{RunResult, Violation};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
-use routes::{FIRST_ROUTE_SEED, FIRST_SERVICE_SEED};
+use routes::{FIRST_CONTROL_SEED, FIRST_ROUTE_SEED, FIRST_SERVICE_SEED};
 use scenario::Scenario;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -55,7 +55,7 @@ enum FleetCommand {
         #[arg(long, default_value_t = 2)]
         jobs: usize,
     },
-    /// Runs many seeds whose cases concern all routes of a service, and prints their figures. Fails on a violation.
+    /// Runs many seeds whose cases concern all routes of a service, as many that need a control, and prints their figures. Fails on a violation.
     Services {
         #[arg(long, default_value_t = 1000)]
         count: u64,
@@ -96,7 +96,8 @@ fn main() -> ExitCode {
     let has_passed = match FleetCommand::parse() {
         FleetCommand::Many { count, first, jobs } => many(count, first, jobs),
         FleetCommand::Services { count, first, jobs } => {
-            let seeds = (0..count).map(|at| FIRST_SERVICE_SEED + first.wrapping_add(at) % FIRST_ROUTE_SEED);
+            let numbers = (0..count).map(|at| first.wrapping_add(at) % FIRST_ROUTE_SEED);
+            let seeds = numbers.flat_map(|number| [FIRST_SERVICE_SEED + number, FIRST_CONTROL_SEED + number]);
             judge(&run_all(&seeds.collect::<Vec<_>>(), jobs, Recording::Nothing))
         }
         FleetCommand::Fixed { jobs } => fixed(jobs),

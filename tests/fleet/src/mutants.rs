@@ -1,7 +1,9 @@
 //! Shows that the simulation finds each fault that can be planted in the rules.
 
 use crate::fixed::RARE_WORK_SEEDS;
-use crate::routes::{FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, SERVICE_CASES};
+use crate::routes::{
+    CONTROL_CASES, FIRST_CONTROL_SEED, FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, SERVICE_CASES,
+};
 use crate::scenario::{Disturbance, HarmKind, SECOND, Scenario};
 use crate::summary::SeedRun;
 use crate::workload::WorkDisturbanceKind;
@@ -39,13 +41,19 @@ pub fn find(count: usize, names: &[String]) -> bool {
 
 /// Some faults matter only in rare scenarios, so the search skips the others.
 fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
-    use RolloutFault::{PooledPastForgotten, SlowdownForgotten, UnheardRestartReplaced};
+    use RolloutFault::{PooledPastForgotten, UnheardRestartReplaced};
 
     if let Some(case) = route_case_of(fault) {
         let has_case = move |seed: &u64| scenario_of(*seed).routes.is_some_and(|routes| routes.case == case);
-        let first = if SERVICE_CASES.contains(&case) { FIRST_SERVICE_SEED } else { FIRST_ROUTE_SEED };
+        let first = if CONTROL_CASES.contains(&case) {
+            FIRST_CONTROL_SEED
+        } else if SERVICE_CASES.contains(&case) {
+            FIRST_SERVICE_SEED
+        } else {
+            FIRST_ROUTE_SEED
+        };
         Box::new((first..u64::MAX).filter(has_case))
-    } else if matches!(fault, PooledPastForgotten | SlowdownForgotten | UnheardRestartReplaced) {
+    } else if matches!(fault, PooledPastForgotten | UnheardRestartReplaced) {
         Box::new(RARE_WORK_SEEDS.iter().copied())
     } else {
         Box::new((0..FIRST_ROUTE_SEED).filter(move |seed| can_show(&scenario_of(*seed), fault)))
@@ -54,25 +62,25 @@ fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
 
 fn route_case_of(fault: RolloutFault) -> Option<RouteCase> {
     Some(match fault {
-        RolloutFault::FailedRouteIgnored | RolloutFault::NoHoldForRoutes | RolloutFault::RouteUnnamed => {
+        RolloutFault::FailedRouteIgnored | RolloutFault::WeakEvidenceIgnored | RolloutFault::RouteUnnamed => {
             RouteCase::DeadRoute
         }
         RolloutFault::RefusedRouteIgnored => RouteCase::RefusedRoute,
         RolloutFault::VariantsIgnored => RouteCase::FailedVariant,
-        RolloutFault::StableRoutesIgnored => RouteCase::SharedRouteOutage,
+        RolloutFault::NoControl => RouteCase::SharedRouteOutage,
         RolloutFault::EarlierRunCounted => RouteCase::BrokenBefore,
-        RolloutFault::NoRouteMajority => RouteCase::OneBrokenPod,
-        RolloutFault::ShortPastTrusted => RouteCase::NewRoute,
-        RolloutFault::ShortRunAborts => RouteCase::RouteOutage,
-        RolloutFault::NoMissingResponses => RouteCase::RetryingClient,
         RolloutFault::IgnoredRouteJudged => RouteCase::RemovedRoute,
         RolloutFault::OutageBlamed => RouteCase::DependencyOutage,
         RolloutFault::OwnCrashesCounted => RouteCase::OwnCrashes,
-        RolloutFault::StageRateHidden => RouteCase::FlakyRoute,
-        RolloutFault::NoControl => RouteCase::LockedOut,
+        RolloutFault::ControlNeverDecides => RouteCase::Throttling,
         RolloutFault::BurstsCounted => RouteCase::RetryBurst,
         RolloutFault::ScannerCounted => RouteCase::ScannedPod,
-        RolloutFault::RouteCutsOutageShort => RouteCase::LongOutage,
+        RolloutFault::SlowRouteIgnored => RouteCase::SlowRoute,
+        RolloutFault::LogsIgnored => RouteCase::LoggedErrors,
+        RolloutFault::StoppedJobIgnored => RouteCase::StoppedJob,
+        RolloutFault::NoSwitchBack => RouteCase::OneBrokenPod,
+        RolloutFault::ReturnedTroubleIgnored => RouteCase::Overload,
+        RolloutFault::UnstagedChangeIgnored => RouteCase::UnstagedChange,
         _ => return None,
     })
 }

@@ -20,6 +20,7 @@ pub enum Violation {
     PaceOfReturn,
     HarmLeftStage,
     HarmPassedGuard,
+    HarmLasted,
     EmptyGuardPassed,
     RouteNotNamed,
     PassingAboveLimit,
@@ -254,6 +255,7 @@ impl World<'_> {
         }
         if self.scenario.routes.is_some() {
             self.check_route_is_named(reason);
+            self.check_stop_is_quick();
         }
         if self.scenario.has(Disturbance::BrokenStable) {
             self.violate(Violation::FixAborted, format_args!("{reason}"));

@@ -77,8 +77,6 @@ pub enum Excuse {
     MaskedByDisturbance,
     /// The broken route has had too few calls, before the change or with it.
     FewCalls,
-    /// A route that fails only sometimes is left to the signals.
-    RouteSometimesWorks,
 }
 
 /// A stage, or the guard, that has just passed.

@@ -175,8 +175,12 @@ impl World<'_> {
 }
 
 pub fn add_good(counters: &mut WorkCounters, duration_ms: u64, count: u64) {
-    counters.durations[DURATION_BOUNDS_MS.partition_point(|bound| *bound < duration_ms)] += count;
+    counters.durations[duration_bucket(duration_ms)] += count;
     counters.finished += count;
+}
+
+pub fn duration_bucket(duration_ms: u64) -> usize {
+    DURATION_BOUNDS_MS.partition_point(|bound| *bound < duration_ms)
 }
 
 /// A number of independent events. For a large mean, the normal distribution stands in.

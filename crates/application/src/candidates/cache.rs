@@ -156,7 +156,11 @@ impl CandidateCache {
 
     /// Drops the candidates of rollouts that have ended in this state.
     pub(crate) fn prune(&self, state: &State) {
-        let goes_on = |id: &ChangeRequestId| state.change(id).is_some_and(ChangeRequest::is_rolling);
+        let goes_on = |id: &ChangeRequestId| {
+            state.change(id).is_some_and(|request| {
+                request.is_rolling() || (request.is_guarded() && request.has_open_switch_back())
+            })
+        };
         // A reader with a newer view may have added a rollout that this state does not have yet.
         self.slots().retain(|(id, start), _| *start > state.revision() || goes_on(id));
     }

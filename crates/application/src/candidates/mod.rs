@@ -3,6 +3,7 @@
 
 mod cache;
 mod eviction;
+mod inverse;
 mod staged;
 
 pub(crate) use cache::{AffectedKeys, changed_keys, differing_keys, keys_above};

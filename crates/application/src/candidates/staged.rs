@@ -1,6 +1,7 @@
 //! The candidates that one instance reads.
 
 use super::cache::{Candidate, CandidateCache};
+use super::inverse;
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::layers::{Merger, ResolvedConfig, present};
@@ -60,9 +61,9 @@ impl Candidates {
         covers: impl Fn(&ConfigKey) -> bool,
         tag: &mut Option<CohortTag>,
     ) -> Result<StagedConfigs, Error> {
-        let mut staged = Vec::new();
+        let mut staged: Vec<Arc<Candidate>> = Vec::new();
         let Some(instance) = ctx.instance.as_deref() else { return Ok(StagedConfigs(staged)) };
-        if !view.state.has_rollouts() || !self.takes_part(ctx, view, environment) {
+        if !view.state.has_candidates(environment) || !self.takes_part(ctx, view, environment) {
             return Ok(StagedConfigs(staged));
         }
 
@@ -86,17 +87,44 @@ impl Candidates {
                 staged.push(candidate);
             }
         }
+
+        let is_switched_back = |request: &&ChangeRequest| {
+            request.rollout.as_ref().is_some_and(|rollout| rollout.is_switched_back(tag))
+        };
+        for request in view.state.switching_guards(environment).filter(is_switched_back) {
+            // A later write can make the inverse impossible. The instance then keeps the stable documents.
+            let inverse = self.candidate(ctx, view, request).await;
+            let Ok(inverse) =
+                inverse.inspect_err(|error| tracing::debug!(%error, "a switch back has no documents"))
+            else {
+                continue;
+            };
+
+            let keys = inverse.keys.get(&environment.name).into_iter().flatten();
+            let is_taken = |key| {
+                staged
+                    .iter()
+                    .any(|other| other.keys.get(&environment.name).is_some_and(|keys| keys.contains(key)))
+            };
+            if keys.clone().any(&covers) && !keys.clone().any(is_taken) {
+                staged.push(inverse);
+                staged.sort_by_key(|candidate| candidate.number);
+            }
+        }
         Ok(StagedConfigs(staged))
     }
 
-    /// The candidate of a request that is rolling in this view.
+    /// The candidate of a request that is rolling in this view, or the inverse edit of one that is guarded.
     pub(crate) async fn candidate(
         &self,
         ctx: &RequestContext,
         view: &View,
         request: &ChangeRequest,
     ) -> Result<Arc<Candidate>, Error> {
-        let start = request.rollout.as_ref().map_or_default(|rollout| rollout.revision);
+        let start = match &request.rollout {
+            Some(_) if request.is_guarded() => inverse::last_input(&view.state, request),
+            rollout => rollout.as_ref().map_or_default(|rollout| rollout.revision),
+        };
         let slot = self.cache.slot(request, start);
         // Another reader may hold the lock while it derives the candidate. For a large one, that wait belongs on a
         // blocking thread.
@@ -124,6 +152,11 @@ impl Candidates {
 }
 
 fn derived(view: &View, request: &ChangeRequest, start: domain::Revision) -> Result<Candidate, Error> {
+    if request.is_guarded() {
+        let (after, commit) = inverse::applied(view, request)?;
+        return Ok(Candidate::new(request, start, view, after, &commit));
+    }
+
     let body = view.archive.change_body(&request.id.body())?;
     let mut command = body.ok_or_else(|| Error::Internal("a rollout has no stored command".into()))?.command;
     let (after, commit) =
@@ -171,6 +204,12 @@ pub(crate) struct PageSelection<'a> {
 impl StagedConfigs {
     pub(crate) fn numbers(&self) -> Vec<u64> {
         self.0.iter().map(|candidate| candidate.number).collect()
+    }
+
+    /// Whether both have the same documents.
+    pub(crate) fn is_same_as(&self, other: &Self) -> bool {
+        let version = |candidate: &Arc<Candidate>| (candidate.number, candidate.start);
+        self.0.iter().map(version).eq(other.0.iter().map(version))
     }
 
     pub(crate) fn all(&self) -> &[Arc<Candidate>] {

@@ -50,6 +50,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
                 signals: Vec::new(),
                 measures: Vec::new(),
                 failed_route: None,
+                comparison: None,
                 has_untested_routes: moment.plan.judges_signals() && group.has_untested_routes(),
             });
         }

@@ -10,6 +10,6 @@ pub(crate) mod sentences;
 
 pub(crate) use findings::{findings_of, retained};
 pub use note::RolloutPhase;
-pub(crate) use note::StageNote;
+pub(crate) use note::{Comparisons, StageNote};
 pub use progress::RolloutProgress;
 pub(crate) use readers::Cohorts;

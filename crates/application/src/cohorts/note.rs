@@ -2,13 +2,16 @@
 
 use crate::exchange::NOTE_BYTES_MAX;
 use domain::{
-    ChangeRequest, CohortTag, MeasureResult, MeasureVerdict, MetricResult, Revision, SignalResult,
-    SignalVerdict, Timestamp,
+    CallComparison, ChangeRequest, CohortTag, MeasureResult, MeasureVerdict, MetricResult, Revision,
+    SignalResult, SignalVerdict, Timestamp,
 };
 use rollout_rules::HoldReason;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+
+/// By service group.
+pub(crate) type Comparisons = BTreeMap<CohortTag, CallComparison>;
 
 /// What a rollout is doing.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -79,6 +82,8 @@ pub(crate) struct StageNote {
     pub(crate) signals: BTreeMap<CohortTag, Vec<SignalResult>>,
     #[serde(default)]
     pub(crate) measures: BTreeMap<CohortTag, Vec<MeasureResult>>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) comparisons: Comparisons,
 }
 
 impl StageNote {
@@ -95,7 +100,10 @@ impl StageNote {
         loop {
             let text = serde_json::to_string(&self).expect("notes always serialise");
             if text.len() <= NOTE_BYTES_MAX
-                || (round > 0 && self.signals.is_empty() && self.measures.is_empty())
+                || (round > 0
+                    && self.signals.is_empty()
+                    && self.measures.is_empty()
+                    && self.comparisons.is_empty())
             {
                 return text.into();
             }
@@ -120,6 +128,8 @@ impl StageNote {
             if round > 0 {
                 self.signals = worse_half(self.signals, is_good);
                 self.measures = worse_half(self.measures, is_harmless);
+                let kept = self.comparisons.len() / 2;
+                self.comparisons = self.comparisons.into_iter().take(kept).collect();
             }
             round += 1;
         }

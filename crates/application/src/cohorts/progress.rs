@@ -163,6 +163,7 @@ impl Cohorts {
         for group in &mut progress.findings.groups {
             group.signals = note.signals.remove(&group.tag).unwrap_or_default();
             group.measures = note.measures.remove(&group.tag).unwrap_or_default();
+            group.comparison = note.comparisons.remove(&group.tag);
         }
 
         // A note about an earlier step would show a phase and times that are over.

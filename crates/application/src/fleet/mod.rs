@@ -45,10 +45,10 @@ pub use readers::SilentReader;
 pub(crate) use record::InstanceRecord;
 pub use reply::ReportReply;
 pub use rollout_rules::{
-    CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance,
-    LOST_AFTER, MeasureCounters, RoutePast, RouteReport, RouteReports, RouteRun, WorkCounters,
+    CallCounts, CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals,
+    KnownInstance, LOST_AFTER, MeasureCounters, RoutePast, RouteReport, RouteReports, RouteRun, WorkCounters,
 };
-pub(crate) use route_text::{route_past, route_run};
+pub(crate) use route_text::{grouped, route_subject};
 pub(crate) use row_changes::{RowNeed, RowReader};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub(crate) use sample::InstanceSample;

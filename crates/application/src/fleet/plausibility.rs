@@ -1,8 +1,9 @@
 //! Drops the counters of a report that cannot be true. The rest of the report counts: an instance whose reports were
 //! refused would be lost, and abort its rollout.
 
-use domain::EventCounts;
-use rollout_rules::{InstanceVitals, MeasureCounters, WorkCounters};
+use domain::{EventCounts, RunKind};
+use rollout_rules::{CallCounts, InstanceVitals, MeasureCounters, RouteReport, WorkCounters};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// More events or milliseconds than a process can count in years.
@@ -33,6 +34,55 @@ pub(super) fn drop_implausible(
         *counts = before.unwrap_or_default();
         before.is_some()
     });
+    drop_implausible_routes(vitals, earlier, elapsed);
+}
+
+fn drop_implausible_routes(vitals: &mut InstanceVitals, earlier: Option<&InstanceVitals>, elapsed: Duration) {
+    let Some(routes) = vitals.routes.as_deref_mut() else { return };
+
+    // The counts of a variant begin again with each candidate.
+    let earlier_items = earlier.iter().flat_map(|earlier| &earlier.routes).flat_map(|routes| &routes.items);
+    let known: BTreeMap<_, _> = earlier_items
+        .filter(|item| item.route.variant.is_none())
+        .filter_map(|item| Some((&item.route, item.counts.as_ref()?)))
+        .collect();
+    routes.items.retain_mut(|item| {
+        let before = known.get(&item.route).copied();
+        let of_counts = || item.counts.as_ref().and_then(|counts| counts_fault(counts, before, elapsed));
+        let is_too_large = has_too_many_results(item);
+        let Some(fault) = is_too_large.then_some("are too large").or_else(of_counts) else { return true };
+        // More people may read this text than the names of the routes.
+        vitals.measure_fault.get_or_insert_with(|| format!("routes: the counts of a route {fault}"));
+
+        // It keeps its last reading, like a signal. Otherwise the next report would have nothing to contradict.
+        item.counts = before.cloned();
+        before.is_some() && !is_too_large
+    });
+}
+
+fn has_too_many_results(item: &RouteReport) -> bool {
+    let most = |ms: u64| EVENTS_PER_SECOND_MAX.saturating_mul(ms / 1000 + 1).min(COUNT_MAX);
+    item.past.counts_of(RunKind::Failure).total > most(item.past.elapsed_ms)
+        || item.run.is_some_and(|run| run.results > most(run.began_ms))
+}
+
+fn counts_fault(
+    counts: &CallCounts,
+    earlier: Option<&CallCounts>,
+    elapsed: Duration,
+) -> Option<&'static str> {
+    let earlier = earlier.unwrap_or(counts);
+    if counts.total > COUNT_MAX {
+        Some("are too large")
+    } else if counts.durations.iter().fold(0, |sum, calls| calls.saturating_add(sum)) > counts.total {
+        Some("have more durations than calls")
+    } else if counts.runs_backwards_from(earlier) {
+        Some("run backwards; they may start again only with a new boot_id")
+    } else if counts.total - earlier.total > EVENTS_PER_SECOND_MAX.saturating_mul(elapsed.as_secs() + 1) {
+        Some("grew faster than a process can count")
+    } else {
+        None
+    }
 }
 
 fn measures_fault(measures: &MeasureCounters, earlier: Option<&MeasureCounters>) -> Option<&'static str> {

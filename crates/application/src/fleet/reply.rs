@@ -27,6 +27,8 @@ pub struct ReportReply {
     pub may_restart: Option<bool>,
     /// The numbers of the routes that the next report should list.
     pub asked_routes: Vec<u32>,
+    /// Whether it should list all its routes, with their counts.
+    pub asks_all_routes: bool,
 }
 
 impl FleetTable {
@@ -38,24 +40,38 @@ impl FleetTable {
         report: &InstanceReport,
         time: Timestamp,
     ) -> ReportReply {
+        let tag = || CohortTag::of_instance(&environment.name, credential, &report.identity.name);
         let may_restart = report.vitals.restart_for.map(|revision| {
-            let tag = CohortTag::of_instance(&environment.name, credential, &report.identity.name);
             !RuleSet::general().paces_returns()
-                || self.has_turn(state, environment, tag, report, revision, time)
+                || self.has_turn(state, environment, tag(), report, revision, time)
         });
 
         let guards = state
             .guards_of(&environment.project)
             .filter(|request| request.environments.contains(&environment.name));
-        let judging = state.rollouts_in(environment).chain(guards);
-        let pauses = judging.filter_map(|request| pause_ms(request, report, time));
+        let reads_change =
+            |request: &&ChangeRequest| request.changed_layers().any(|layer| report.reads.covers(&layer.key));
+        let judging: Vec<_> = state.rollouts_in(environment).chain(guards).filter(reads_change).collect();
+        let pauses = judging.iter().filter_map(|request| pause_ms(request, report, time));
         let pause = pauses.chain((may_restart == Some(false)).then_some(TURN_MS)).min().unwrap_or(USUAL_MS);
 
-        let asked_routes = match report.vitals.routes {
-            Some(_) => locked(&self.rows).asked.numbers(environment, report, self.now()),
-            None => Vec::new(),
-        };
-        ReportReply { report_after: Duration::from_millis(pause.unsigned_abs()), may_restart, asked_routes }
+        let report_after = Duration::from_millis(pause.unsigned_abs());
+        let mut reply =
+            ReportReply { report_after, may_restart, asked_routes: Vec::new(), asks_all_routes: false };
+        if report.vitals.routes.is_none() {
+            return reply;
+        }
+
+        let asked = &mut locked(&self.rows).asked;
+        reply.asked_routes = asked.numbers(environment, report, self.now());
+        if judging.iter().any(|request| request.plan.as_ref().is_some_and(|plan| plan.judges_signals())) {
+            let tag = tag();
+            let mut rollouts = judging.iter().filter_map(|request| request.rollout.as_ref());
+            let is_switched_back = rollouts.any(|rollout| rollout.is_switched_back(tag));
+            reply.asks_all_routes =
+                asked.samples(environment, (tag, credential), report, is_switched_back, self.now());
+        }
+        reply
     }
 
     fn has_turn(
@@ -99,9 +115,6 @@ impl FleetTable {
 fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) -> Option<i64> {
     let plan = request.plan.as_ref()?;
     let rollout = request.rollout.as_ref()?;
-    if !request.changed_layers().any(|layer| report.reads.covers(&layer.key)) {
-        return None;
-    }
 
     let has_measures = report.vitals.measures.is_some();
     let is_compared = plan.judges_signals() && (has_measures || !report.vitals.signals.is_empty());

@@ -16,7 +16,7 @@ pub(crate) fn route_run(failed: &FailedRoute, names_flag: bool) -> String {
     } else {
         format!("{} times in a row", grouped(failed.results))
     };
-    format!("{} {verb} {times}", subject(&failed.route, names_flag))
+    format!("{} {verb} {times}", route_subject(&failed.route, "requests", names_flag))
 }
 
 /// Such as "Before, 2 of 1,830 calls failed".
@@ -38,8 +38,9 @@ fn past(calls: &str, kind: RunKind, earlier: EventCounts) -> String {
     format!("Before, {} of {} {calls} {verb}", grouped(earlier.bad), grouped(earlier.total))
 }
 
-fn subject(route: &RouteId, names_flag: bool) -> String {
-    let name = if route.name.is_all_requests() { "requests" } else { route.name.as_str() };
+/// `all` stands for the route `*`.
+pub(crate) fn route_subject(route: &RouteId, all: &str, names_flag: bool) -> String {
+    let name = if route.name.is_all_requests() { all } else { route.name.as_str() };
     match &route.variant {
         None => name.to_owned(),
         Some(variant) if names_flag => {
@@ -49,7 +50,7 @@ fn subject(route: &RouteId, names_flag: bool) -> String {
     }
 }
 
-fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     if number < 1000 {
         number.to_string()
     } else {

@@ -98,9 +98,8 @@ impl ChangeRequests {
 
         let mut steps = Vec::new();
         let mut bytes = 0;
-        for target in &request.targets {
-            let Some(layer) = target.layer().filter(|_| target.is_guarded) else { continue };
-            let Some(step) = inverse_step(view, request, layer, target)? else { continue };
+        for step in inverse_steps(view, request) {
+            let step = step?;
             if let Step::Put { content, .. } = &step {
                 bytes += content.as_str().len();
             }
@@ -154,6 +153,15 @@ pub(super) fn require_undoable(view: &View, request: &ChangeRequest) -> Result<(
     } else {
         Err(Error::Rejected(ReviewRefusal::NotUndoable(request.id.number).into()))
     }
+}
+
+/// The operations that take back an applied request.
+pub(crate) fn inverse_steps<'a>(
+    view: &'a View,
+    request: &'a ChangeRequest,
+) -> impl Iterator<Item = Result<Step, Error>> + 'a {
+    let guarded = request.targets.iter().filter(|target| target.is_guarded);
+    guarded.filter_map(|target| inverse_step(view, request, target.layer()?, target).transpose())
 }
 
 /// The operation that takes back what the request did to a layer, and leaves later changes to its other values. `None` if

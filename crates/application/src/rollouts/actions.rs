@@ -1,14 +1,14 @@
 //! Turns a decision into a command, and commits it.
 
 use super::service::Rollouts;
-use crate::cohorts::sentences::{abort_reason, as_message};
-use crate::cohorts::{findings_of, retained};
+use crate::cohorts::sentences::{abort_reason, as_message, compared};
+use crate::cohorts::{Comparisons, findings_of, retained};
 use crate::error::Error;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
 use domain::{
-    AlertCommand, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction,
-    RolloutCommand, StageFindings, StopCode, Timestamp,
+    AlertCommand, CallComparison, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision,
+    RolloutAction, RolloutCommand, StageFindings, State, StopCode, SwitchStep, Timestamp,
 };
 use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
 
@@ -23,9 +23,22 @@ pub(super) enum ControllerAction {
 }
 
 impl ControllerAction {
-    pub(super) fn of(decision: &RolloutDecision, moment: &RolloutMoment<'_>, now: Timestamp) -> Option<Self> {
+    pub(super) fn of(
+        decision: &RolloutDecision,
+        comparisons: &Comparisons,
+        moment: &RolloutMoment<'_>,
+        now: Timestamp,
+    ) -> Option<Self> {
+        let found = || {
+            let mut findings = evidence(decision, moment);
+            for group in &mut findings.groups {
+                group.comparison = comparisons.get(&group.tag).cloned();
+            }
+            findings
+        };
+
         if let StageVerdict::Abort(reason) = &decision.verdict {
-            let mut findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
+            let mut findings = StageFindings { stop_code: Some(reason.code()), ..found() };
             if let Some((name, failed)) = reason.route()
                 && (!failed.route.name.is_all_requests() || failed.route.variant.is_some())
             {
@@ -40,22 +53,24 @@ impl ControllerAction {
         if let Some(end) = moment.request.window.not_after.filter(|end| *end <= now && !moment.is_guard()) {
             let reason =
                 as_message(&format!("the request expired at {end}, before its rollout had finished"));
-            return Some(Self::Stop(reason, retained(evidence(decision, moment))));
+            return Some(Self::Stop(reason, retained(found())));
         }
 
+        if let Some(step) = decision.switch.clone() {
+            return Some(Self::Step(RolloutAction::Switch { after: moment.rollout.stepped, step }));
+        }
         Some(match decision.step.clone()? {
             NextStep::Admit(wave) => Self::Step(RolloutAction::Admit(wave)),
             NextStep::Apply => {
-                let findings = retained(evidence(decision, moment));
+                let findings = retained(found());
                 Self::Apply(moment.rollout.stepped, Box::new(findings))
             }
             NextStep::SkipBakes => {
-                let findings = StageFindings { skipped_bakes: true, ..evidence(decision, moment) };
+                let findings = StageFindings { skipped_bakes: true, ..found() };
                 Self::Apply(moment.rollout.stepped, Box::new(retained(findings)))
             }
             NextStep::PassGuard => {
-                let findings =
-                    StageFindings { untested_guard: decision.untested_guard, ..evidence(decision, moment) };
+                let findings = StageFindings { untested_guard: decision.untested_guard, ..found() };
                 Self::PassGuard(retained(findings))
             }
         })
@@ -70,8 +85,12 @@ impl ControllerAction {
         }
     }
 
+    pub(super) fn begins_switch_back(&self) -> bool {
+        matches!(self, Self::Step(RolloutAction::Switch { step: SwitchStep::Begin { .. }, .. }))
+    }
+
     pub(super) fn is_wave(&self) -> bool {
-        matches!(self, Self::Step(RolloutAction::Admit(_)))
+        matches!(self, Self::Step(RolloutAction::Admit(_))) || self.begins_switch_back()
     }
 }
 
@@ -148,4 +167,14 @@ pub(super) fn evidence(decision: &RolloutDecision, moment: &RolloutMoment<'_>) -
         group.measures = measures.remove(&group.tag).unwrap_or_default();
     }
     findings
+}
+
+/// Empty while members of the previous release, which would not store them, are in the cluster.
+pub(super) fn comparisons(decision: &RolloutDecision, state: &State) -> Comparisons {
+    let known = decision.memory.comparisons().filter(|_| state.has_edits());
+    known
+        .map(|(group, calls, history)| {
+            (group, CallComparison { sentence: compared(calls), history: history.to_vec() })
+        })
+        .collect()
 }

@@ -25,16 +25,19 @@ impl SharedFailureAlert {
             StageVerdict::Hold(HoldReason::Waiting(wait)) => Some(&wait.obstacle),
             _ => None,
         };
-        let is_simultaneous = matches!(obstacle, Some(Obstacle::SimultaneousFailure { .. }));
-        let is_present = is_simultaneous || matches!(obstacle, Some(Obstacle::SharedFailure { .. }));
+        let is_present = obstacle.is_some_and(Obstacle::needs_attention);
         if is_present {
             self.seen_at = Some(moment.now);
         }
         let absent_for = moment.now.since(*self.seen_at.get_or_insert(moment.now));
 
         let cause = match state.rollout_alert(&moment.request.id, AlertKind::SharedFailure) {
-            None if is_simultaneous => moment.request.simultaneous_failure_cause(),
-            None if is_present => moment.request.shared_failure_cause(),
+            None if matches!(obstacle, Some(Obstacle::SharedFailure(_))) => {
+                moment.request.shared_failure_cause()
+            }
+            None if is_present => moment
+                .request
+                .unexplained_failure_cause(moment.unstaged_changes.last().map(|change| change.revision)),
             Some(alert) if absent_for >= RESOLVED_AFTER => alert.cause.clone(),
             _ => return None,
         };

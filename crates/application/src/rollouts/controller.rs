@@ -4,6 +4,7 @@
 use super::actions::ControllerAction;
 use super::reporting::log_end;
 use super::service::Rollouts;
+use super::unstaged::unstaged_changes;
 use super::watched::WatchedRollout;
 use crate::error::Error;
 use crate::fleet::locked;
@@ -148,11 +149,21 @@ impl RolloutJob {
         moment.routes_ignored_nearby = &ignored_routes;
 
         let has_led_for = self.track_leadership(time);
-        let newer_guards = self.newer_guards(&view.state, request);
+        moment.newer_guards = self.newer_guards(&view.state, request);
         let watched = self.watched.entry((request.id.clone(), request.revision)).or_default();
-        let observations =
-            watched.observe(cohorts, &view.state, &affected, moment, has_led_for, newer_guards);
-        Ok(watched.decide(observations, &self.rollouts, &view.state))
+        moment.may_switch_back = view.state.has_edits() && !watched.lacks_inverse;
+        // Only a suspicion needs them, and finding them takes a look at every config.
+        let unstaged =
+            if watched.suspects_failure { unstaged_changes(&view.state, request) } else { Vec::new() };
+        moment.unstaged_changes = &unstaged;
+
+        let observations = watched.observe(cohorts, &view.state, &affected, moment, has_led_for);
+        let action = watched.decide(observations, &self.rollouts, &view.state);
+        if request.is_guarded() && action.as_ref().is_some_and(ControllerAction::begins_switch_back) {
+            watched.lacks_inverse = !Box::pin(self.rollouts.has_inverse(view, request)).await?;
+            return Ok(action.filter(|_| !watched.lacks_inverse));
+        }
+        Ok(action)
     }
 
     fn newer_guards(&self, state: &State, request: &ChangeRequest) -> NewerGuards {

@@ -9,6 +9,7 @@ mod controller;
 mod metric_queries;
 mod reporting;
 mod service;
+mod unstaged;
 mod watched;
 
 pub use service::Rollouts;

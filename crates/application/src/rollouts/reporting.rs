@@ -1,7 +1,7 @@
 //! Makes the decisions about one rollout known: in the log, and in a note for the other nodes.
 
 use super::actions::evidence;
-use crate::cohorts::{RolloutPhase, StageNote, retained, sentences};
+use crate::cohorts::{Comparisons, RolloutPhase, StageNote, retained, sentences};
 use domain::{ChangeRequest, MetricValue, StageFindings, Timestamp};
 use rollout_rules::{HoldReason, RolloutDecision, RolloutMoment, StageTimes, StageVerdict, SteadyTime};
 use serde_json::{Value, json};
@@ -52,6 +52,7 @@ impl VerdictReporter {
     pub(super) fn note(
         &mut self,
         decision: &RolloutDecision,
+        comparisons: &Comparisons,
         moment: &RolloutMoment<'_>,
     ) -> Option<StageNote> {
         let phase = match &decision.verdict {
@@ -79,6 +80,7 @@ impl VerdictReporter {
             checks: decision.memory.check_results(),
             signals: decision.memory.signal_results(),
             measures: decision.memory.measure_results(),
+            comparisons: comparisons.clone(),
         })
     }
 }

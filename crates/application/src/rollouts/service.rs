@@ -106,6 +106,34 @@ impl Rollouts {
         self.end_guard(id, RolloutAction::FailGuard { reason, findings }).await
     }
 
+    /// Whether a guard can give instances the earlier documents, because its undo would be accepted.
+    pub(super) async fn has_inverse(
+        &self,
+        view: &crate::ports::View,
+        request: &domain::ChangeRequest,
+    ) -> Result<bool, Error> {
+        if replaces_secret(view, request)? {
+            return Ok(false);
+        }
+
+        let undo = GuardUndo {
+            id: request.id.clone(),
+            reason: Message::default(),
+            findings: StageFindings::default(),
+        };
+        let route = ChangeRoute::Undo(Box::new(undo));
+        let ctx = RequestContext { route, dry_run: true, ..self.replica.system_context() };
+        match self.requests.write_earlier(&ctx, view, &request.id).await {
+            Err(error) => lasting_cause(&error).map(|_| false).ok_or(error),
+            Ok(_) => Ok(self
+                .cohorts
+                .candidates
+                .candidate(&self.replica.system_context(), view, request)
+                .await
+                .is_ok()),
+        }
+    }
+
     async fn stop(
         &self,
         ctx: &RequestContext,

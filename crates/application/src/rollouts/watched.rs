@@ -1,6 +1,6 @@
 //! One rollout that this node watches as the leader: the way from the reports to a decision, and on to its effects.
 
-use super::actions::ControllerAction;
+use super::actions::{ControllerAction, comparisons};
 use super::alerts::{SharedFailureAlert, guard_crash_alert};
 use super::blocker::blocker;
 use super::metric_queries::MetricQueries;
@@ -9,9 +9,7 @@ use super::service::Rollouts;
 use crate::candidates::AffectedKeys;
 use crate::cohorts::Cohorts;
 use domain::State;
-use rollout_rules::{
-    LeaderKnowledge, NewerGuards, Observations, RefusedStep, RolloutMemory, RolloutMoment, decide,
-};
+use rollout_rules::{LeaderKnowledge, Observations, RefusedStep, RolloutMemory, RolloutMoment, decide};
 use std::time::Duration;
 
 #[derive(Default)]
@@ -26,6 +24,8 @@ pub(super) struct WatchedRollout {
     pub(super) instances: usize,
     /// Whether the last decision has found a failure, or something that can become one.
     pub(super) suspects_failure: bool,
+    /// Whether its guard could not undo it, and so cannot switch instances back either.
+    pub(super) lacks_inverse: bool,
 }
 
 impl WatchedRollout {
@@ -36,7 +36,6 @@ impl WatchedRollout {
         affected: &'a AffectedKeys,
         moment: RolloutMoment<'a>,
         has_led_for: Duration,
-        newer_guards: NewerGuards,
     ) -> Observations<'a> {
         // This is read before the reports, so that it claims no more than they contain.
         let project = &moment.request.id.project;
@@ -55,7 +54,6 @@ impl WatchedRollout {
             check_answers: self.queries.take_answers(),
             blocker: blocker(state, &moment),
             refused_step: self.refused_step.take(),
-            newer_guards,
         }
     }
 
@@ -73,7 +71,8 @@ impl WatchedRollout {
         self.reporter.log(&decision, &moment);
         #[cfg(feature = "testing")]
         assert_eq!(decision.verdict.broken_invariant(), None, "change request {}", moment.request.id.number);
-        if let Some(note) = self.reporter.note(&decision, &moment) {
+        let comparisons = comparisons(&decision, state);
+        if let Some(note) = self.reporter.note(&decision, &comparisons, &moment) {
             rollouts.cohorts.exchange.publish(&moment.request.id, note.text());
         }
 
@@ -82,7 +81,7 @@ impl WatchedRollout {
         }
         let alert = self.shared_failure.follow(&decision.verdict, state, &moment);
         let alert = alert.or_else(|| guard_crash_alert(&decision.verdict, state, &moment));
-        let action = ControllerAction::of(&decision, &moment, rollouts.replica.now())
+        let action = ControllerAction::of(&decision, &comparisons, &moment, rollouts.replica.now())
             .or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();

@@ -53,11 +53,15 @@ impl ActiveWatch {
 
     /// Whether a rollout has taken a step after the position, so that the watcher may have other candidates now.
     async fn has_other_candidates(&mut self, view: &View, after: ChangePosition) -> Result<bool, Error> {
-        if self.silent.is_some() || view.state.rollout_mark(&self.environment) <= after.revision {
+        // The candidate of a switch back also changes with each write to its keys.
+        let is_switching = view.state.switching_guards(&self.environment).next().is_some();
+        if self.silent.is_some()
+            || (view.state.rollout_mark(&self.environment) <= after.revision && !is_switching)
+        {
             return Ok(false);
         }
-        let Some(sent) = self.staged.as_ref().map(StagedConfigs::numbers) else { return Ok(true) };
-        Ok(sent != self.staged_in(view).await?.numbers())
+        let Some(sent) = self.staged.clone() else { return Ok(true) };
+        Ok(!sent.is_same_as(&self.staged_in(view).await?))
     }
 
     /// Waits for the next part.

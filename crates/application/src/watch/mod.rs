@@ -126,8 +126,7 @@ impl Watches {
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
         let takes_part = self.candidates.takes_part(ctx, &view, &environment);
         // Only the connection that sent a snapshot knows which candidates the client has.
-        let resume_after =
-            resume_after.filter(|_| !takes_part || view.state.rollouts_in(&environment).next().is_none());
+        let resume_after = resume_after.filter(|_| !takes_part || !view.state.has_candidates(&environment));
 
         // A change may come between `view` and the creation of the signal. It is not lost, because the watch takes a
         // new view before its first wait.

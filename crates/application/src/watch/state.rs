@@ -264,7 +264,7 @@ impl StateWatch {
     /// Begins the way from the reader's state to that of the view.
     async fn begin(&mut self, view: &View) -> Result<StateTransfer, Error> {
         let Self { watches, ctx, environment, filter, tag, .. } = self;
-        let staged = if view.state.has_rollouts() {
+        let staged = if view.state.has_candidates(environment) {
             Box::pin(watches.candidates.staged_again(ctx, view, environment, |key| filter.covers(key), tag))
                 .await?
         } else {

@@ -43,6 +43,7 @@ pub(super) const EVENT_TYPES: &[A] = &[
     A::RolloutResume,
     A::RolloutStage,
     A::RolloutStart,
+    A::RolloutSwitchBack,
     A::RolloutUndo,
     A::SchemaDelete,
     A::SchemaRegister,

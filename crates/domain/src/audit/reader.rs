@@ -162,6 +162,7 @@ impl ChangeAction {
             | A::RolloutResume
             | A::RolloutStage
             | A::RolloutStart
+            | A::RolloutSwitchBack
             | A::TrustRuleCreate
             | A::TrustRuleDelete
             | A::ChangeApply

@@ -372,6 +372,7 @@ change_actions! {
     RolloutResume = "rollout.resume",
     RolloutStage = "rollout.stage",
     RolloutStart = "rollout.start",
+    RolloutSwitchBack = "rollout.switch_back",
     RolloutUndo = "rollout.undo",
     SchemaDelete = "schema.delete",
     SchemaHold = "schema.hold",

@@ -1,21 +1,21 @@
 //! Applies the rules to one service group, in the order of [`GROUP_RULES`].
 
 use super::bake::BakeMemory;
+use super::calls::{CallMemory, add_earlier_rates, stopped_job};
 use super::group_facts::GroupFacts;
 use super::group_judgement::GroupJudgement;
 use super::group_verdict::{GroupVerdict, RuleFinding};
 use super::idle_cohort::IdleMemory;
 use super::measures::MeasureMemory;
 use super::restarts::{ExitMemory, earlier_ends, is_recycled};
-use super::routes::RouteMemory;
-use super::signals::{SignalMemory, add_earlier_rates};
 use super::{progress, restart_limits, unheard_node, work};
-use crate::observations::RolloutMoment;
-use crate::survey::{ClassifiedInstance, ServiceGroup};
+use crate::observations::{LOGS_SIGNAL, RolloutMoment};
+use crate::survey::{ClassifiedInstance, PaceRoom, ServiceGroup};
 use crate::thresholds::measures::SHOWN_EVENTS_MIN;
 use crate::time::SteadyTime;
+use crate::verdict::ComparedCalls;
 use RuleCondition::{Always, UnlessFailed, UnlessSuspicious, WithoutObjection};
-use domain::{CohortTag, GroupBaseline, Measure, MeasureResult, MeasureVerdict, SignalResult, SignalVerdict};
+use domain::{CohortTag, GroupBaseline, Measure, MeasurePoint, MeasureResult, MeasureVerdict, SignalResult};
 
 /// The rules run from top to bottom. The verdict is the gravest one that they find, in the order of [`GroupVerdict`]. Of
 /// equally grave ones the first counts, and a service group passes if no rule objects.
@@ -25,18 +25,13 @@ const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     (Always, |_, facts| unheard_node::judge(facts)),
     // `unexplained_crashes` and `outage`, which only hold the stage.
     (Always, |_, facts| facts.unusual.crashes.judge()),
-    // `failed_signal`, `suspicious_signal`, `shared_failure` and `simultaneous_failure`.
-    (Always, |memory, facts| memory.signals.judge(facts, &memory.baseline.signals)),
-    // `worse_measure` and `confirmed_measure`. They see the end of the bake before the rules below move it.
+    // The comparison of calls, and the switch back. It sees the end of the bake before the rules below move it.
     (Always, |memory, facts| {
-        memory.measures.judge(facts, memory.bake.end(), memory.signals.outage_end(facts.moment))
+        memory.calls.judge(facts, &memory.baseline.signals, memory.bake.end(), memory.measures.is_repair())
     }),
-    // `failed_route` and `suspicious_route`. Their hold must not hide those above, which can time out or open an alert.
-    (Always, |memory, facts| {
-        memory.routes.judge(facts, memory.bake.end(), memory.signals.outage_end(facts.moment))
-    }),
-    // `worse_than_control`. Its hold says the least, and has a limit of its own.
-    (Always, |memory, facts| memory.measures.judge_with_control(facts)),
+    // `worse_measure` and `confirmed_measure`.
+    (Always, |memory, facts| memory.measures.judge(facts, memory.bake.end(), &memory.calls)),
+    (Always, |memory, facts| stopped_job(facts, memory.bake.end())),
     // `bake_begins_again`, `restart_loop`, `repeated_bakes` and `too_many_replacements`.
     (UnlessFailed, |memory, facts| {
         restart_limits::judge(facts, &mut memory.bake, memory.baseline.replacements)
@@ -44,7 +39,7 @@ const GROUP_RULES: &[(RuleCondition, GroupRule)] = &[
     // `repeated_exits` and `last_stable_instance`.
     (UnlessFailed, |memory, facts| memory.exits.judge(facts)),
     // `untested_group`, `bake_begins`, `most_must_run` and the rules of `passing.rs`. The bake goes on during a suspicion.
-    (UnlessFailed, |memory, facts| progress::judge(facts, &mut memory.bake, &memory.signals)),
+    (UnlessFailed, |memory, facts| progress::judge(facts, &mut memory.bake, memory.calls.signal_events())),
     // `too_little_work` and `refused_idleness`.
     (WithoutObjection, |memory, facts| work::judge(facts, &memory.measures, &mut memory.idle)),
     // `idle_cohort`. A suspicious service group admits nobody, so its idle instances cannot be exchanged.
@@ -79,8 +74,7 @@ impl RuleCondition {
 pub(crate) struct GroupMemory {
     /// How it behaved before the change. Each wave replicates it.
     baseline: GroupBaseline,
-    routes: RouteMemory,
-    signals: SignalMemory,
+    calls: CallMemory,
     measures: MeasureMemory,
     bake: BakeMemory,
     exits: ExitMemory,
@@ -103,8 +97,7 @@ impl GroupMemory {
 
         Self {
             baseline,
-            routes: RouteMemory::default(),
-            signals: SignalMemory::default(),
+            calls: CallMemory::default(),
             measures: MeasureMemory::default(),
             bake: BakeMemory::new(moment.now),
             exits: ExitMemory::default(),
@@ -124,7 +117,6 @@ impl GroupMemory {
             |other: &&Self| group.in_cohort().any(|instance| other.pooled.contains(&instance.tag()));
         if let Some(pool) = known.find(had_instance) {
             self.baseline.signals.clone_from(&pool.baseline.signals);
-            self.signals.continue_from(&pool.signals);
         }
         self
     }
@@ -133,29 +125,34 @@ impl GroupMemory {
         self.bake = BakeMemory::new(now);
         self.exits = ExitMemory::default();
         self.idle = IdleMemory::default();
-        self.routes = RouteMemory::default();
-        self.signals.begin_stage();
+        self.calls.begin_stage();
         self.measures.begin_stage();
     }
 
-    pub(crate) fn signal_results(&self) -> impl Iterator<Item = &SignalResult> {
-        self.signals.results()
+    pub(crate) fn signal_results(&self) -> impl Iterator<Item = SignalResult> {
+        self.calls.signal_results()
     }
 
-    /// A measure is shown with the verdicts of its signals, which notice much smaller rises.
+    pub(crate) fn comparison(&self) -> Option<(&ComparedCalls, &[MeasurePoint])> {
+        self.calls.comparison()
+    }
+
+    /// An application that counts no work shows by its signals that its errors pass.
     pub(crate) fn measure_results(&self) -> Vec<MeasureResult> {
+        let of_errors = |signal: &SignalResult| {
+            Measure::of_signal(&signal.name) == Measure::Errors && signal.name.as_str() != LOGS_SIGNAL
+        };
+        let events =
+            self.calls.signal_results().filter(of_errors).map(|signal| signal.events).max().unwrap_or(0);
+
         let mut results: Vec<_> = self.measures.results().collect();
         for result in results.iter_mut().filter(|result| result.verdict != MeasureVerdict::Ignored) {
-            for signal in
-                self.signals.results().filter(|signal| Measure::of_signal(&signal.name) == result.measure)
-            {
-                let is_open = matches!(result.verdict, MeasureVerdict::Pending | MeasureVerdict::Untested);
-                if matches!(signal.verdict, SignalVerdict::Failing | SignalVerdict::Shared) {
-                    result.verdict = MeasureVerdict::Worse;
-                } else if is_open && result.measure == Measure::Errors && signal.events >= SHOWN_EVENTS_MIN {
-                    result.verdict = MeasureVerdict::Passing;
-                    result.events = result.events.max(signal.events);
-                }
+            let is_open = matches!(result.verdict, MeasureVerdict::Pending | MeasureVerdict::Untested);
+            if let Some(verdict) = self.calls.verdict_of(result.measure) {
+                result.verdict = verdict;
+            } else if is_open && result.measure == Measure::Errors && events >= SHOWN_EVENTS_MIN {
+                result.verdict = MeasureVerdict::Passing;
+                result.events = result.events.max(events);
             }
         }
         results
@@ -164,10 +161,11 @@ impl GroupMemory {
     pub(crate) fn judge<'a>(
         &mut self,
         group: &'a ServiceGroup,
+        pace: &'a [PaceRoom],
         moment: &'a RolloutMoment<'a>,
     ) -> GroupJudgement<'a> {
         self.update_baseline(group, moment);
-        let facts = GroupFacts::new(group, &self.baseline, self.bake.has_unusual_ends(), moment);
+        let facts = GroupFacts::new(group, pace, &self.baseline, self.bake.has_unusual_ends(), moment);
         self.idle.observe(&facts);
         if group.is_pool && moment.rules.keeps_pooled_past() {
             self.pooled = group.in_cohort().map(ClassifiedInstance::tag).collect();
@@ -192,9 +190,9 @@ impl GroupMemory {
             admissions_max: found.admissions_max,
             idle: self.idle.leaving(&facts),
             hang: self.measures.recent_hang(moment.now),
-            route: self.routes.suspect.clone(),
+            switch: found.switch,
             failures: facts.failures,
-            has_signals: !self.signals.is_empty(),
+            has_signals: self.calls.signal_events().is_some(),
             earliest_abort: found.earliest_abort,
         }
     }

@@ -3,17 +3,19 @@
 use super::failed_instances::GroupFailures;
 use super::restarts::UnusualEnds;
 use crate::observations::{IgnoredRoutes, RolloutMoment};
-use crate::survey::{ClassifiedInstance, CohortPlaces, CohortRole, ServiceGroup};
+use crate::survey::{ClassifiedInstance, CohortPlaces, CohortRole, PaceRoom, ServiceGroup};
 use crate::thresholds::instances::CRASH_LOOP_PAUSE_MAX;
 use crate::thresholds::stages::{LIFETIME_ENDS_MIN, LIFETIME_PERCENT};
-use crate::time::seconds;
-use domain::{ChurnCounts, GroupBaseline};
+use crate::time::{SteadyTime, seconds};
+use domain::{ChurnCounts, GroupBaseline, SwitchBack};
 use std::time::Duration;
 
 #[derive(Debug)]
 pub(crate) struct GroupFacts<'a> {
     pub(super) moment: &'a RolloutMoment<'a>,
     pub(super) group: &'a ServiceGroup,
+    /// The room in each service.
+    pub(super) pace: &'a [PaceRoom],
     pub(super) places: CohortPlaces<'a>,
     /// The instances that the stage must hear from.
     pub(super) testers: Vec<&'a ClassifiedInstance>,
@@ -30,6 +32,7 @@ impl<'a> GroupFacts<'a> {
     /// `had_unusual_ends` is what the previous decision found.
     pub(super) fn new(
         group: &'a ServiceGroup,
+        pace: &'a [PaceRoom],
         baseline: &GroupBaseline,
         had_unusual_ends: bool,
         moment: &'a RolloutMoment<'a>,
@@ -48,7 +51,7 @@ impl<'a> GroupFacts<'a> {
         let is_in_stage = group
             .selected_by(moment.stage())
             .any(|instance| !instance.is_gone || instance.is_in_cohort() || had_unusual_ends);
-        Self { moment, group, places, testers, unusual, failures, bake_time, whole_run, is_in_stage }
+        Self { moment, group, pace, places, testers, unusual, failures, bake_time, whole_run, is_in_stage }
     }
 
     /// Whether the stage takes fewer than all the instances that it selects.
@@ -61,6 +64,25 @@ impl<'a> GroupFacts<'a> {
         let nearby = self.moment.routes_ignored_nearby.iter();
         nearby
             .filter(|ignored| self.group.in_cohort().any(|instance| ignored.reach(&instance.report().reads)))
+    }
+
+    /// The oldest first.
+    pub(super) fn switch_backs(&self) -> impl DoubleEndedIterator<Item = &'a SwitchBack> {
+        self.moment.rollout.switch_backs.iter().filter(|switch| switch.group == self.group.tag)
+    }
+
+    pub(super) fn open_switch_back(&self) -> Option<&'a SwitchBack> {
+        self.switch_backs().next_back().filter(|switch| switch.ended_at.is_none())
+    }
+
+    /// Whether a change without stages had reached this service by this time.
+    pub(super) fn follows_unstaged_change(&self, time: SteadyTime) -> bool {
+        let mut earlier =
+            self.moment.unstaged_changes.iter().filter(|change| self.moment.steady(change.at) <= time);
+        self.moment.rules.suspects_unstaged_changes()
+            && earlier.any(|change| {
+                self.group.in_cohort().any(|instance| instance.report().reads.covers(&change.key))
+            })
     }
 
     /// Rule `untested_group`: a service group that cannot test the change does not hold the stage.

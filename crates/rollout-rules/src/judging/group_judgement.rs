@@ -5,7 +5,7 @@ use super::group_verdict::GroupVerdict;
 use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::time::SteadyTime;
 use crate::verdict::AbortReason;
-use domain::{FailedRoute, GroupBaseline};
+use domain::{GroupBaseline, SwitchStep};
 
 /// The verdict, with what the rules of the stage and of the next wave need to know.
 #[derive(Debug)]
@@ -23,8 +23,8 @@ pub(crate) struct GroupJudgement<'a> {
     pub(crate) idle: Vec<&'a ClassifiedInstance>,
     /// `Some` if the cohort hangs, or has just done so.
     pub(super) hang: Option<AbortReason>,
-    /// `Some` if a route is suspicious.
-    pub(super) route: Option<FailedRoute>,
+    /// `Some` if a switch back must begin or end.
+    pub(crate) switch: Option<SwitchStep>,
     pub(super) failures: GroupFailures<'a>,
     pub(super) has_signals: bool,
     /// The earliest time at which a present suspicion can become an abort.

@@ -2,6 +2,7 @@
 
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
+use domain::SwitchStep;
 
 /// The gravest first.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -27,6 +28,7 @@ pub(crate) struct RuleFinding {
     pub(super) admissions_max: usize,
     /// The earliest time at which what the rule has seen can become an abort.
     pub(super) earliest_abort: Option<SteadyTime>,
+    pub(super) switch: Option<SwitchStep>,
 }
 
 impl GroupVerdict {
@@ -51,7 +53,7 @@ impl RuleFinding {
     pub(super) const NOTHING: Self = Self::of(GroupVerdict::Passed);
 
     pub(super) const fn of(verdict: GroupVerdict) -> Self {
-        Self { verdict, admissions_max: usize::MAX, earliest_abort: None }
+        Self { verdict, admissions_max: usize::MAX, earliest_abort: None, switch: None }
     }
 
     /// The finding of a rule that holds the stage on a suspicion, and aborts the rollout once that is certain.
@@ -74,6 +76,7 @@ impl RuleFinding {
             },
             admissions_max: self.admissions_max.min(later.admissions_max),
             earliest_abort: self.earliest_abort.into_iter().chain(later.earliest_abort).min(),
+            switch: self.switch.or(later.switch),
         }
     }
 }

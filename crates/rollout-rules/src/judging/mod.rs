@@ -3,6 +3,7 @@
 //! subject, and owns what they remember.
 
 mod bake;
+mod calls;
 mod empty_cohort;
 mod evidence;
 mod failed_instances;
@@ -19,8 +20,6 @@ mod progress;
 mod recent_values;
 mod restart_limits;
 mod restarts;
-mod routes;
-mod signals;
 mod single_crash;
 mod skipped_bakes;
 mod stage;
@@ -29,6 +28,8 @@ mod unheard_node;
 mod untested_guard;
 mod work;
 
+pub use calls::fails_more_than;
+pub(crate) use calls::{add_earlier_rates, orphaned_switch_back, own_earlier_rates};
 pub(crate) use empty_cohort::refused_untested_keys;
 pub(crate) use evidence::StageEvidence;
 pub(crate) use group::GroupMemory;
@@ -37,9 +38,6 @@ pub(crate) use group_verdict::GroupVerdict;
 pub(crate) use metric_checks::CheckMemory;
 pub use metric_checks::{SampleVerdict, judge_samples, pending_result};
 pub(crate) use newer_guards::GuardOrderMemory;
-pub use routes::{RouteSuspicion, RouteWitness, gravest_route};
-pub use signals::fails_more_than;
-pub(crate) use signals::{add_earlier_rates, own_earlier_rates};
 pub(crate) use single_crash::CrashMemory;
 pub(crate) use skipped_bakes::{BakeSkip, skipped_bakes};
 pub use stage::StageTimes;

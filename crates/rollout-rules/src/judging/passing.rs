@@ -4,7 +4,6 @@
 use super::bake::{BakeMemory, vacancy};
 use super::group_facts::GroupFacts;
 use super::group_verdict::GroupVerdict;
-use super::signals::SignalMemory;
 use crate::survey::{ClassifiedInstance, awaited};
 use crate::thresholds::restarts::SCALE_IN_CERTAIN_AFTER;
 use crate::thresholds::stages::{OLDER_CLIENT_REPORT_DELAY, REPORT_DELAY};
@@ -15,7 +14,7 @@ pub(super) fn judge_after_bake(
     facts: &GroupFacts<'_>,
     bake: &BakeMemory,
     bake_end: SteadyTime,
-    signals: &SignalMemory,
+    events: Option<u64>,
 ) -> GroupVerdict {
     if facts.testers.is_empty() {
         return vacancy(&facts.places);
@@ -24,7 +23,7 @@ pub(super) fn judge_after_bake(
     health_after_bake(facts, bake_end)
         .or_else(|| recent_shutdown(facts, bake, bake_end))
         .or_else(|| whole_bake(facts, bake_end))
-        .or_else(|| min_events(facts, signals))
+        .or_else(|| min_events(facts, events))
         .unwrap_or(GroupVerdict::Passed)
 }
 
@@ -107,12 +106,11 @@ fn whole_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<GroupVerdi
 }
 
 /// Rule `min_events`: in a service group with signals, the cohort has counted the plan's `min_events` in this stage.
-/// One request can be in several signals, so the largest counts.
-fn min_events(facts: &GroupFacts<'_>, signals: &SignalMemory) -> Option<GroupVerdict> {
+fn min_events(facts: &GroupFacts<'_>, events: Option<u64>) -> Option<GroupVerdict> {
     let wanted = u64::from(facts.moment.plan.min_events?);
-    let counted = signals.results().map(|signal| signal.events).max().unwrap_or(0);
+    let counted = events?;
 
-    (counted < wanted && !signals.is_empty()).then(|| {
+    (counted < wanted).then(|| {
         GroupVerdict::Waiting(Obstacle::TooFewEvents { group: facts.group.name.clone(), wanted, counted })
     })
 }

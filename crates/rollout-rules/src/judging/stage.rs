@@ -10,7 +10,6 @@ use super::newer_guards::{awaits_newer_rollout, judges_afresh};
 use super::single_crash::{CrashMemory, ToleratedCrash};
 use super::timeout::WaitMemory;
 use crate::observations::RolloutMoment;
-use crate::thresholds::routes::ABORT_RESULTS_MIN;
 use crate::time::{SteadyTime, seconds};
 use crate::verdict::StageVerdict::{Abort, Hold};
 use crate::verdict::{AbortReason, HoldReason, Obstacle, StageVerdict, StageWait};
@@ -93,9 +92,7 @@ pub(crate) fn judge_stage(
     let verdict = STAGE_RULES.iter().find_map(|rule| rule(&facts, waits)).unwrap_or(StageVerdict::Pass);
     if let Abort(reason) = verdict {
         return StageJudgement {
-            verdict: Abort(
-                hang_behind(&reason, evidence).or_else(|| route_behind(&reason, evidence)).unwrap_or(reason),
-            ),
+            verdict: Abort(hang_behind(&reason, evidence).unwrap_or(reason)),
             times: StageTimes { bake_end, ..StageTimes::default() },
             tolerated: Vec::new(),
         };
@@ -193,30 +190,9 @@ fn hang_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<Abo
         .groups
         .iter()
         .filter(|group| matches!(group.verdict, GroupVerdict::Failed(_)) || group.failures.count > 0);
-    let is_consequence =
-        CONSEQUENCES.contains(&reason.code()) || matches!(reason, AbortReason::SimultaneousFailure { .. });
+    let is_consequence = CONSEQUENCES.contains(&reason.code())
+        || matches!(reason, AbortReason::SharedFailure { .. } | AbortReason::StoppedJob(_));
     failed.find_map(|group| group.hang.clone()).filter(|_| is_consequence)
-}
-
-/// Rule `route_explains`: a large route that breaks raises the rates of its whole service. If they abort the rollout
-/// first, the reason still names the route.
-fn route_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<AbortReason> {
-    let failed = evidence
-        .groups
-        .iter()
-        .find(|group| matches!(&group.verdict, GroupVerdict::Failed(own) if own == reason))?;
-    let route = failed.route.clone().filter(|_| evidence.moment.rules.names_route())?;
-
-    // Partial harm to all routes makes short runs by chance. A long one is the better reason.
-    if let AbortReason::WorseThanControl(calls) = reason {
-        return (route.kind.measure() == calls.measure && route.results >= ABORT_RESULTS_MIN)
-            .then(|| AbortReason::FailedRoute { group: calls.group.clone(), route: Box::new(route) });
-    }
-    route.explains(reason.code()).then(|| AbortReason::ExplainedByRoute {
-        reason: Box::new(reason.clone()),
-        group: failed.group.name.clone(),
-        route: Box::new(route),
-    })
 }
 
 /// A suspicion is the most serious obstacle, and the need for another instance the least.
@@ -230,12 +206,7 @@ fn wait_for_groups(evidence: &StageEvidence<'_>) -> Option<StageWait> {
             others.push(obstacle);
         }
     }
-    suspicions.sort_by_key(|obstacle| {
-        (
-            !matches!(obstacle, Obstacle::SharedFailure { .. } | Obstacle::SimultaneousFailure { .. }),
-            obstacle.has_own_limit(),
-        )
-    });
+    suspicions.sort_by_key(|obstacle| (!obstacle.needs_attention(), obstacle.has_own_limit()));
     others.sort_by_key(|obstacle| (obstacle.has_own_limit(), obstacle.needs_admission()));
 
     let mut obstacles = suspicions.into_iter().chain(others);

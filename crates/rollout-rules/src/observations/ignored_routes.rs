@@ -1,7 +1,7 @@
 //! The routes that a change breaks on purpose. Other changes reach the same instances, and must not get the blame.
 
 use super::moment::elapsed;
-use crate::thresholds::routes::INTENT_LASTS;
+use crate::thresholds::calls::INTENT_LASTS;
 use domain::{ConfigKey, Ending, EnvironmentId, KeyFilter, RouteId, RouteName, State, Timestamp};
 use std::collections::BTreeSet;
 

@@ -22,7 +22,6 @@ pub struct Observations<'a> {
     pub blocker: Option<Blocker>,
     /// The step of the last decision, if the cluster has refused it.
     pub refused_step: Option<RefusedStep>,
-    pub newer_guards: NewerGuards,
 }
 
 /// The guards that began after this one, in any of its environments. The gravest counts.

@@ -1,5 +1,6 @@
 //! The input of a decision: the rollout, what the instances have reported, and how complete that knowledge is.
 
+mod calls;
 mod history;
 mod ignored_routes;
 mod input;
@@ -12,6 +13,7 @@ mod stopped;
 mod work_history;
 mod work_sample;
 
+pub use calls::{CallCounts, CallKind, CallSubject, LOGS_SIGNAL};
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
 pub use ignored_routes::IgnoredRoutes;
 pub(crate) use ignored_routes::is_variant_of_any_route;
@@ -26,8 +28,7 @@ pub(crate) use report::ServiceKey;
 pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
 };
-pub(crate) use routes::chance_of_run;
-pub use routes::{RoutePast, RouteReport, RouteReports, RouteRun};
-pub use stopped::StoppedChange;
+pub use routes::{RoutePast, RouteReport, RouteReports, RouteRun, chance_of_run};
+pub use stopped::{StoppedChange, UnstagedChange};
 pub use work_history::WorkHistory;
 pub use work_sample::WorkSample;

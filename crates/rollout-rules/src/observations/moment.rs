@@ -1,6 +1,9 @@
 //! A rollout or its guard at one moment: its replicated state, and the time.
 
+use super::calls::{CallKind, CallSubject};
 use super::ignored_routes::IgnoredRoutes;
+use super::input::NewerGuards;
+use super::stopped::UnstagedChange;
 use crate::rule_set::RuleSet;
 use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};
@@ -19,6 +22,11 @@ pub struct RolloutMoment<'a> {
     pub is_automatic: bool,
     /// By the other changes in its environments. Only the leader sets it too.
     pub routes_ignored_nearby: &'a [IgnoredRoutes],
+    /// Whether instances can get the earlier documents for a while. Only the leader sets it, and the next two.
+    pub may_switch_back: bool,
+    pub newer_guards: NewerGuards,
+    /// In a guard: those since it began, the oldest first.
+    pub unstaged_changes: &'a [UnstagedChange],
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -42,6 +50,9 @@ impl<'a> RolloutMoment<'a> {
             rules,
             is_automatic: false,
             routes_ignored_nearby: &[],
+            may_switch_back: false,
+            newer_guards: NewerGuards::Absent,
+            unstaged_changes: &[],
             now,
             wall_time,
             stage_began: now - elapsed(began, wall_time),
@@ -65,6 +76,17 @@ impl<'a> RolloutMoment<'a> {
     /// Rule `ignored_measure`: a plan can ignore measures, and an undo or a rollback ignores all but errors and hangs.
     pub(crate) fn judges(&self, measure: Measure) -> bool {
         self.rules.judges(measure) && !self.plan.ignores(measure)
+    }
+
+    pub(crate) fn compares(&self, subject: &CallSubject, kind: CallKind) -> bool {
+        self.judges(subject.measure(kind)) && self.rules.compares(subject, kind)
+    }
+
+    /// Whether the candidate that the instance names in a guard is the inverse edit, and no longer the change.
+    pub(crate) fn has_given_inverse_to(&self, instance: CohortTag) -> bool {
+        let Some(end) = &self.request.end else { return false };
+        let mut in_guard = self.rollout.switch_backs.iter().filter(|switch| switch.began_at >= end.at);
+        in_guard.any(|switch| switch.instances.contains(&instance))
     }
 
     pub(crate) fn stage_index(&self) -> usize {

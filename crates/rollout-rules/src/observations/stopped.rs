@@ -1,6 +1,6 @@
 //! The changes whose harm a guard must not take for that of its own change.
 
-use domain::{ChangeRequest, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
+use domain::{ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
 
 /// A change whose rollout was aborted, or whose guard has failed it or was ended by another change, such as a kill.
 #[derive(Clone, Copy, Debug)]
@@ -10,6 +10,14 @@ pub struct StoppedChange<'a> {
     pub(crate) revision: Revision,
     /// Whether its guard has found a failure, which older guards may have left to it.
     pub(crate) has_failed_guard: bool,
+}
+
+/// A change that reached all its readers at once, while a guard was watching.
+#[derive(Clone, Debug)]
+pub struct UnstagedChange {
+    pub key: ConfigKey,
+    pub revision: Revision,
+    pub at: Timestamp,
 }
 
 impl<'a> StoppedChange<'a> {

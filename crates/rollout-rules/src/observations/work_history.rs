@@ -4,6 +4,7 @@
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
 use super::report::InstanceReport;
+use super::routes::RouteReports;
 use super::work_sample::WorkSample;
 use crate::thresholds::measures::{
     ABORT_EVENTS, HARM_FACTOR, HARM_MARGIN, LATEST_MIN_MS, PAST_MIN_MS, PERIOD_MAX_MS, PERIOD_MS,
@@ -23,6 +24,8 @@ pub struct WorkHistory {
     latest: WorkSample,
     /// By change request, the oldest first: the recent work when the instance took that candidate.
     before: Vec<(u64, Option<Arc<WorkSample>>)>,
+    /// While it is asked for all its routes, by change request: how it first listed them with that candidate.
+    first_routes: Vec<(u64, Arc<RouteReports>)>,
 }
 
 impl WorkHistory {
@@ -37,6 +40,7 @@ impl WorkHistory {
             self.add(sample);
         }
         self.note_candidates(new);
+        self.note_routes(new);
 
         // Work with an aborted candidate would excuse its retry.
         if old.candidates().any(|number| new.candidates().all(|held| held != number)) {
@@ -64,6 +68,10 @@ impl WorkHistory {
     pub(crate) fn without(&self, candidate: u64) -> Option<Arc<WorkSample>> {
         let known = self.before.iter().find(|(number, _)| *number == candidate);
         known.map_or_else(|| self.recent(), |(_, before)| before.clone())
+    }
+
+    pub(crate) fn first_routes(&self, candidate: u64) -> Option<&RouteReports> {
+        self.first_routes.iter().find(|(number, _)| *number == candidate).map(|(_, routes)| &**routes)
     }
 
     /// Whether the instance fails or hangs, and did not before it took this candidate.
@@ -102,6 +110,22 @@ impl WorkHistory {
 
         let extends_latest = sample.elapsed_ms < LATEST_MIN_MS && self.latest.elapsed_ms < 2 * PAST_MIN_MS;
         self.latest = if extends_latest { sample.plus(&self.latest) } else { sample };
+    }
+
+    fn note_routes(&mut self, report: &InstanceReport) {
+        let routes = report.vitals.routes.as_deref();
+        let Some(routes) = routes.filter(|routes| routes.items.iter().any(|item| item.counts.is_some()))
+        else {
+            self.first_routes.clear();
+            return;
+        };
+
+        self.first_routes.retain(|(number, _)| self.before.iter().any(|(known, _)| known == number));
+        for candidate in report.candidates() {
+            if self.first_routes(candidate).is_none() {
+                self.first_routes.push((candidate, Arc::new(routes.clone())));
+            }
+        }
     }
 
     fn note_candidates(&mut self, report: &InstanceReport) {

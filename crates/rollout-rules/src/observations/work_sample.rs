@@ -2,12 +2,12 @@
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
+use super::calls::{LOGS_SIGNAL, median_ms};
 use super::measures::{DURATION_BOUNDS_MS, MeasureCounters, WorkCounters};
 use super::report::InstanceReport;
 use crate::thresholds::measures::{
-    CLIENT_ERRORS_FACTOR, CPU_FACTOR, CPU_MARGIN_CORES, DISPLACED_FACTOR, ENDED_SHARE, FAILED_WORK_FACTOR,
-    LONG_JOB_TIME_SHARE, SLOW_FACTOR, SLOW_MARGIN_MS, STUCK_AFTER_MIN_MS, STUCK_FACTOR, UNFINISHED_FACTOR,
-    VERDICT_EVENTS,
+    CPU_FACTOR, CPU_MARGIN_CORES, DISPLACED_FACTOR, ENDED_SHARE, LONG_JOB_TIME_SHARE, STUCK_AFTER_MIN_MS,
+    STUCK_FACTOR, UNFINISHED_FACTOR, VERDICT_EVENTS,
 };
 use domain::{EventCounts, Measure};
 
@@ -21,8 +21,9 @@ pub struct WorkSample {
     pub work: WorkCounters,
     pub(crate) cpu_elapsed_ms: u64,
     pub(crate) cpu_ms: u64,
-    /// The events of all signals of errors.
+    /// The events of all signals of errors, except those of `logs`.
     pub(crate) signals: EventCounts,
+    pub(crate) logs: EventCounts,
 }
 
 impl WorkSample {
@@ -59,8 +60,11 @@ impl WorkSample {
     pub fn since_start(report: &InstanceReport) -> Option<Self> {
         let MeasureCounters { uptime_ms, cpu_ms, work } = report.vitals.measures.as_deref()?;
         let mut signals = EventCounts::default();
+        let mut logs = EventCounts::default();
         for (name, counts) in &report.vitals.signals {
-            if Measure::of_signal(name) == Measure::Errors {
+            if name.as_str() == LOGS_SIGNAL {
+                logs = *counts;
+            } else if Measure::of_signal(name) == Measure::Errors {
                 signals.total = signals.total.saturating_add(counts.total);
                 signals.bad = signals.bad.saturating_add(counts.bad);
             }
@@ -73,6 +77,7 @@ impl WorkSample {
             cpu_elapsed_ms: if cpu_ms.is_some() { *uptime_ms } else { 0 },
             cpu_ms: cpu_ms.unwrap_or(0),
             signals,
+            logs,
         })
     }
 
@@ -102,33 +107,14 @@ impl WorkSample {
             && (piles_up || self.work.oldest_open_ms > earlier.stuck_after_ms())
     }
 
-    /// Rule `client_errors`: the other responses have halved in share and in rate, and 4xx responses have doubled. So a
-    /// scanner is no harm, even if it goes on while the traffic ends. The status 429 does not count.
+    /// Whether the other responses have halved in share and in rate, and 4xx responses have doubled. So a scanner is no
+    /// harm, even if it goes on while the traffic ends. The status 429 does not count.
     pub fn floods_compared_with(&self, earlier: &Self) -> bool {
-        self.is_displaced_compared_with(earlier, |work| work.client_errors)
-    }
-
-    /// The same with the status 429, which is often the very purpose of a change.
-    pub(crate) fn throttles_compared_with(&self, earlier: &Self) -> bool {
-        self.is_displaced_compared_with(earlier, |work| work.client_errors.saturating_add(work.throttled))
-    }
-
-    /// Whether the share of other responses than 4xx is less than half as high.
-    pub(crate) fn refuses_more_than(&self, other: &Self) -> bool {
-        DISPLACED_FACTOR * (1.0 - self.share(self.work.client_errors))
-            < 1.0 - other.share(other.work.client_errors)
-    }
-
-    /// Whether the share of work that does not fail has halved.
-    pub(crate) fn fails_compared_with(&self, earlier: &Self) -> bool {
-        let sound = |sample: &Self| sample.share(sample.work.finished.saturating_sub(sample.work.failed));
-        self.work.failed > 0 && FAILED_WORK_FACTOR * sound(self) < sound(earlier)
-    }
-
-    /// Rule `slowdown`: the median duration is three times as long, and 50 ms longer.
-    pub(crate) fn is_slow_compared_with(&self, earlier: &Self) -> bool {
-        let medians = self.median_ms().zip(earlier.median_ms());
-        medians.is_some_and(|(now, before)| now >= SLOW_FACTOR * before && now >= before + SLOW_MARGIN_MS)
+        let others = |sample: &Self| sample.work.finished.saturating_sub(sample.work.client_errors);
+        DISPLACED_FACTOR * self.share(others(self)) < earlier.share(others(earlier))
+            && DISPLACED_FACTOR * self.per_second(others(self)) < earlier.per_second(others(earlier))
+            && self.per_second(self.work.client_errors)
+                > DISPLACED_FACTOR * earlier.per_second(earlier.work.client_errors)
     }
 
     pub(crate) fn is_busier_than(&self, cores: f64) -> bool {
@@ -189,24 +175,9 @@ impl WorkSample {
                 (work.finished > 0).then(|| self.share(work.client_errors.saturating_add(work.throttled)))
             }
             Measure::Cpu => (self.cpu_elapsed_ms > 0).then(|| self.cores()),
-            Measure::Duration => self.median_ms(),
+            Measure::Duration => median_ms(&work.durations),
             Measure::Traffic => (self.work_elapsed_ms > 0).then(|| self.traffic()),
         }
-    }
-
-    /// It is interpolated within its bucket.
-    fn median_ms(&self) -> Option<f64> {
-        let mut rank = self.good() as f64 / 2.0;
-        let mut lower = 0.0;
-        for (bucket, count) in self.work.durations.iter().enumerate() {
-            let upper = DURATION_BOUNDS_MS.get(bucket).map_or(lower, |bound| *bound as f64);
-            if *count > 0 && rank <= *count as f64 {
-                return Some(lower + (upper - lower) * rank / *count as f64);
-            }
-            rank -= *count as f64;
-            lower = upper;
-        }
-        None
     }
 
     /// Only the buckets count whose work has together taken more than this time.
@@ -220,14 +191,6 @@ impl WorkSample {
         self.work.started.saturating_sub(self.work.finished)
     }
 
-    fn is_displaced_compared_with(&self, earlier: &Self, refused: fn(&WorkCounters) -> u64) -> bool {
-        let others = |sample: &Self| sample.work.finished.saturating_sub(refused(&sample.work));
-        DISPLACED_FACTOR * self.share(others(self)) < earlier.share(others(earlier))
-            && DISPLACED_FACTOR * self.per_second(others(self)) < earlier.per_second(others(earlier))
-            && self.per_second(refused(&self.work))
-                > CLIENT_ERRORS_FACTOR * earlier.per_second(refused(&earlier.work))
-    }
-
     fn combined(mut self, other: &Self, operation: impl Fn(u64, u64) -> u64) -> Self {
         self.elapsed_ms = operation(self.elapsed_ms, other.elapsed_ms);
         self.work_elapsed_ms = operation(self.work_elapsed_ms, other.work_elapsed_ms);
@@ -235,6 +198,8 @@ impl WorkSample {
         self.cpu_ms = operation(self.cpu_ms, other.cpu_ms);
         self.signals.total = operation(self.signals.total, other.signals.total);
         self.signals.bad = operation(self.signals.bad, other.signals.bad);
+        self.logs.total = operation(self.logs.total, other.logs.total);
+        self.logs.bad = operation(self.logs.bad, other.logs.bad);
         self.work.combine(&other.work, operation);
         self
     }

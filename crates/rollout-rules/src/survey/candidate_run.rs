@@ -81,6 +81,12 @@ pub(super) fn rejection<'a>(
     moment: &RolloutMoment<'_>,
 ) -> Option<&'a str> {
     let admitted = membership.admitted?;
+    if moment.has_given_inverse_to(instance.tag) {
+        // What it says about the candidate concerns the earlier documents.
+        let holds_inverse = instance.report().candidates().any(|number| number == moment.candidate());
+        return present_failure(instance, moment)
+            .filter(|_| !holds_inverse && membership.unhealthy.is_none());
+    }
     if let Some(CandidateVerdict::Rejected(words)) = instance.report().changes.get(&moment.candidate()) {
         return Some(words);
     }

@@ -11,9 +11,9 @@ use super::grouping::GroupOutline;
 use super::service_group::{count, share_of};
 use crate::observations::{InstanceHistory, WorkSample};
 use crate::rule_set::RuleSet;
+use crate::thresholds::calls::LIMIT_FACTOR;
 use crate::thresholds::forecast::{ENOUGH_EVENTS, JUDGED_SECONDS, NOTICED_BAD_EVENTS, NOTICED_MARGIN};
 use crate::thresholds::measures::{ABORT_EVENTS, CPU_SECONDS_MIN, VERDICT_EVENTS};
-use crate::thresholds::signals::LIMIT_FACTOR;
 use domain::{EnvironmentName, Measure, PlanStage, RolloutPlan};
 
 #[derive(Clone, Debug)]
@@ -94,9 +94,12 @@ impl GroupDetection {
                 Measure::Cpu => has_cpu && (has_work || !counts_work),
                 Measure::Hang | Measure::ClientErrors | Measure::Duration | Measure::Traffic => has_work,
             };
+            // A switch back gives slow calls their control.
+            let may_switch_back =
+                measure == Measure::Duration && present.len() > 1 && !group.has_several_services;
             if !is_measured {
                 detection.untested.push(measure);
-            } else if has_stable || !needs_stable_instances(measure) {
+            } else if has_stable || may_switch_back || !needs_stable_instances(measure) {
                 detection.detects.push(measure);
             } else {
                 detection.warns.push(measure);

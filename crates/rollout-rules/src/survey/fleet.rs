@@ -93,7 +93,7 @@ impl FleetSurvey {
     pub fn measured_instances(&self) -> impl Iterator<Item = &InstanceName> {
         let representatives = self.groups.iter().flat_map(ServiceGroup::representatives);
         representatives
-            .filter(|instance| instance.is_in_cohort() && !instance.is_gone)
+            .filter(|instance| instance.is_in_cohort() && !instance.is_gone && !instance.is_switched_back)
             .map(ClassifiedInstance::name)
     }
 

@@ -4,7 +4,9 @@ use super::candidate_run::{CandidateRun, healthy_until, rejection};
 use super::membership::CohortMembership;
 use super::other_changes::OtherChanges;
 use super::pace::InstancePace;
-use crate::observations::{CandidateAttempt, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment};
+use crate::observations::{
+    CandidateAttempt, CandidateVerdict, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment,
+};
 use crate::thresholds::instances::{GONE_AFTER, LOST_AFTER, OVERDUE, UNHEARD_NODE_WAIT};
 use crate::time::SteadyTime;
 use crate::verdict::{AwaitedInstances, NameSample};
@@ -27,6 +29,8 @@ pub struct ClassifiedInstance {
     pub(crate) may_turn_up: bool,
     /// Whether what happens to it with the candidate counts. See the rules `unhealthy_testers` and `newer_candidate`.
     pub(crate) is_judged: bool,
+    /// Whether it should run the earlier documents for now. It keeps its place in the cohort, and is not judged.
+    pub(crate) is_switched_back: bool,
     /// What its present process did with the candidate.
     pub(crate) attempt: Option<CandidateAttempt>,
     /// Until when it is known to have been healthy with the change; `None` unless it runs the change and is ready.
@@ -77,6 +81,7 @@ impl ClassifiedInstance {
             is_lost: is_lost(&history, &membership, has_led_for),
             may_turn_up: latest.silent < UNHEARD_NODE_WAIT.min(moment.timeout() / 2),
             is_judged: is_healthy || !is_in_cohort || was_chosen_and_recovered,
+            is_switched_back: moment.rollout.is_switched_back(history.tag),
             attempt: history.process().attempts.get(&moment.candidate()).copied(),
             healthy_until,
             rejection: rejection(&history, &membership, moment).map(str::to_owned),
@@ -156,6 +161,17 @@ impl ClassifiedInstance {
     /// Whether its latest report says that it runs the change, and is ready.
     pub(crate) fn is_ready_with_change(&self) -> bool {
         self.healthy_until.is_some()
+    }
+
+    /// Whether its latest report shows the effect of a switch back.
+    pub(crate) fn runs_earlier_documents(&self, moment: &RolloutMoment<'_>) -> bool {
+        let report = self.report();
+        let has_switched = if moment.is_guard() {
+            report.changes.get(&moment.candidate()) == Some(&CandidateVerdict::Applied)
+        } else {
+            report.candidates().all(|number| number != moment.candidate())
+        };
+        has_switched && report.is_ready()
     }
 
     /// Whether it fell silent together with its node, and is still expected to be well.

@@ -1,4 +1,4 @@
-//! What a guard leaves to the other changes that reach its instances.
+//! What a guard leaves to the other changes that reach its instances, and what a switch back explains.
 
 use super::candidate_run::is_left_to_newer_rollout;
 use crate::observations::{InstanceHistory, RecalledChange, RolloutMoment, StoppedChange};
@@ -13,6 +13,8 @@ pub(crate) struct OtherChanges {
     /// Whether what happens to the instance now is theirs.
     pub(crate) explain_present: bool,
     pub(crate) last_stop: Option<ChangeStop>,
+    /// The time in which its last switch back may have ended a process.
+    switch_back: Option<(SteadyTime, SteadyTime)>,
 }
 
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -30,8 +32,14 @@ impl OtherChanges {
         stopped: &[StoppedChange<'_>],
         moment: &RolloutMoment<'_>,
     ) -> Self {
+        let last_switch =
+            moment.rollout.switch_backs.iter().rfind(|switch| switch.instances.contains(&instance.tag));
+        let switch_back = last_switch.map(|switch| {
+            let end = switch.ended_at.map_or(SteadyTime::NEVER, |end| moment.steady(end) + RECOVERY_TIME);
+            (moment.steady(switch.began_at), end)
+        });
         let Some(applied) = moment.request.end.as_ref() else {
-            return Self::default();
+            return Self { switch_back, ..Self::default() };
         };
 
         let mut relevant = stopped.iter().filter(|change| {
@@ -60,12 +68,13 @@ impl OtherChanges {
             .iter()
             .any(|(key, _)| moment.request.changed_layers().any(|layer| &layer.key == key));
 
-        Self { explain_present: (is_recovering || runs_other) && !blames_guarded, last_stop }
+        Self { explain_present: (is_recovering || runs_other) && !blames_guarded, last_stop, switch_back }
     }
 
     /// Whether the end of a process at this time is theirs.
     pub(crate) fn explain_end(self, at: SteadyTime) -> bool {
         self.last_stop.is_some_and(|stop| at < stop.recovered_at)
+            || self.switch_back.is_some_and(|(began, end)| (began..end).contains(&at))
     }
 }
 

@@ -48,8 +48,9 @@ impl ServiceGroup {
         });
         let is_all_unhealthy = !has_healthy && instances.iter().any(|instance| !instance.is_gone);
         for instance in &mut instances {
-            instance.is_judged =
-                (instance.is_judged || is_all_unhealthy) && !instance.other_changes.explain_present;
+            instance.is_judged = (instance.is_judged || is_all_unhealthy)
+                && !instance.other_changes.explain_present
+                && !instance.is_switched_back;
         }
 
         let present = instances.iter().filter(|instance| instance.history.is_present());

@@ -29,7 +29,7 @@ impl ClassifiedInstance {
             (CohortStatus::Lost, None)
         } else if let Some(symptom) = lasting_symptom {
             (CohortStatus::Sick, Some(StatusCause::Symptom(symptom)))
-        } else if !self.is_in_cohort() {
+        } else if !self.is_in_cohort() || self.is_switched_back {
             (CohortStatus::Stable, None)
         } else if self.history.latest.is_duplicate {
             (CohortStatus::Restarted, Some(StatusCause::Symptom(Sickness::Duplicate)))

@@ -19,7 +19,7 @@ pub(crate) const CPU_SECONDS_MIN: u32 = 10;
 /// A cold cache warms up in this time. Aborting after four windows instead stopped 38 % of the harmless rollouts in the
 /// model.
 pub(crate) const CONFIRMATION_TIME: Duration = Duration::from_mins(2);
-/// Errors, a hang and 4xx responses abort after this time, so that they do not last for the whole of a long bake.
+/// A hang aborts after this time, so that it does not last for the whole of a long bake.
 pub(crate) const UNBROKEN_HARM_TIME: Duration = Duration::from_mins(3);
 /// For this long, a hang explains the end of a process. A restart ends the signs of a hang, but shows no recovery.
 pub(crate) const HANG_MEMORY: Duration = Duration::from_mins(2);
@@ -40,19 +40,8 @@ pub(crate) const LONG_JOB_TIME_SHARE: f64 = 0.005;
 /// A stable instance has kept its traffic if it has more than this share of it. In a switch from blue to green, it
 /// loses it too.
 pub(crate) const KEPT_TRAFFIC_MIN: f64 = 0.25;
-/// Errors are worse if the share of work that does not fail has fallen by this factor. Signals notice much smaller
-/// rises.
-pub(crate) const FAILED_WORK_FACTOR: f64 = 2.0;
-/// 4xx responses displace the others if those have fallen by this factor, in share and in rate. The model caught 98 %,
-/// with 0.3 % of false aborts.
+/// 4xx responses displace the others if those have fallen by this factor, in share and in rate.
 pub(crate) const DISPLACED_FACTOR: f64 = 2.0;
-/// The rate of 4xx responses must also have risen by this factor. Otherwise a scanner looks like harm when the traffic
-/// ends (ADR 42).
-pub(crate) const CLIENT_ERRORS_FACTOR: f64 = 2.0;
-/// Work is slow if its median takes so many times as long, and [`SLOW_MARGIN_MS`] longer. The model caught 96 %, with
-/// 0.2 % of false aborts.
-pub(crate) const SLOW_FACTOR: f64 = 3.0;
-pub(crate) const SLOW_MARGIN_MS: f64 = 50.0;
 /// A cohort is too busy with so many times the CPU time, also for each unit of good work, and [`CPU_MARGIN_CORES`]
 /// more. The model caught 97 %, without false aborts.
 pub(crate) const CPU_FACTOR: f64 = 2.0;
@@ -63,10 +52,6 @@ pub(crate) const REPAIR_MARGIN: f64 = 0.2;
 /// With this share of 4xx responses, the stable instances may have a scanner instead of an outage. That must not excuse
 /// the cohort.
 pub(crate) const SCANNED_SHARE_MIN: f64 = 0.2;
-
-/// The measure of 4xx responses stops holding a stage when it has not been worse for so long. At two requests a second,
-/// of which 70 % are refused, chance makes shorter breaks in one of twenty stages, and such a long one hardly ever.
-pub(crate) const REFUSALS_SETTLING_TIME: Duration = Duration::from_secs(10);
 
 /// The recent work that is compared. It grows where it has too few events.
 pub(crate) const WINDOW: Duration = Duration::from_secs(30);

@@ -6,12 +6,10 @@
 //!
 //! Bounds that only limit what is shown or kept stand with their code.
 
-pub(crate) mod control;
+pub(crate) mod calls;
 pub(crate) mod forecast;
 pub(crate) mod guards;
 pub(crate) mod instances;
 pub(crate) mod measures;
 pub(crate) mod restarts;
-pub(crate) mod routes;
-pub(crate) mod signals;
 pub(crate) mod stages;

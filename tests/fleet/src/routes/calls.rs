@@ -3,9 +3,9 @@
 #![expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "these are random numbers")]
 
 use super::counts::CallResult::{self, ClientError, Failure, Redirect, Success};
-use super::counts::RouteCounts;
-use super::scenario::{PROBE, ROUTES, Route, RouteCase, RouteScenario};
-use crate::scenario::SECOND;
+use super::counts::{CallEnd, RouteCounts};
+use super::scenario::{JOB, OTHER_KEY, PROBE, ROUTES, Route, RouteCase, RouteScenario};
+use crate::scenario::{SECOND, START};
 use crate::work::add_good;
 use crate::world::{FleetEvent, World};
 use domain::EventCounts;
@@ -17,6 +17,8 @@ const USUAL_REFUSALS: f64 = 0.02;
 const LOCKED_OUT_SHARE: f64 = 0.25;
 const PARTIAL_FAILURE_RATE: f64 = 0.07;
 const DURATION_MS: u64 = 25;
+const SLOW_MS: u64 = 900;
+const JOB_INTERVAL: u32 = 3 * SECOND;
 
 /// What has really happened to the calls of all pods.
 #[derive(Default)]
@@ -25,10 +27,12 @@ pub struct RouteTraffic {
     pub(super) changed_at: BTreeMap<usize, u32>,
     /// The times of the calls that the change has broken.
     pub(super) broken_calls: Vec<u32>,
-    /// The requests that were served with the change.
+    /// The requests that were served with the change, without those of a route that was broken before it.
     pub(super) with_change: EventCounts,
     calls_of_new_route: u32,
     crashing_slot: Option<usize>,
+    /// When the change without stages was made.
+    unstaged_at: Option<u32>,
 }
 
 #[derive(Clone, Copy)]
@@ -56,6 +60,8 @@ impl<'a> World<'a> {
             self.route_traffic.changed_at.entry(slot).or_insert(at);
         }
 
+        self.write_unstaged_change();
+
         for call in self.calls(slot, per_second, since) {
             let RouteScenario { case, route, share, .. } = *self.route_scenario();
             let evaluates_flag = matches!(case, RouteCase::FailedVariant | RouteCase::RefusingVariant)
@@ -65,17 +71,50 @@ impl<'a> World<'a> {
 
             let effect = changed_at.and_then(|_| self.effect_of_change(slot, call, variant));
             self.route_traffic.broken_calls.extend(effect.map(|_| call.at));
-            let result = effect
-                .or_else(|| self.effect_of_disturbance(slot, call))
-                .unwrap_or_else(|| self.usual_result(slot, call));
+            let is_struck = |wanted| effect.is_some() && case == wanted;
+            if is_struck(RouteCase::StoppedJob) {
+                continue;
+            }
 
-            let is_request = call.route != Some(PROBE);
+            let end = CallEnd {
+                result: effect
+                    .or_else(|| self.effect_of_disturbance(slot, call))
+                    .unwrap_or_else(|| self.usual_result(slot, call)),
+                is_throttled: is_struck(RouteCase::Throttling),
+                duration_ms: if is_struck(RouteCase::SlowRoute) { SLOW_MS } else { DURATION_MS },
+            };
+            self.process(slot).logged_errors +=
+                u64::from(end.result == Failure || is_struck(RouteCase::LoggedErrors));
+
+            let is_request = call.route != Some(PROBE) && call.route != Some(JOB);
             if let Some(route) = call.route {
-                self.slots[slot].routes.count(route.name, is_request, variant, result, call.at);
+                self.slots[slot].routes.count(route.name, is_request, variant, end, call.at);
             }
             if is_request {
-                self.count_request(slot, result, effect.is_some() && case == RouteCase::Throttling);
+                self.count_request(slot, end);
             }
+            if is_request && changed_at.is_some() && !self.was_broken_before(call) {
+                self.route_traffic.with_change.total += 1;
+                self.route_traffic.with_change.bad += u64::from(end.result == Failure);
+            }
+        }
+    }
+
+    fn was_broken_before(&self, call: Call) -> bool {
+        let RouteScenario { case, route, time, .. } = self.route_scenario();
+        matches!(case, RouteCase::BrokenBefore | RouteCase::SharedRouteOutage)
+            && call.route == Some(*route)
+            && time.start < START
+    }
+
+    fn write_unstaged_change(&mut self) {
+        let is_due = self.oracle.guard_began().is_some_and(|began| self.now > began + 30 * SECOND);
+        if is_due
+            && self.route_scenario().case == RouteCase::UnstagedChange
+            && self.route_traffic.unstaged_at.is_none()
+        {
+            self.route_traffic.unstaged_at = Some(self.now);
+            self.cluster.write_unstaged(OTHER_KEY);
         }
     }
 
@@ -122,6 +161,11 @@ impl<'a> World<'a> {
         let probes =
             (since / PROBE_INTERVAL + 1..=self.now / PROBE_INTERVAL).map(|number| number * PROBE_INTERVAL);
         calls.extend(probes.map(|at| Call { at, route: Some(PROBE), is_unwelcome: false }));
+        if *route == JOB {
+            let runs =
+                (since / JOB_INTERVAL + 1..=self.now / JOB_INTERVAL).map(|number| number * JOB_INTERVAL);
+            calls.extend(runs.map(|at| Call { at, route: Some(JOB), is_unwelcome: false }));
+        }
 
         let further_per_second = match case {
             RouteCase::Scanner => 2.0 * per_second,
@@ -180,8 +224,19 @@ impl<'a> World<'a> {
         let is_of_route = call.route == Some(route);
         let is_request = call.route != Some(PROBE);
         match case {
-            RouteCase::DeadRoute | RouteCase::FailedLogin | RouteCase::FailedProbe if is_of_route => {
+            RouteCase::DeadRoute
+            | RouteCase::FailedLogin
+            | RouteCase::FailedProbe
+            | RouteCase::PreviousRelease
+                if is_of_route =>
+            {
                 Some(Failure)
+            }
+            RouteCase::SlowRoute | RouteCase::StoppedJob | RouteCase::LoggedErrors if is_of_route => {
+                Some(Success)
+            }
+            RouteCase::Overload if is_request && self.do_all_run_change() => {
+                self.rng.random::<bool>().then_some(Failure)
             }
             RouteCase::FlakyRoute if is_of_route => self.rng.random::<bool>().then_some(Failure),
             RouteCase::RefusedRoute | RouteCase::RemovedRoute if is_of_route => Some(ClientError),
@@ -199,10 +254,18 @@ impl<'a> World<'a> {
         }
     }
 
+    fn do_all_run_change(&self) -> bool {
+        let mut processes = self.slots.iter().filter_map(|slot| slot.process.as_ref());
+        processes.all(|process| process.changes[0].since.is_some())
+    }
+
     fn effect_of_disturbance(&mut self, slot: usize, call: Call) -> Option<CallResult> {
         let RouteScenario { case, route, time, share, .. } = self.route_scenario();
         if *case == RouteCase::WorseHost && slot == 1 && call.route != Some(PROBE) {
             return self.rng.random_bool(PARTIAL_FAILURE_RATE).then_some(Failure);
+        }
+        if self.route_traffic.unstaged_at.is_some_and(|at| at < call.at) && call.route != Some(PROBE) {
+            return self.rng.random::<bool>().then_some(Failure);
         }
         if !time.contains(&call.at) {
             return None;
@@ -218,7 +281,9 @@ impl<'a> World<'a> {
                 Some(Failure)
             }
             RouteCase::OneBrokenPod if is_of_route && slot == 0 => Some(Failure),
-            RouteCase::DependencyOutage | RouteCase::LongOutage if call.route != Some(PROBE) => {
+            RouteCase::DependencyOutage | RouteCase::LongOutage | RouteCase::EarlyOutage
+                if call.route != Some(PROBE) =>
+            {
                 self.rng.random_bool(*share).then_some(Failure)
             }
             RouteCase::NewRoute if is_of_route => {
@@ -243,12 +308,13 @@ impl<'a> World<'a> {
     }
 
     /// Counts it in the work and in the signal.
-    fn count_request(&mut self, slot: usize, result: CallResult, is_throttled: bool) {
+    fn count_request(&mut self, slot: usize, end: CallEnd) {
+        let CallEnd { result, is_throttled, duration_ms } = end;
         let process = self.process(slot);
         let counters = &mut process.work.counters;
         counters.started += 1;
         match result {
-            Success | Redirect => add_good(counters, DURATION_MS, 1),
+            Success | Redirect => add_good(counters, duration_ms, 1),
             ClientError if is_throttled => counters.throttled += 1,
             ClientError => counters.client_errors += 1,
             Failure => counters.failed += 1,
@@ -257,8 +323,6 @@ impl<'a> World<'a> {
         process.events = EventCounts { total: counters.finished, bad: counters.failed };
 
         if process.changes[0].since.is_some() {
-            self.route_traffic.with_change.total += 1;
-            self.route_traffic.with_change.bad += u64::from(result == Failure);
             self.oracle.work_with_change[0] += 1;
         }
     }

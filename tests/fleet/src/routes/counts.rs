@@ -3,8 +3,9 @@
 
 use super::scenario::FLAG;
 use crate::scenario::SECOND;
+use crate::work::duration_bucket;
 use domain::{ConfigKey, RouteId, RouteName, RouteVariant, RunKind};
-use rollout_rules::{RoutePast, RouteReport, RouteReports, RouteRun};
+use rollout_rules::{CallCounts, RoutePast, RouteReport, RouteReports, RouteRun};
 use std::collections::BTreeMap;
 
 const PERIOD: u32 = 15 * 60 * SECOND;
@@ -21,12 +22,23 @@ pub enum CallResult {
     Failure,
 }
 
+/// How one call has ended.
+#[derive(Clone, Copy)]
+pub struct CallEnd {
+    pub result: CallResult,
+    /// Whether a client error has the status 429.
+    pub is_throttled: bool,
+    pub duration_ms: u64,
+}
+
 /// The counts of one id. They outlast a process that ends cleanly.
 #[derive(Default)]
 pub struct RouteCounts {
     entries: BTreeMap<EntryKey, RouteEntry>,
     /// The numbers in the reply to the last report.
     pub asked: Vec<u32>,
+    /// Whether that reply has asked for all routes.
+    pub lists_all: bool,
 }
 
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
@@ -37,6 +49,7 @@ struct EntryKey {
 
 #[derive(Default)]
 struct RouteEntry {
+    counts: CallCounts,
     older: PastCounts,
     newer: PastCounts,
     last_call: u32,
@@ -69,19 +82,19 @@ impl RouteCounts {
         route: &'static str,
         is_request: bool,
         variant: Option<&'static str>,
-        result: CallResult,
+        end: CallEnd,
         at: u32,
     ) {
         let route_past = self.entry(EntryKey { route, variant: None }, at).past();
 
         for route in [route].into_iter().chain(is_request.then_some("*")) {
             let entry = self.entry(EntryKey { route, variant: None }, at);
-            entry.add(result, entry.past(), at);
+            entry.add(end, entry.past(), at);
 
             if variant.is_some() {
                 let entry = self.entry(EntryKey { route, variant }, at);
                 let past = Some(entry.past()).filter(|own| own.total() >= OWN_PAST_MIN).unwrap_or(route_past);
-                entry.add(result, past, at);
+                entry.add(end, past, at);
                 entry.refusals = None;
             }
         }
@@ -89,6 +102,10 @@ impl RouteCounts {
 
     /// `changed_at` is when the running configs last changed.
     pub fn report(&self, changed_at: u32, now: u32) -> RouteReports {
+        if self.lists_all {
+            return self.report_all(now);
+        }
+
         let runs =
             self.entries.iter().flat_map(|(key, entry)| entry.runs().map(move |run| (*key, entry, run)));
         let mut listed: Vec<_> =
@@ -113,6 +130,21 @@ impl RouteCounts {
             }
         }
         report.items.extend(listed.into_iter().map(|(key, entry, run)| entry.item(key, Some(run), now)));
+        report
+    }
+
+    fn report_all(&self, now: u32) -> RouteReports {
+        let mut report = RouteReports::default();
+        for (key, entry) in &self.entries {
+            let runs: Vec<_> = entry.runs().map(Some).collect();
+            let items = if runs.is_empty() { vec![None] } else { runs }
+                .into_iter()
+                .map(|run| entry.item(*key, run, now));
+            report.items.extend(items.map(|item| RouteReport { counts: Some(entry.counts.clone()), ..item }));
+        }
+
+        let is_unknown = |number: &u32| self.entries.keys().all(|key| key.number() != *number);
+        report.unknown = self.asked.iter().copied().filter(is_unknown).collect();
         report
     }
 
@@ -143,7 +175,22 @@ impl EntryKey {
 
 impl RouteEntry {
     /// `past` is for a run that begins with this result.
-    fn add(&mut self, result: CallResult, past: PastCounts, at: u32) {
+    fn add(&mut self, end: CallEnd, past: PastCounts, at: u32) {
+        let CallEnd { result, is_throttled, duration_ms } = end;
+        let counts = &mut self.counts;
+        counts.total += 1;
+        match result {
+            CallResult::Failure => counts.failures += 1,
+            CallResult::ClientError if is_throttled => counts.throttled += 1,
+            CallResult::ClientError => counts.refusals += 1,
+            CallResult::Success | CallResult::Redirect => {
+                let bucket = duration_bucket(duration_ms);
+                counts.durations.resize(counts.durations.len().max(bucket + 1), 0);
+                counts.durations[bucket] += 1;
+                counts.redirects += u64::from(result == CallResult::Redirect);
+            }
+        }
+
         let continued = |run: Option<CountedRun>| match run.filter(|run| run.result == result) {
             Some(run) if run.may_be_usual() => {
                 CountedRun { length: run.length + 1, began: at, last: at, ..run }
@@ -200,6 +247,7 @@ impl RouteEntry {
                 began_ms: age(run.began),
                 last_ms: age(run.last),
             }),
+            counts: None,
         }
     }
 }

@@ -9,5 +9,6 @@ mod scenario;
 pub use calls::RouteTraffic;
 pub use counts::RouteCounts;
 pub use scenario::{
-    FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, RouteScenario, SERVICE_CASES, WORKER_LIFE,
+    CONTROL_CASES, FIRST_CONTROL_SEED, FIRST_ROUTE_SEED, FIRST_SERVICE_SEED, RouteCase, RouteScenario,
+    SERVICE_CASES, WORKER_LIFE,
 };

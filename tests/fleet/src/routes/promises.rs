@@ -19,7 +19,8 @@ const HOLD: u32 = 180 * SECOND;
 /// So many stop the change, if they span [`LASTING`] on all pods. Refusals need twice as many.
 const STOPPING_CALLS: usize = 10;
 const LASTING: u32 = 100 * SECOND;
-/// The events around the switch to the change count for neither config.
+const QUICK_STOP: u32 = 60 * SECOND;
+/// The events around each switch count for neither config.
 const UNCOUNTED_FAILURES: u64 = 2;
 
 impl World<'_> {
@@ -46,6 +47,7 @@ impl World<'_> {
                 );
             }
         } else if stage.stages == 1
+            && case != RouteCase::Overload
             && self.is_route_evident()
             && self.now < stage.began + self.scenario.bake() + HOLD
         {
@@ -83,6 +85,19 @@ impl World<'_> {
         }
     }
 
+    /// Harm to all requests that a stable pod does not have must not last as long as an outage may.
+    pub fn check_stop_is_quick(&mut self) {
+        let RouteScenario { case, delay, .. } = *self.route_scenario();
+        let began = self.route_traffic.broken_calls.first().copied().unwrap_or(self.now);
+        let is_plain = self.slots.len() > 1
+            && delay == 0
+            && self.demand(0) >= 2.0
+            && self.scenario.disturbances.is_empty();
+        if case == RouteCase::Throttling && is_plain && self.now > began + QUICK_STOP {
+            self.violate(Violation::HarmLasted, format_args!("for {} ms", self.now - began));
+        }
+    }
+
     /// In the first stage, one pod has the change.
     fn check_shown_rate(&mut self) {
         let Some(note) = self.cluster.progress_note(0).filter(|_| !self.scenario.has(Disturbance::Recycling))
@@ -93,7 +108,10 @@ impl World<'_> {
         let groups = note["signals"].as_object().expect("signals by group");
 
         let events = self.route_traffic.with_change;
-        let rate = events.bad.saturating_sub(UNCOUNTED_FAILURES) as f64 / events.total.max(1) as f64;
+        let switches =
+            self.slots.iter().filter_map(|slot| Some(slot.process.as_ref()?.loads - 1)).max().unwrap_or(1);
+        let rate = events.bad.saturating_sub(UNCOUNTED_FAILURES * u64::from(switches)) as f64
+            / events.total.max(1) as f64;
         for signal in groups.values().map(|signals| &signals[0]) {
             let limit: domain::MetricValue =
                 serde_json::from_value(signal["limit"].clone()).expect("a limit");
@@ -104,17 +122,19 @@ impl World<'_> {
     }
 
     fn is_route_evident(&self) -> bool {
-        self.excuse_route().is_none() && self.route_traffic.broken_calls.len() >= HOLDING_CALLS
+        // A route that sometimes works, and a job that has missed a few runs, need more.
+        let needed = match self.route_scenario().case {
+            RouteCase::FlakyRoute | RouteCase::LoggedErrors | RouteCase::StoppedJob => 4 * HOLDING_CALLS,
+            RouteCase::SlowRoute => 3 * HOLDING_CALLS,
+            _ => HOLDING_CALLS,
+        };
+        self.excuse_route().is_none() && self.route_traffic.broken_calls.len() >= needed
     }
 
     fn excuse_route(&self) -> Option<Excuse> {
-        let RouteScenario { case, route, .. } = *self.route_scenario();
-        let earlier_calls = route.share * self.demand(0) * f64::from(self.scenario.history / SECOND);
-        if case == RouteCase::FlakyRoute {
-            Some(Excuse::RouteSometimesWorks)
-        } else {
-            (earlier_calls < EARLIER_CALLS_MIN).then_some(Excuse::FewCalls)
-        }
+        let share = self.route_scenario().route.share;
+        let earlier_calls = share * self.demand(0) * f64::from(self.scenario.history / SECOND);
+        (earlier_calls < EARLIER_CALLS_MIN).then_some(Excuse::FewCalls)
     }
 
     fn excuse_few_calls(&self) -> Option<Excuse> {
@@ -127,7 +147,12 @@ impl World<'_> {
         // A run begins with its second result, and one of the pods has had that after so many calls.
         let began = times.get(self.slots.len());
         let lasted = began.zip(times.last()).map_or(0, |(began, last)| last - began);
-        let needed = if case == RouteCase::RefusedRoute { 2 * STOPPING_CALLS } else { STOPPING_CALLS };
+        let needed =
+            if matches!(case, RouteCase::RefusedRoute | RouteCase::FlakyRoute | RouteCase::LoggedErrors) {
+                2 * STOPPING_CALLS
+            } else {
+                STOPPING_CALLS
+            };
         (times.len() < needed || lasted < LASTING).then_some(Excuse::FewCalls)
     }
 }

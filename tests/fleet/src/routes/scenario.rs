@@ -12,10 +12,14 @@ use std::ops::Range;
 pub const FIRST_ROUTE_SEED: u64 = 10_000_000_000;
 /// From here on, the cases concern all routes of a service.
 pub const FIRST_SERVICE_SEED: u64 = 2 * FIRST_ROUTE_SEED;
+/// From here on, they need all routes with their counts, logged errors, or a switch back.
+pub const FIRST_CONTROL_SEED: u64 = 3 * FIRST_ROUTE_SEED;
 /// That of a worker which is recycled after 60 requests.
 pub const WORKER_LIFE: u32 = 30 * SECOND;
 /// The changed key. It is a flag in the cases with a variant.
 pub const FLAG: &str = "a";
+/// The pods read it too.
+pub const OTHER_KEY: &str = "b";
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Route {
@@ -32,6 +36,7 @@ const CHECKOUT: Route = Route::new("POST /checkout", 0.04);
 const EXPORT: Route = Route::new("GET /export", 0.01);
 const NEW: Route = Route::new("GET /new", 0.04);
 pub const PROBE: Route = Route::new("probe /healthz", 0.05);
+pub const JOB: Route = Route::new("job sync", 0.15);
 /// The shares add up to one.
 pub const ROUTES: [Route; 10] = [
     Route::new("GET /", 0.3),
@@ -77,6 +82,15 @@ pub enum RouteCase {
     LockedOut,
     /// 7 % of all requests fail.
     PartialFailure,
+    /// It takes 900 ms instead of 25.
+    SlowRoute,
+    StoppedJob,
+    /// A route still succeeds, but logs an error.
+    LoggedErrors,
+    /// Half of all requests fail, but only while every pod runs the change.
+    Overload,
+    /// A route is dead, and the clients are those of 0.5.0, which list only their runs.
+    PreviousRelease,
 
     // The change is harmless.
     Calm,
@@ -111,13 +125,18 @@ pub enum RouteCase {
     ScannedPod,
     /// All requests fail for two minutes, in the last stage or in the guard.
     LongOutage,
+    /// The same from the first stage on.
+    EarlyOutage,
+    /// In the guard, a change of another key without stages makes half of all requests fail.
+    UnstagedChange,
 }
 
 use RouteCase::{
-    BrokenBefore, Calm, DeadRoute, DependencyOutage, ExpiredToken, FailedLogin, FailedProbe, FailedVariant,
-    FlakyRoute, LockedOut, LongOutage, NewRoute, OneBrokenPod, OwnCrashes, PartialFailure, RedirectLoop,
-    RefusedRoute, RefusingVariant, RemovedRoute, RetryBurst, RetryingClient, RouteOutage, ScannedPod,
-    Scanner, SharedRouteOutage, Throttling, WorseHost,
+    BrokenBefore, Calm, DeadRoute, DependencyOutage, EarlyOutage, ExpiredToken, FailedLogin, FailedProbe,
+    FailedVariant, FlakyRoute, LockedOut, LoggedErrors, LongOutage, NewRoute, OneBrokenPod, Overload,
+    OwnCrashes, PartialFailure, PreviousRelease, RedirectLoop, RefusedRoute, RefusingVariant, RemovedRoute,
+    RetryBurst, RetryingClient, RouteOutage, ScannedPod, Scanner, SharedRouteOutage, SlowRoute, StoppedJob,
+    Throttling, UnstagedChange, WorseHost,
 };
 
 const HARMFUL: [RouteCase; 8] =
@@ -139,6 +158,9 @@ const HARMLESS: [RouteCase; 13] = [
 ];
 pub const SERVICE_CASES: [RouteCase; 6] =
     [LockedOut, PartialFailure, WorseHost, RetryBurst, ScannedPod, LongOutage];
+const CONTROL_HARMS: [RouteCase; 5] = [SlowRoute, StoppedJob, LoggedErrors, Overload, PreviousRelease];
+pub const CONTROL_CASES: [RouteCase; 7] =
+    [SlowRoute, StoppedJob, LoggedErrors, Overload, PreviousRelease, EarlyOutage, UnstagedChange];
 
 impl Route {
     const fn new(name: &'static str, share: f64) -> Self {
@@ -151,7 +173,7 @@ impl RouteCase {
     pub const COUNT: u64 = (HARMFUL.len() + HARMLESS.len()) as u64;
 
     pub fn is_harmful(self) -> bool {
-        HARMFUL.contains(&self) || self.is_partial_harm()
+        HARMFUL.contains(&self) || CONTROL_HARMS.contains(&self) || self.is_partial_harm()
     }
 
     pub fn is_partial_harm(self) -> bool {
@@ -159,7 +181,9 @@ impl RouteCase {
     }
 
     fn of(seed: u64) -> Self {
-        let cases = if seed >= FIRST_SERVICE_SEED {
+        let cases = if seed >= FIRST_CONTROL_SEED {
+            CONTROL_CASES.to_vec()
+        } else if seed >= FIRST_SERVICE_SEED {
             SERVICE_CASES.to_vec()
         } else {
             [&HARMFUL[..], &HARMLESS].concat()
@@ -184,7 +208,7 @@ impl Scenario {
         let deployment = Deployment {
             service: 0,
             environment: "prod",
-            keys: &[FLAG],
+            keys: if routes.case == UnstagedChange { &[FLAG, OTHER_KEY] } else { &[FLAG] },
             size: rng.random_range(fewest_pods..=3),
             grouping: Grouping::Label,
             is_old: false,
@@ -220,6 +244,10 @@ impl Scenario {
             routes: Some(routes),
         }
     }
+
+    pub fn lists_all_routes(&self) -> bool {
+        self.routes.as_ref().is_some_and(|routes| routes.case != PreviousRelease)
+    }
 }
 
 impl RouteScenario {
@@ -232,6 +260,8 @@ impl RouteScenario {
             FailedVariant | RefusingVariant => ITEMS,
             RetryingClient => EXPORT,
             NewRoute => NEW,
+            SlowRoute | LoggedErrors => SEARCH,
+            StoppedJob => JOB,
             _ => CHECKOUT,
         };
 
@@ -241,6 +271,7 @@ impl RouteScenario {
             NewRoute => (-30..-5, 3600..3601),
             DependencyOutage => (if rng.random() { 65..120 } else { 120..390 }, 30..31),
             LongOutage => (if rng.random() { 75..120 } else { 135..390 }, 120..121),
+            EarlyOutage => (-10..55, 120..121),
             RetryBurst => (5..50, 10..11),
             ScannedPod => (0..30, 60..300),
             RouteOutage => (0..360, 20..61),
@@ -257,7 +288,7 @@ impl RouteScenario {
         let shares = match case {
             DependencyOutage => [0.2, 0.5, 1.0],
             ScannedPod => [0.25, 0.5, 2.0],
-            LongOutage => [0.5, 1.0, 1.0],
+            LongOutage | EarlyOutage => [0.5, 1.0, 1.0],
             _ => [0.05, 0.2, 0.2],
         };
         let share = pick(rng, &shares);

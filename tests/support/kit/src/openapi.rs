@@ -307,11 +307,12 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             "retry-after" => answer.status == 503,
             // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
             // refuses the request before authentication. Only a report with `restart_for` gets `Guardian-Restart`,
-            // and only a service with an unlikely run gets `Guardian-Routes`.
+            // and only a service with an unlikely run gets `Guardian-Routes`, or during a rollout `Guardian-All-Routes`.
             "idempotent-replayed"
             | "guardian-change-requests"
             | "guardian-restart"
             | "guardian-routes"
+            | "guardian-all-routes"
             | "guardian-dry-run"
             | "guardian-warning"
             | "guardian-warning-codes"

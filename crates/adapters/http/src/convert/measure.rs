@@ -19,13 +19,16 @@ pub(super) fn measure_names<'a>(measures: impl IntoIterator<Item = &'a Measure>)
     measures.into_iter().map(|measure| measure.name().to_owned()).collect()
 }
 
-pub(super) fn measure_body(result: &MeasureResult) -> MeasureResultBody {
-    let point = |point: &MeasurePoint| MeasurePointBody {
+pub(super) fn point_body(point: &MeasurePoint) -> MeasurePointBody {
+    MeasurePointBody {
         at: point.at.to_string(),
         cohort: point.cohort.map(MetricValue::get),
         stable: point.stable.map(MetricValue::get),
         worse: point.is_worse,
-    };
+    }
+}
+
+pub(super) fn measure_body(result: &MeasureResult) -> MeasureResultBody {
     MeasureResultBody {
         name: result.measure.name().to_owned(),
         state: result.verdict.name().to_owned(),
@@ -33,7 +36,7 @@ pub(super) fn measure_body(result: &MeasureResult) -> MeasureResultBody {
         cohort: result.cohort.map(MetricValue::get),
         stable: result.stable.map(MetricValue::get),
         earlier: result.earlier.map(MetricValue::get),
-        history: result.history.iter().map(point).collect(),
+        history: result.history.iter().map(point_body).collect(),
     }
 }
 

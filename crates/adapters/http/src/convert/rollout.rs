@@ -1,19 +1,19 @@
 //! Bodies of rollout plans, of their progress, and of the readers that a change reaches.
 
 use super::invalid;
-use super::measure::{detection_body, ignored_measures, measure_body, measure_names};
+use super::measure::{detection_body, ignored_measures, measure_body, measure_names, point_body};
 use crate::problem::Problem;
 use application::{ChangeSummary, RolloutPhase};
 use domain::{
     CheckName, CohortCounts, CohortMember, ConfigId, ConsumerName, ContractResult, Ending, EnvironmentName,
     GroupFindings, GuardState, LabelName, LabelValue, MetricCheck, MetricResult, MetricServerName,
-    MetricValue, MetricVerdict, NameError, PlanStage, Readers, RolloutGuard, RolloutPlan, RouteName,
-    SignalResult, SignalVerdict, TimedValue, UntestedRule,
+    MetricValue, MetricVerdict, NameError, PlanStage, Readers, Rollout, RolloutGuard, RolloutPlan, RouteName,
+    SignalResult, SignalVerdict, SwitchBack, TimedValue, UntestedRule,
 };
 use guardian_api::{
-    CohortCountsBody, CohortGroupBody, CohortInstanceBody, ContractVerdictBody, GuardBody, MeasurementBody,
-    MetricCheckBody, MetricResultBody, ReadersBody, RolloutBody, RolloutPlanBody, SignalBody, StageBody,
-    StageProgressBody, UntestedBody, UntestedKeyBody,
+    CohortCountsBody, CohortGroupBody, CohortInstanceBody, ComparisonBody, ContractVerdictBody, GuardBody,
+    MeasurementBody, MetricCheckBody, MetricResultBody, ReadersBody, RolloutBody, RolloutPlanBody,
+    SignalBody, StageBody, StageProgressBody, SwitchBackBody, UntestedBody, UntestedKeyBody,
 };
 use std::collections::BTreeSet;
 
@@ -179,7 +179,7 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         earliest_abort_at: progress.earliest_abort_at.map(|at| at.to_string()),
         stages: progress.expected.iter().zip(1..).map(stage_body).collect(),
         counts: counts_body(progress.findings.counts),
-        groups: progress.findings.groups.iter().map(group_body).collect(),
+        groups: progress.findings.groups.iter().map(|group| group_body(group, rollout)).collect(),
         untested: progress.untested.iter().map(untested_body).collect(),
         still_running: progress.still_running.iter().map(member).collect(),
         not_recovered: progress.not_recovered.iter().map(member).collect(),
@@ -210,7 +210,8 @@ fn untested_body(id: &ConfigId) -> UntestedKeyBody {
     UntestedKeyBody { environment: id.environment.to_string(), key: id.key.to_string() }
 }
 
-fn group_body(group: &GroupFindings) -> CohortGroupBody {
+fn group_body(group: &GroupFindings, rollout: &Rollout) -> CohortGroupBody {
+    let switch_backs = rollout.switch_backs.iter().filter(|switch| switch.group == group.tag);
     CohortGroupBody {
         name: group.name.clone(),
         environment: group.environment.to_string(),
@@ -222,6 +223,20 @@ fn group_body(group: &GroupFindings) -> CohortGroupBody {
         measures: group.measures.iter().map(measure_body).collect(),
         failed_route: group.failed_route.as_ref().map(ToString::to_string),
         routes_untested: group.has_untested_routes,
+        comparison: group.comparison.as_ref().map(|comparison| ComparisonBody {
+            sentence: comparison.sentence.clone(),
+            history: comparison.history.iter().map(point_body).collect(),
+        }),
+        switch_backs: switch_backs.map(switch_back_body).collect(),
+    }
+}
+
+fn switch_back_body(switch: &SwitchBack) -> SwitchBackBody {
+    SwitchBackBody {
+        instances: u32::try_from(switch.instances.len()).unwrap_or(u32::MAX),
+        began_at: switch.began_at.to_string(),
+        ended_at: switch.ended_at.map(|at| at.to_string()),
+        recovered: switch.has_recovered,
     }
 }
 

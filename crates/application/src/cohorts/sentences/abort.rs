@@ -1,31 +1,35 @@
 //! Why a rollout was aborted. The request, its alert and the audit keep this text.
 
-use super::measure::{compared, harm, values};
+use super::calls::{intent_option, located, stopped};
+use super::measure::{harm, values};
 use super::obstacle::awaited;
-use super::route::{broken_route, ignore_option, intent_option};
+use super::route::ignore_option;
 use super::words::{instances, listed};
-use domain::{Measure, SignalResult};
-use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment};
+use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment, SharedCause};
 
 /// A clause that can follow a colon.
 pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
     match reason {
         AbortReason::FailedInstances(failed) => failed_instances(failed),
-        AbortReason::ErrorRate { group, signal } if Measure::of_signal(&signal.name) == Measure::Duration => {
-            format!("{}; if slower responses are intended, use --ignore duration", error_rates(group, signal))
+        AbortReason::WorseCalls(calls) => {
+            format!("{}; if that is intended, use {}", located(calls), intent_option(calls))
         }
-        AbortReason::ErrorRate { group, signal } => error_rates(group, signal),
-        AbortReason::SharedFailure { group, signal } => {
-            format!(
-                "the stable instances began to fail too when the cohort took the change; {}",
-                error_rates(group, signal)
-            )
+        AbortReason::SharedFailure { calls, cause } => {
+            let cause = match cause {
+                SharedCause::Returned => {
+                    "the trouble ended during a switch back, and returned with the change"
+                }
+                SharedCause::BeganWithChange => {
+                    "the stable instances began to fail too when the cohort took the change"
+                }
+                SharedCause::Lasting => {
+                    "the trouble did not end, and its cause is unknown, so the change may be innocent"
+                }
+            };
+            format!("{cause}; {}", located(calls))
         }
-        AbortReason::SimultaneousFailure { group, signal } => {
-            format!(
-                "most instances began to fail at one moment, and did not recover; {}",
-                error_rates(group, signal)
-            )
+        AbortReason::StoppedJob(job) => {
+            format!("{}; if that is intended, use {}", stopped(job), ignore_option(&job.route))
         }
         AbortReason::WorseMeasure { group, result, cohort } => format!(
             "{} in group {group}; {}; if that is intended, use --ignore {}; the cohort was {}",
@@ -33,23 +37,6 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
             values(result),
             result.measure.name(),
             listed(cohort)
-        ),
-        AbortReason::WorseThanControl(calls) => format!(
-            "in group {}, {}; if that is intended, use --ignore {}",
-            calls.group,
-            compared(calls),
-            calls.measure.name()
-        ),
-        AbortReason::FailedRoute { group, route } => {
-            let option = intent_option(route);
-            format!("{}. That was in group {group}; if it is intended, use {option}", broken_route(route))
-        }
-        AbortReason::ExplainedByRoute { reason, route, .. } => format!(
-            "{}. If that is intended, use {} and --ignore {}, because {}",
-            broken_route(route),
-            ignore_option(&route.route.name),
-            route.kind.measure().name(),
-            abort_reason(reason, moment)
         ),
         AbortReason::RepeatedExits(names) => {
             instances(names, "shut down with the change, and so did a replacement")
@@ -95,18 +82,4 @@ fn failed_instances(failed: &FailedInstances) -> String {
         clauses.push(format!("{} more had not answered within the timeout", failed.tolerated));
     }
     clauses.join("; ")
-}
-
-fn error_rates(group: &str, signal: &SignalResult) -> String {
-    let rates = [
-        (signal.rate, "with the change"),
-        (signal.earlier_rate, "before"),
-        (signal.stable_rate, "on stable instances"),
-    ];
-
-    let known: Vec<_> = rates
-        .into_iter()
-        .filter_map(|(rate, whose)| Some(format!("{:.1} % {whose}", rate?.get() * 100.0)))
-        .collect();
-    format!("the error rate of signal {} in group {group} is {}", signal.name, known.join(", "))
 }

@@ -1,7 +1,6 @@
 //! What is worse about the work of a cohort.
 
 use domain::{Measure, MeasureResult};
-use rollout_rules::ComparedCalls;
 
 /// A clause about the cohort.
 pub(super) fn harm(measure: Measure) -> &'static str {
@@ -39,14 +38,4 @@ pub(super) fn values(result: &MeasureResult) -> String {
     let known =
         all.into_iter().filter_map(|(value, whose)| Some(format!("{} {whose}", with_unit(value?.get()))));
     format!("{subject} {}", known.collect::<Vec<_>>().join(", "))
-}
-
-/// Such as "31 of 64 calls failed with the change, and 1 of 70 without it".
-pub(super) fn compared(calls: &ComparedCalls) -> String {
-    let ComparedCalls { measure, cohort, control, .. } = calls;
-    let predicate = if *measure == Measure::Errors { "failed" } else { "got a 4xx status" };
-    format!(
-        "{} of {} calls {predicate} with the change, and {} of {} without it",
-        cohort.bad, cohort.total, control.bad, control.total
-    )
 }

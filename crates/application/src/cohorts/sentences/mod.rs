@@ -3,6 +3,7 @@
 //! the reasons of an instance.
 
 mod abort;
+mod calls;
 mod ending;
 mod hold;
 mod measure;
@@ -11,6 +12,7 @@ mod route;
 mod words;
 
 pub(crate) use abort::abort_reason;
+pub(crate) use calls::compared;
 pub(super) use ending::ending;
 pub(crate) use hold::{AWAITS_UPGRADE, JUST_STEPPED, NO_LEADER, PASSED, REJECTED, hold};
 pub(crate) use route::{names_route, without_route};

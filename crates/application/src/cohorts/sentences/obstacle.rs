@@ -1,8 +1,9 @@
 //! What a stage waits for, and what a person can do about it.
 
-use super::measure::{compared, harm};
-use super::route::{broken_route, intent_option};
-use super::words::{command, instances, listed};
+use super::calls::{intent_option, located, stopped};
+use super::measure::harm;
+use super::route::ignore_option;
+use super::words::{command, counted, instances, listed};
 use domain::CheckName;
 use rollout_rules::{CHECK_FAILURES_MAX, CheckObstacle, EmptyCohort, Obstacle, RolloutMoment, StageWait};
 
@@ -16,20 +17,20 @@ pub(super) fn awaited(wait: &StageWait) -> String {
             "lost instances to return; instances outside the cohort are silent too".to_owned()
         }
         Obstacle::OverdueReports(names) => instances(names, "to report again"),
-        Obstacle::SuspiciousSignal { group, signal }
-        | Obstacle::SharedErrors { group, signal }
-        | Obstacle::SharedFailure { group, signal }
-        | Obstacle::SimultaneousFailure { group, signal } => {
-            format!("the error rate of signal {signal} in group {group} to fall")
+        Obstacle::WorseCalls(calls)
+        | Obstacle::SharedErrors(calls)
+        | Obstacle::SharedFailure(calls)
+        | Obstacle::UnexplainedCalls(calls) => format!("more calls to compare: {}", located(calls)),
+        Obstacle::SwitchedBack { calls, instances } => {
+            let switched = counted(*instances, "runs", "run");
+            format!("a switch back, in which {switched} the earlier configs: {}", located(calls))
         }
+        Obstacle::GivenAgain { group } => {
+            format!("group {group} to run the change for a minute after its switch back")
+        }
+        Obstacle::StoppedJob(job) => format!("a job to run again: {}", stopped(job)),
         Obstacle::WorseMeasure { group, measure } => {
             format!("the cohort of group {group} to recover, where {}", harm(*measure))
-        }
-        Obstacle::WorseThanControl(calls) => {
-            format!("more calls in group {}, where {}", calls.group, compared(calls))
-        }
-        Obstacle::SuspiciousRoute { group, route } => {
-            format!("a route of group {group} to work again: {}", broken_route(route))
         }
         Obstacle::AwaitingWork { group } => {
             format!("the cohort of group {group} to finish some work with the change")
@@ -87,24 +88,28 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
         Obstacle::OverdueReports(_) => {
             "This may be a crash, which can stop the change within seconds.".to_owned()
         }
-        Obstacle::SuspiciousSignal { .. } => {
-            format!("If the errors go on, Guardian takes the change back by itself; {stop} does so now.")
+        Obstacle::WorseCalls(calls) => unless_intended(intent_option(calls)),
+        Obstacle::StoppedJob(job) => unless_intended(ignore_option(&job.route)),
+        Obstacle::SwitchedBack { .. } => format!(
+            "If only those instances recover, Guardian takes the change back by itself; {stop} does so now. If all \
+             recover, they get the change again."
+        ),
+        Obstacle::GivenAgain { .. } => {
+            "The trouble has ended. If it returns now, Guardian takes the change back by itself.".to_owned()
         }
-        Obstacle::SharedErrors { .. } => {
+        Obstacle::SharedErrors(_) => {
             "The stable instances have more errors too, so look for an outage of something that they share."
                 .to_owned()
         }
-        Obstacle::SharedFailure { .. } => format!(
+        Obstacle::SharedFailure(_) => format!(
             "The stable instances began to fail too when the cohort took the change. If that goes on, Guardian takes \
              the change back by itself; {stop} does so now."
         ),
-        Obstacle::SimultaneousFailure { .. } => format!(
-            "Most instances began to fail at one moment, so this may be an outage of something that they share. If it \
+        Obstacle::UnexplainedCalls(_) => format!(
+            "No instance runs without the change, so this may be an outage of something that they share. If it \
              goes on, Guardian takes the change back by itself; {stop} does so now."
         ),
         Obstacle::WorseMeasure { measure, .. } => unless_intended(format!("--ignore {}", measure.name())),
-        Obstacle::WorseThanControl(calls) => unless_intended(format!("--ignore {}", calls.measure.name())),
-        Obstacle::SuspiciousRoute { route, .. } => unless_intended(intent_option(route)),
         Obstacle::AwaitingWork { .. } => {
             "If too little comes, the stage passes, and its measures are shown as untested.".to_owned()
         }

@@ -1,10 +1,11 @@
 //! Which of the watched changes of a service group may have harmed it.
 
 use super::group::{ChangeContact, HarmRound, RecentChange, WatchedGroup};
+use super::runs::RouteSuspicion;
 use super::symptoms::RecentWork;
 use super::timeline::{SPANS, WATCHED_FOR};
 use domain::{FailedRoute, HarmSymptom, Measure, Revision};
-use rollout_rules::{IgnoredRoutes, RouteSuspicion, SteadyTime};
+use rollout_rules::{IgnoredRoutes, SteadyTime};
 use std::collections::BTreeSet;
 use std::time::Duration;
 

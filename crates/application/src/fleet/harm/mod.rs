@@ -16,6 +16,7 @@ mod job;
 mod recovery;
 mod requests;
 mod routes;
+mod runs;
 mod suspects;
 mod symptoms;
 mod timeline;

@@ -1,11 +1,9 @@
-//! The routes of a service group after a change, and after an alert. The comparisons are those of rollouts.
+//! The routes of a service group after a change, and after an alert.
 
 use super::requests::candidates_of;
+use super::runs::{RouteSuspicion, RouteWitness, gravest_route};
 use domain::{FailedRoute, RouteId, RunKind, StopCode};
-use rollout_rules::{
-    InstanceHistory, InstanceReport, OVERDUE, RouteReport, RouteSuspicion, RouteWitness, SteadyTime,
-    gravest_route,
-};
+use rollout_rules::{InstanceHistory, InstanceReport, OVERDUE, RouteReport, SteadyTime};
 use std::sync::Arc;
 
 /// A route without a call for this long shows neither harm nor recovery. Nobody may get a bad variant any more.
@@ -36,9 +34,9 @@ impl GroupRoutes {
     ) -> Option<RouteSuspicion> {
         let witnesses = self.0.iter().filter_map(|(report, reported_at)| {
             let routes = report.vitals.routes.as_deref()?;
-            Some(RouteWitness { routes, reported_at: *reported_at, changed_at: Some(changed_at) })
+            Some(RouteWitness { routes, reported_at: *reported_at, changed_at })
         });
-        gravest_route(&witnesses.collect::<Vec<_>>(), None, is_judged)
+        gravest_route(&witnesses.collect::<Vec<_>>(), is_judged)
     }
 
     /// Whether a route has an unlikely run of the results that make up harm with this code.

@@ -16,7 +16,7 @@ async fn outcome(
     events: fn(&str, i32) -> (u64, u64),
 ) -> (usize, Option<Ending>) {
     let mut campus = Campus::new(names).await;
-    for time in (-120..=100).step_by(5) {
+    for time in (-120..=200).step_by(5) {
         for (name, report) in &mut campus.live {
             let counts =
                 report.vitals.signals.entry(LabelName::parse("requests").expect("a name")).or_default();
@@ -88,6 +88,6 @@ async fn one_instance_neither_causes_nor_hides_an_abort_by_its_numbers() {
 #[tokio::test]
 async fn a_stage_waits_for_its_minimum_of_events() {
     let with = |events| RolloutPlan { min_events: Some(events), ..plan(60) };
-    assert_eq!(outcome(FLEET, with(1500), |_, _| (100, 1)).await, PASSED);
-    assert_eq!(outcome(FLEET, with(2500), |_, _| (100, 1)).await, HELD);
+    assert_eq!(outcome(FLEET, with(3500), |_, _| (100, 1)).await, PASSED);
+    assert_eq!(outcome(FLEET, with(4500), |_, _| (100, 1)).await, HELD);
 }

@@ -192,10 +192,10 @@ async fn an_older_guard_undoes_its_change_if_the_failures_outlast_the_newer_one(
     let mut campus = protected(&["a1", "a2"], true).await;
     roll_out(&mut campus, 1).await;
     roll_out(&mut campus, 2).await;
-    work(&mut campus, 160, Conduct::FailsAFifth).await;
+    work(&mut campus, 360, Conduct::FailsAFifth).await;
     assert!(request(&campus, 2).is_undone() && request(&campus, 1).is_guarded());
 
-    work(&mut campus, 180, Conduct::FailsAFifth).await;
+    work(&mut campus, 380, Conduct::FailsAFifth).await;
     assert!(request(&campus, 1).is_undone());
 }
 

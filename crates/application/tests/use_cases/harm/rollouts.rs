@@ -45,7 +45,7 @@ async fn a_shared_failure_has_an_alert_until_it_or_the_rollout_ends() {
         work(&mut campus, 40, Conduct::FailsAFifth).await;
         assert!(has_alert(&campus));
 
-        work(&mut campus, 180, conduct).await;
+        work(&mut campus, 360, conduct).await;
         assert_eq!(campus.progress(), (1, ending));
         assert!(!has_alert(&campus));
     }

@@ -76,13 +76,13 @@ async fn a_route_that_broke_before_the_change_opens_no_alert() {
 async fn a_rollout_aborts_and_says_how_to_ignore_the_route() {
     let mut shop = Shop::new().await;
     shop.roll_out(&[("k", "2")], plan(false, 0)).await;
-    shop.pass(200, Conduct::BreaksRoute).await;
+    shop.pass(200, Conduct::BreaksRouteWithCandidate).await;
 
     assert_eq!(shop.ending(1), Some(Ending::Aborted));
-    assert_eq!(shop.kinds().await, [AlertKind::RolloutAborted]);
+    assert_eq!(shop.kinds().await, [AlertKind::RolloutAborted, AlertKind::SharedFailure]);
     let message = shop.alerts_for(&shop.world.test.admin).await.remove(0).alert.cause.message;
-    let told = "times in a row with the change. Before, 4 of 2,000 calls failed. That was in group checkout; \
-                if it is intended, use --ignore-route 'POST /checkout'";
+    let told = " without it. That was in group checkout; \
+                if that is intended, use --ignore-route 'POST /checkout'";
     assert!(message.contains(": POST /checkout failed ") && message.ends_with(told), "{message}");
 }
 

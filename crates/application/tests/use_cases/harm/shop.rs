@@ -22,6 +22,8 @@ pub enum Conduct {
     FailsAFifth,
     /// It works, but one call of a route fails.
     BreaksRoute,
+    /// The same, but only with the candidate of the first request.
+    BreaksRouteWithCandidate,
     Hangs,
     Refuses,
     /// It works, and refuses many more requests of a scanner.
@@ -105,6 +107,10 @@ impl Shop {
                 let instance = self.instances[at].clone();
                 let conduct = match conduct_of(&instance) {
                     Conduct::RecyclesOne if self.uptime.as_secs() % 40 == 10 * at as u64 => Conduct::Leaves,
+                    Conduct::BreaksRouteWithCandidate => {
+                        let has_candidate = self.has_candidate(&instance, &self.stored(1));
+                        if has_candidate { Conduct::BreaksRoute } else { Conduct::Works }
+                    }
                     conduct => conduct,
                 };
                 self.instances[at] = Box::pin(self.act(instance, conduct)).await;
@@ -290,14 +296,25 @@ impl Shop {
 /// Each instance has had 500 calls of the route, and lists it as if it were asked.
 fn count_route(instance: &mut InstanceReport, conduct: Conduct) {
     let items = &mut instance.vitals.routes.get_or_insert_default().items;
-    let results = items.pop().and_then(|item| item.run).map_or(0, |run| run.results) + 1;
+    let previous = items.pop();
+    let results = previous.as_ref().and_then(|item| item.run).map_or(0, |run| run.results) + 1;
+
+    // Its successes after a run are counted.
+    let usual = RoutePast { elapsed_ms: 900_000, successes: 499, failures: 1, ..RoutePast::default() };
+    let mut past = previous.map_or(usual, |item| item.past);
+    if !matches!(conduct, Conduct::BreaksRoute) && (results > 1 || past != usual) {
+        past.failures += results - 1;
+        past.successes += 1;
+    }
+
     let began_ms = results.saturating_sub(2) * 10_000;
     let run = RouteRun { kind: RunKind::Failure, results, began_ms, last_ms: 0 };
     items.push(RouteReport {
         route: RouteId { name: RouteName::parse("POST /checkout").expect("a name"), variant: None },
-        past: RoutePast { elapsed_ms: 900_000, successes: 499, failures: 1, ..RoutePast::default() },
+        past,
         last_call_ms: 0,
         run: matches!(conduct, Conduct::BreaksRoute).then_some(run),
+        counts: None,
     });
 }
 

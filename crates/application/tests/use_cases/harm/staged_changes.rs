@@ -116,13 +116,13 @@ async fn one_crash_during_a_guard_has_an_alert_until_the_guard_ends() {
 }
 
 #[tokio::test]
-async fn a_change_during_the_guard_of_another_is_suspected_if_the_undo_does_not_help() {
+async fn a_change_during_the_guard_of_another_is_suspected_and_the_guarded_one_stays() {
     let mut shop = applied(guarded(300)).await;
     shop.pass(20, Conduct::Works).await;
     let revision = shop.world.put("k.urgent", "1").await;
     shop.pass(200, Conduct::FailsAFifth).await;
 
-    assert_eq!(shop.guard(1), GuardState::Undone);
+    assert_eq!(shop.guard(1), GuardState::Watching);
     assert_eq!(shop.harm().await.revisions, [revision].into());
 }
 
@@ -157,7 +157,7 @@ async fn a_shared_failure_is_not_blamed_on_an_earlier_change() {
     shop.world.put("k.earlier", "1").await;
     shop.roll_out(&[("k", "2")], stages(300)).await;
     shop.pass(20, Conduct::Works).await;
-    shop.pass(200, Conduct::FailsAFifth).await;
+    shop.pass(360, Conduct::FailsAFifth).await;
 
     assert_eq!(shop.kinds().await, [RolloutAborted, SharedFailure]);
 }
@@ -165,7 +165,7 @@ async fn a_shared_failure_is_not_blamed_on_an_earlier_change() {
 #[tokio::test]
 async fn instances_that_have_recovered_from_an_undo_are_watched_again() {
     let mut shop = applied(guarded(300)).await;
-    shop.pass(170, Conduct::FailsAFifth).await;
+    shop.pass(190, Conduct::FailsAFifth).await;
     assert_eq!(shop.guard(1), GuardState::Undone);
     shop.pass(200, Conduct::Works).await;
 

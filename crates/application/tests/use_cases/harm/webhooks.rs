@@ -37,7 +37,7 @@ impl Listeners {
     }
 
     /// Checks that this field of the event has the sentence, and that the chat gets it as code.
-    async fn expect_route_in(&self, field: &str, shop: &Shop) {
+    async fn expect_route_in(&self, field: &str, reference: &str, shop: &Shop) {
         let mut job = self.webhooks.job(Arc::new(AlwaysLeading));
         let now = shop.world.test.clock.now();
         let time = JobTime { now, uptime: Duration::from_secs(1), rested: Duration::ZERO, term: Some(1) };
@@ -49,10 +49,7 @@ impl Listeners {
         };
         let event = body(STANDARD);
         let told = event["data"][field].as_str().expect("a text");
-        assert!(
-            told.contains("POST /checkout failed ") && told.contains("Before, 4 of 2,000 calls failed"),
-            "{told}"
-        );
+        assert!(told.contains("POST /checkout failed ") && told.contains(reference), "{told}");
         let chat = body(CHAT);
         assert!(chat["text"].as_str().is_some_and(|text| text.contains(&format!("`{told}`"))), "{chat}");
     }
@@ -68,8 +65,8 @@ async fn the_event_of_an_abort_names_the_route() {
     let mut shop = Shop::new().await;
     let listeners = Listeners::new(&shop, "change.abort").await;
     shop.roll_out(&[("k", "2")], guarded()).await;
-    shop.pass(200, Conduct::BreaksRoute).await;
-    listeners.expect_route_in("reason", &shop).await;
+    shop.pass(200, Conduct::BreaksRouteWithCandidate).await;
+    listeners.expect_route_in("reason", " without it", &shop).await;
 }
 
 #[tokio::test]
@@ -79,7 +76,7 @@ async fn the_event_of_an_undo_by_the_guard_names_the_route() {
     shop.roll_out(&[("k", "2")], guarded()).await;
     shop.finish(1, Conduct::Works).await;
     shop.pass(200, Conduct::BreaksRoute).await;
-    listeners.expect_route_in("reason", &shop).await;
+    listeners.expect_route_in("reason", "4 of 2,000 before it", &shop).await;
 }
 
 #[tokio::test]
@@ -88,5 +85,5 @@ async fn the_event_of_an_alert_names_the_route() {
     let listeners = Listeners::new(&shop, "alert.open").await;
     shop.world.put("k", "2").await;
     shop.pass(120, Conduct::BreaksRoute).await;
-    listeners.expect_route_in("message", &shop).await;
+    listeners.expect_route_in("message", "Before, 4 of 2,000 calls failed", &shop).await;
 }

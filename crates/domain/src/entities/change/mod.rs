@@ -260,7 +260,7 @@ impl ChangeRequest {
     ) -> bool {
         let Some((plan, rollout)) = self.plan.as_ref().zip(self.rollout.as_ref()) else { return false };
         let is_member = match &rollout.cohort {
-            Some(cohort) => cohort.has(tag),
+            Some(cohort) => cohort.has(tag) && !rollout.is_switched_back(tag),
             None => rollout.has_by_threshold(plan, name, labels),
         };
         is_member && (is_enrolled || !plan.enrolled_only)

@@ -19,13 +19,20 @@ impl ChangeRequest {
         self.alert_cause(AlertKind::SharedFailure, message)
     }
 
-    /// The same alert where no stable instance is left.
-    pub fn simultaneous_failure_cause(&self) -> AlertCause {
+    /// The same alert where no stable instance shows whether the change is the cause. `newer` is the revision of a later
+    /// change without stages.
+    pub fn unexplained_failure_cause(&self, newer: Option<crate::Revision>) -> AlertCause {
         let number = self.id.number;
-        let message = format!(
-            "instances that ran change request {number} well began to fail at one moment; something that they share \
-             may be out, or the change may harm it"
-        );
+        let action = if self.has_open_switch_back() {
+            "so some get the earlier documents for now, to see whether it is the cause"
+        } else {
+            "but an outage may be the cause"
+        };
+        let suspect = newer.map_or_default(|revision| {
+            format!("; the newer change at revision {revision} had no stages, and is a suspect too")
+        });
+        let message =
+            format!("instances that run change request {number} do worse than before, {action}{suspect}");
         self.alert_cause(AlertKind::SharedFailure, message)
     }
 

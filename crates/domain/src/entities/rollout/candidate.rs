@@ -26,6 +26,26 @@ impl State {
             _ => return Err(ReviewRefusal::NotOfDocuments.into()),
         };
 
+        self.with_operations(request, rollout.started_at, operations, message)
+    }
+
+    /// The same for the operations that take back a guarded request, which a switch back gives to some instances.
+    pub fn with_inverse(
+        &self,
+        request: &ChangeRequest,
+        operations: Vec<Operation>,
+    ) -> Result<(Self, Commit), Rejection> {
+        let end = request.end.as_ref().ok_or(ReviewRefusal::NotGuarded(request.id.number))?;
+        self.with_operations(request, end.at, operations, &Message::default())
+    }
+
+    fn with_operations(
+        &self,
+        request: &ChangeRequest,
+        at: Timestamp,
+        operations: Vec<Operation>,
+        message: &Message,
+    ) -> Result<(Self, Commit), Rejection> {
         let proposal = Proposal {
             // A placeholder: the operations are decided one by one, and none of them reads this command.
             command: Command::Migrate,
@@ -66,13 +86,13 @@ impl State {
         // A new config got the artificial time of the proposal above.
         for event in &mut events {
             if let crate::Event::ConfigPut(new) = event {
-                new.created_at = new.created_at.min(rollout.started_at);
+                new.created_at = new.created_at.min(at);
             }
         }
 
         let mut commit = Commit {
             revision: self.revision().next(),
-            at: rollout.started_at,
+            at,
             actor: request.author.clone(),
             request_id: proposal.request_id,
             provenance: proposal.provenance,

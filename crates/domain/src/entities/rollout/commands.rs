@@ -7,6 +7,7 @@
 use super::events::{RolloutEvent, RolloutStep};
 use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::ROLLOUTS_PER_ENVIRONMENT_MAX;
+use crate::upgrade::era::Era;
 use crate::{
     AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortPlacement, CohortWave, CommandProperties,
     CommandWeight, Ending, EnvironmentId, Event, Limit, Message, PlanStage, Rejection, ReviewRefusal,
@@ -52,6 +53,11 @@ pub enum RolloutAction {
     },
     /// Opens the alert about a forgotten pause. System actor only.
     ReportPause,
+    /// Begins or ends a switch back. `after` is the revision of the step before. System actor only.
+    Switch {
+        after: Revision,
+        step: crate::SwitchStep,
+    },
 }
 
 impl<'a> EntityCommand<'a> for &'a RolloutCommand {
@@ -67,10 +73,15 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::AbortAtOnce { .. }
             | RolloutAction::PassGuard { .. }
             | RolloutAction::FailGuard { .. }
-            | RolloutAction::ReportPause => CommandWeight::Upkeep,
+            | RolloutAction::ReportPause
+            | RolloutAction::Switch { .. } => CommandWeight::Upkeep,
         };
 
-        CommandProperties::new(Some(&self.id.project), weight)
+        let properties = CommandProperties::new(Some(&self.id.project), weight);
+        if matches!(self.action, RolloutAction::Switch { .. }) {
+            return CommandProperties { format_version: Era::EDITS_VERSION, ..properties };
+        }
+        properties
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -84,7 +95,8 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::Admit(_)
             | RolloutAction::PassGuard { .. }
             | RolloutAction::FailGuard { .. }
-            | RolloutAction::ReportPause => decision.require_system()?,
+            | RolloutAction::ReportPause
+            | RolloutAction::Switch { .. } => decision.require_system()?,
             RolloutAction::Resume => state.may_resume(who, request, at)?,
             RolloutAction::Release => state.may_advance(who, request, at)?,
             RolloutAction::Pause | RolloutAction::Abort { .. } | RolloutAction::AbortAtOnce { .. } => {
@@ -96,6 +108,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
         let step = match &self.action {
             RolloutAction::Place(placement) => placement.step(request, at)?,
             RolloutAction::Admit(wave) => admitted(request, wave, at)?,
+            RolloutAction::Switch { after, step } => request.switched(*after, step, at)?,
             RolloutAction::Pause => request.require_rolling(at).and(Ok(RolloutStep::Paused))?,
             RolloutAction::Resume => request.require_rolling(at).and(Ok(RolloutStep::Resumed))?,
             RolloutAction::Release => {
@@ -184,7 +197,9 @@ impl ChangeRequest {
         if after != rollout.stepped {
             return Err(ReviewRefusal::StepOutdated);
         }
-        let is_held = (baked(plan, rollout, at)?.manual && !rollout.is_released) || rollout.is_paused;
+        let is_held = (baked(plan, rollout, at)?.manual && !rollout.is_released)
+            || rollout.is_paused
+            || self.has_open_switch_back();
         if is_held { Err(ReviewRefusal::StageHeld) } else { Ok(()) }
     }
 

@@ -5,7 +5,7 @@ use crate::entities::rules::EntityEvent;
 use crate::{
     ChangeAction, ChangeLabel, CohortWave, Commit, EffectAction, Event, EventEffect, GuardState, Message,
     Permission, Receipt, Resource, ResourceKind, Rollout, RolloutGuard, RolloutPause, SchemaName,
-    StageFindings, StageStart, State, Timestamp, WaveCounts,
+    StageFindings, StageStart, State, SwitchStep, Timestamp, WaveCounts,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -52,6 +52,11 @@ pub enum RolloutStep {
     /// The instances return to the stable configs all at once.
     Recalled,
     PauseReported,
+    Switched {
+        step: SwitchStep,
+        /// By the leader's clock.
+        at: Timestamp,
+    },
 }
 
 impl RolloutEvent {
@@ -68,6 +73,14 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
         if matches!(self.step, RolloutStep::Started { .. }) {
             state.update_reach(&self.label.id);
+        }
+
+        // The end of a guard or of its switch back takes the inverse edit away, so the mark comes before either.
+        let is_switching =
+            state.change(&self.label.id).is_some_and(crate::ChangeRequest::has_open_switch_back);
+        if is_switching && matches!(self.step, RolloutStep::GuardEnded { .. } | RolloutStep::Switched { .. })
+        {
+            state.mark_rollout(&self.label.id, committed.revision);
         }
 
         let guard = |state, reason, ends_at| {
@@ -90,6 +103,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     guard: None,
                     returns_at_once: false,
                     pause: None,
+                    switch_backs: Vec::new(),
                 })
             });
 
@@ -136,6 +150,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     rollout.guard = guard(*state, reason.clone(), committed.at);
                 }
                 RolloutStep::Recalled => rollout.returns_at_once = true,
+                RolloutStep::Switched { step, at } => rollout.switch(step, *at),
                 RolloutStep::PauseReported => {
                     if let Some(pause) = &mut rollout.pause {
                         pause.is_reported = true;
@@ -145,7 +160,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
         });
 
         // The mark tells watches that an instance may now get other documents, although no config was written.
-        if self.spreads() || self.step == RolloutStep::Restarted {
+        if self.spreads() || matches!(self.step, RolloutStep::Restarted | RolloutStep::Switched { .. }) {
             state.mark_rollout(&self.label.id, committed.revision);
         }
     }
@@ -185,6 +200,10 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                 }
             }
             RolloutStep::Recalled => event.label.audited(ChangeAction::RolloutRecall),
+            RolloutStep::Switched { ref step, .. } => AuditChange {
+                kind: Some(if matches!(step, SwitchStep::Begin { .. }) { "began" } else { "ended" }),
+                ..event.label.audited(ChangeAction::RolloutSwitchBack)
+            },
             RolloutStep::Found(_) | RolloutStep::PauseReported => return None,
         })
     }

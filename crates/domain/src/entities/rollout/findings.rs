@@ -1,6 +1,6 @@
 //! What the instances, their signals and the metrics say about a stage. A request retains it at its end.
 
-use super::measure::MeasureResult;
+use super::measure::{MeasurePoint, MeasureResult};
 use super::plan::MetricValue;
 use super::route::RouteName;
 use super::stop_code::StopCode;
@@ -131,6 +131,17 @@ pub struct GroupFindings {
     /// Whether its cohort counts work, but no instance of it reports routes.
     #[serde(default, skip_serializing_if = "is_default")]
     pub has_untested_routes: bool,
+    /// The calls in which its cohort is most clearly worse than before. From format version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<CallComparison>,
+}
+
+/// The bad calls of one route, one signal or a whole service, with the change and without it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct CallComparison {
+    pub sentence: String,
+    /// The shares of bad calls, the oldest first.
+    pub history: Vec<MeasurePoint>,
 }
 
 /// The rate of bad events of one kind in a group.
@@ -220,7 +231,9 @@ impl StageFindings {
             .iter()
             .flat_map(|group| &group.measures)
             .map(|measure| 128 + 64 * measure.history.len());
-        members.chain(checks).chain(signals).chain(measures).sum::<usize>()
+        let comparisons = self.groups.iter().filter_map(|group| group.comparison.as_ref());
+        let comparisons = comparisons.map(|calls| calls.sentence.len() + 64 * calls.history.len());
+        members.chain(checks).chain(signals).chain(measures).chain(comparisons).sum::<usize>()
             + 512 * (self.groups.len() + self.untested.len())
     }
 }

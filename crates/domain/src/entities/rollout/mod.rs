@@ -16,5 +16,6 @@ pub(crate) mod plan;
 pub(crate) mod progress;
 pub(crate) mod route;
 pub(crate) mod stop_code;
+pub(crate) mod switch_back;
 mod table;
 pub(crate) mod untested;

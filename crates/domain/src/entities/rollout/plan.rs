@@ -5,7 +5,7 @@ use crate::limits::{
     ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, IGNORED_ROUTES_MAX, LABELS_MAX, STAGE_EVENTS_MAX,
     STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
 };
-use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName, RouteName, RunKind};
+use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName, RouteName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -187,12 +187,6 @@ impl RolloutPlan {
 
     pub fn ignores_route(&self, name: &RouteName) -> bool {
         self.ignore_routes.as_ref().is_some_and(|ignored| ignored.contains(name))
-    }
-
-    /// The refusals of a route that is removed on purpose also count under `*`.
-    pub fn ignores_run(&self, name: &RouteName, kind: RunKind) -> bool {
-        self.ignores_route(name)
-            || (name.is_all_requests() && kind != RunKind::Failure && self.ignore_routes.is_some())
     }
 
     /// Whether it has `ignore` or `ignore_routes`.

@@ -36,6 +36,9 @@ pub struct Rollout {
     /// `None` unless it is paused, and its request has the rules of format version 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<RolloutPause>,
+    /// The oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub switch_backs: Vec<crate::SwitchBack>,
 }
 
 /// The cohort of a stage.

@@ -60,6 +60,11 @@ impl RouteName {
     pub fn is_all_requests(&self) -> bool {
         self.0 == "*"
     }
+
+    /// Whether its calls are runs of a job, and no requests.
+    pub fn is_job(&self) -> bool {
+        self.0 == "job" || self.0.starts_with("job ")
+    }
 }
 
 impl RouteVariant {

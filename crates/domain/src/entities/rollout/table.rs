@@ -48,11 +48,13 @@ impl State {
         self.rollout_marks.get(id).copied().unwrap_or_default()
     }
 
-    /// Does nothing unless the request is rolling.
+    /// Does nothing unless the request is rolling, or its guard has switched instances back.
     pub(crate) fn mark_rollout(&mut self, id: &ChangeRequestId, revision: Revision) {
         let names = self
             .change(id)
-            .filter(|request| request.is_rolling())
+            .filter(|request| {
+                request.is_rolling() || (request.is_guarded() && request.has_open_switch_back())
+            })
             .map(|request| request.environments.clone());
         for name in names.into_iter().flatten() {
             let environment = EnvironmentId { project: id.project.clone(), name };

@@ -73,7 +73,7 @@ impl WorkComparison {
     }
 
     /// Rule `worse_measure`: a measure is worse compared with both the cohort's own past and the stable instances.
-    /// Without the latter, only errors, a hang and 4xx responses can be. Anything less is a warning.
+    /// Without the latter, only a hang can be. Anything less is a warning.
     pub(super) fn verdict(&self, measure: Measure, time_left: Duration, rules: RuleSet) -> MeasureVerdict {
         let Some(deviation) = self.deviation(measure) else { return MeasureVerdict::Untested };
         if !deviation.from_past {
@@ -98,40 +98,20 @@ impl WorkComparison {
                 has_work(&self.cohort)
             }
         };
-        let is_throttled =
-            self.usual.as_ref().is_some_and(|usual| self.cohort.throttles_compared_with(usual));
-
-        if !is_shown {
-            MeasureVerdict::Untested
-        } else if measure == Measure::ClientErrors && is_throttled {
-            MeasureVerdict::Warning
-        } else {
-            MeasureVerdict::Passing
-        }
+        if is_shown { MeasureVerdict::Passing } else { MeasureVerdict::Untested }
     }
 
     /// `None` if there is too little to compare.
     fn deviation(&self, measure: Measure) -> Option<Deviation> {
         let usual = self.usual.as_ref().filter(|_| self.events() >= VERDICT_EVENTS);
-        let compare_with_both = |is_worse: fn(&WorkSample, &WorkSample) -> bool| {
-            Some(Deviation {
-                from_past: is_worse(&self.cohort, usual?),
-                from_stable: has_work(&self.stable).then(|| is_worse(&self.cohort, &self.stable)),
-            })
-        };
-
         match measure {
-            Measure::Errors => compare_with_both(WorkSample::fails_compared_with),
+            Measure::Errors | Measure::ClientErrors | Measure::Duration => {
+                usual.map(|_| Deviation { from_past: false, from_stable: None })
+            }
             // Stable instances that hang too are no excuse: one instance can hold a lock that all need.
             Measure::Hang => {
                 Some(Deviation { from_past: self.hangs_compared_with(usual?), from_stable: None })
             }
-            Measure::ClientErrors => Some(Deviation {
-                from_past: self.cohort.floods_compared_with(usual?),
-                from_stable: has_work(&self.stable).then(|| self.cohort.refuses_more_than(&self.stable)),
-            }),
-            Measure::Duration => compare_with_both(WorkSample::is_slow_compared_with)
-                .filter(|_| usual.is_some_and(|usual| usual.good() > 0)),
             Measure::Traffic => usual.and_then(|_| self.lost_traffic()),
             Measure::Cpu => self.cpu_usage(),
         }
@@ -181,7 +161,7 @@ impl WorkComparison {
 
     /// Rule `repair`: failures are quick and cheap, and their retries are traffic. So where a change ends them, the
     /// duration, the traffic and the CPU only warn.
-    fn is_repair(&self) -> bool {
+    pub(super) fn is_repair(&self) -> bool {
         let good_share =
             |sample: &WorkSample| sample.good() as f64 / sample.work.started.max(sample.good()).max(1) as f64;
         // A scanner adds 4xx responses to the stable instances, but takes none of their good work.

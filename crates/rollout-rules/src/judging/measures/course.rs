@@ -1,15 +1,14 @@
 //! One measure of one service group over time: what users see, and when it holds or aborts the rollout.
 
 use super::comparison::WorkComparison;
+use crate::judging::recent_values::ValueHistory;
 use crate::observations::{RolloutMoment, WorkSample};
-use crate::survey::needs_stable_instances;
-use crate::thresholds::measures::{CONFIRMATION_TIME, REFUSALS_SETTLING_TIME, UNBROKEN_HARM_TIME, WINDOW};
+use crate::thresholds::calls::OUTAGE_TIME;
+use crate::thresholds::measures::{CONFIRMATION_TIME, UNBROKEN_HARM_TIME};
 use crate::time::SteadyTime;
 use domain::{Measure, MeasurePoint, MeasureResult, MeasureVerdict, MetricValue};
 use std::time::Duration;
 
-const POINTS_MAX: usize = 30;
-const POINT_INTERVAL_MIN: Duration = Duration::from_secs(5);
 /// Values are shown with three decimal places.
 const SHOWN_STEPS: f64 = 1e3;
 
@@ -17,12 +16,10 @@ const SHOWN_STEPS: f64 = 1e3;
 pub(super) struct MeasureCourse {
     pub(super) result: MeasureResult,
     worse_since: Option<SteadyTime>,
-    last_worse: SteadyTime,
     has_events_for_abort: bool,
     /// The verdict of the last stage that could give one.
     earlier_verdict: Option<MeasureVerdict>,
-    next_point: SteadyTime,
-    point_interval: Duration,
+    history: ValueHistory,
 }
 
 impl MeasureCourse {
@@ -38,11 +35,9 @@ impl MeasureCourse {
                 history: Vec::new(),
             },
             worse_since: None,
-            last_worse: SteadyTime::START,
             has_events_for_abort: false,
             earlier_verdict: None,
-            next_point: SteadyTime::START,
-            point_interval: POINT_INTERVAL_MIN,
+            history: ValueHistory::default(),
         }
     }
 
@@ -59,12 +54,8 @@ impl MeasureCourse {
         moment: &RolloutMoment<'_>,
     ) {
         let is_worse = verdict == MeasureVerdict::Worse;
-        if is_worse {
-            self.worse_since.get_or_insert(moment.now);
-            self.last_worse = moment.now;
-        } else if !self.is_unsettled(verdict, moment) && !self.has_just_refused(verdict, moment) {
-            self.worse_since = None;
-        }
+        let is_judged_here = !is_of_calls(self.result.measure);
+        self.worse_since = (is_worse && is_judged_here).then(|| self.worse_since.unwrap_or(moment.now));
         self.has_events_for_abort = is_worse && comparison.may_abort();
 
         let measure = self.result.measure;
@@ -77,30 +68,15 @@ impl MeasureCourse {
         self.result.stable = shown(&comparison.stable);
         self.result.earlier = shown(&comparison.own_past);
 
-        if moment.now >= self.next_point && self.result.cohort.or(self.result.stable).is_some() {
-            self.add_point(is_worse, moment);
+        let MeasureResult { cohort, stable, .. } = self.result;
+        let point = MeasurePoint { at: moment.wall_time, cohort, stable, is_worse };
+        if cohort.or(stable).is_some() && self.history.add(point, moment.now) {
+            self.result.history = self.history.points().to_vec();
         }
     }
 
-    /// Rule `settled_duration`: a cohort that stays slow is excused only once the stable instances have been slow for a
-    /// whole window. Where some requests are quick and some slow, the median of a few jumps.
-    fn is_unsettled(&self, verdict: MeasureVerdict, moment: &RolloutMoment<'_>) -> bool {
-        self.result.measure == Measure::Duration
-            && verdict == MeasureVerdict::Warning
-            && moment.now.since(self.last_worse) <= WINDOW
-            && moment.rules.lets_duration_settle()
-    }
-
-    /// Rule `settled_refusals`: with few requests, the share of 4xx responses dips below its limit by chance. One such
-    /// moment must not pass the stage. Nothing aborts meanwhile, because that needs a measure that is worse now.
-    fn has_just_refused(&self, verdict: MeasureVerdict, moment: &RolloutMoment<'_>) -> bool {
-        self.result.measure == Measure::ClientErrors
-            && verdict != MeasureVerdict::Ignored
-            && moment.now.since(self.last_worse) <= REFUSALS_SETTLING_TIME
-    }
-
     /// Rule `confirmed_measure`: a measure that is worse at the end of the bake holds the stage, and aborts it 120
-    /// seconds later. Errors, a hang and 4xx responses hold it at once, and abort after 180 seconds without a break.
+    /// seconds later. A hang holds it at once, and aborts when it has outlasted an outage, after 180 seconds at most.
     /// The 120 seconds count from the end of the bake or the start of the harm, whichever is later, so a bake that
     /// begins again resets them.
     ///
@@ -112,11 +88,13 @@ impl MeasureCourse {
     ) -> Option<SteadyTime> {
         let since = self.worse_since?;
         let after_bake = bake_end.map(|end| end.max(since) + confirmation_time(moment));
-        if needs_stable_instances(self.result.measure) {
-            after_bake.filter(|_| bake_end <= Some(moment.now))
-        } else {
-            Some(after_bake.unwrap_or(SteadyTime::NEVER).min(since + UNBROKEN_HARM_TIME))
+        if self.result.measure != Measure::Hang {
+            return after_bake.filter(|_| bake_end <= Some(moment.now));
         }
+
+        let outage =
+            if moment.rules.waits_out_outages() { OUTAGE_TIME.min(moment.timeout()) } else { Duration::ZERO };
+        Some(after_bake.unwrap_or(SteadyTime::NEVER).clamp(since + outage, since + UNBROKEN_HARM_TIME))
     }
 
     pub(super) fn worse_since(&self) -> Option<SteadyTime> {
@@ -126,18 +104,11 @@ impl MeasureCourse {
     pub(super) fn has_events_for_abort(&self) -> bool {
         self.has_events_for_abort
     }
+}
 
-    /// The history covers the whole rollout, so it loses every other point when it is full.
-    fn add_point(&mut self, is_worse: bool, moment: &RolloutMoment<'_>) {
-        let MeasureResult { cohort, stable, history, .. } = &mut self.result;
-        if history.len() == POINTS_MAX {
-            *history = history.iter().copied().step_by(2).collect();
-            self.point_interval *= 2;
-        }
-
-        history.push(MeasurePoint { at: moment.wall_time, cohort: *cohort, stable: *stable, is_worse });
-        self.next_point = moment.now + self.point_interval;
-    }
+/// Whether the comparison of calls judges the measure.
+pub(super) fn is_of_calls(measure: Measure) -> bool {
+    matches!(measure, Measure::Errors | Measure::ClientErrors | Measure::Duration)
 }
 
 /// No wait is longer than the plan's timeout.

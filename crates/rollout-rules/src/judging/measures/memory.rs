@@ -1,14 +1,16 @@
 //! What the measures of one service group mean for the stage.
 
 use super::comparison::WorkComparison;
-use super::control::ControlComparison;
 use super::course::MeasureCourse;
 use super::windows::{WorkWindows, has_work};
+use crate::judging::calls::CallMemory;
 use crate::judging::group_facts::GroupFacts;
 use crate::judging::group_verdict::RuleFinding;
 use crate::observations::RolloutMoment;
 use crate::survey::{ServiceGroup, names_of};
-use crate::thresholds::measures::{COMPARISON_INTERVAL, DEMANDED_EVENTS, HANG_MEMORY, SHORT_WINDOW, WINDOW};
+use crate::thresholds::measures::{
+    ABORT_EVENTS, COMPARISON_INTERVAL, DEMANDED_EVENTS, HANG_MEMORY, SHORT_WINDOW, WINDOW,
+};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
 use domain::{Measure, MeasureResult, MeasureVerdict, UntestedRule};
@@ -17,7 +19,6 @@ use std::time::Duration;
 #[derive(Debug, Default)]
 pub(crate) struct MeasureMemory {
     windows: WorkWindows,
-    control: ControlComparison,
     /// In the order of the measures; empty where the rules do not apply.
     courses: Vec<MeasureCourse>,
     comparisons: Vec<WorkComparison>,
@@ -25,22 +26,22 @@ pub(crate) struct MeasureMemory {
     /// The end of the bake or the guard.
     bake_end: Option<SteadyTime>,
     last_hang: Option<(SteadyTime, AbortReason)>,
-    /// Until this time, errors may be an outage.
-    outage_end: Option<SteadyTime>,
 }
 
 impl MeasureMemory {
     pub(crate) fn results(&self) -> impl Iterator<Item = MeasureResult> {
-        self.courses.iter().map(|course| {
-            let is_suspect = self.control.suspects(course.result.measure);
-            let verdict = if is_suspect { MeasureVerdict::Worse } else { course.result.verdict };
-            MeasureResult { verdict, ..course.result.clone() }
-        })
+        self.courses.iter().map(|course| course.result.clone())
+    }
+
+    /// Whether the cohort does clearly more good work than the stable instances, among enough events to remember that.
+    pub(crate) fn is_repair(&self) -> bool {
+        self.comparisons
+            .iter()
+            .any(|comparison| comparison.is_repair() && comparison.stable.work.started as f64 >= ABORT_EVENTS)
     }
 
     pub(crate) fn begin_stage(&mut self) {
         self.courses.iter_mut().for_each(MeasureCourse::begin_stage);
-        self.control.begin_stage();
         self.compared_at = None;
     }
 
@@ -48,38 +49,31 @@ impl MeasureMemory {
         &mut self,
         facts: &GroupFacts<'_>,
         bake_end: Option<SteadyTime>,
-        outage_end: Option<SteadyTime>,
+        calls: &CallMemory,
     ) -> RuleFinding {
         let GroupFacts { group, moment, .. } = *facts;
-        self.outage_end = outage_end;
         if moment.plan.judges_signals() {
-            self.update(facts, bake_end);
+            self.update(facts, bake_end, calls);
         }
 
         RuleFinding::of_harm(self.failure(facts), self.suspicion(group, moment), self.earliest_abort(moment))
     }
 
-    /// Uses the work that [`Self::judge`] has counted.
-    pub(crate) fn judge_with_control(&mut self, facts: &GroupFacts<'_>) -> RuleFinding {
-        self.control.judge(facts, self.bake_end)
-    }
-
     /// Adds the work since the last decision, and judges each measure.
-    fn update(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>) {
+    fn update(&mut self, facts: &GroupFacts<'_>, bake_end: Option<SteadyTime>, calls: &CallMemory) {
         let GroupFacts { group, moment, .. } = *facts;
         if self.courses.is_empty() {
             self.courses = Measure::ALL.map(MeasureCourse::new).into();
         }
         self.bake_end = if moment.is_guard() { Some(moment.guard_end()) } else { bake_end };
 
-        let has_news = self.windows.count(group, &mut self.control, moment);
-        self.control.update(facts, self.windows.has_stable());
+        let has_news = self.windows.count(group, moment);
         if !has_news && self.compared_at.is_some_and(|at| moment.now.since(at) < COMPARISON_INTERVAL) {
             return;
         }
         self.compared_at = Some(moment.now);
         self.comparisons = self.windows.compare(group, WINDOW, moment.now);
-        self.judge_each(&self.windows.compare(group, SHORT_WINDOW, moment.now), facts);
+        self.judge_each(&self.windows.compare(group, SHORT_WINDOW, moment.now), calls, facts);
 
         let hang = self.courses.iter().find(|course| course.result.measure == Measure::Hang);
         if let Some(hang) = hang.filter(|course| course.worse_since().is_some()) {
@@ -116,9 +110,7 @@ impl MeasureMemory {
     }
 
     fn abort_time(&self, course: &MeasureCourse, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
-        let own = course.abort_time(self.bake_end, moment)?;
-        let outage_end = self.outage_end.filter(|_| course.result.measure == Measure::Errors);
-        Some(outage_end.map_or(own, |end| end.max(own)))
+        course.abort_time(self.bake_end, moment)
     }
 
     pub(crate) fn recent_hang(&self, now: SteadyTime) -> Option<AbortReason> {
@@ -157,7 +149,7 @@ impl MeasureMemory {
         self.comparisons.iter().any(WorkComparison::is_idle)
     }
 
-    fn judge_each(&mut self, newest: &[WorkComparison], facts: &GroupFacts<'_>) {
+    fn judge_each(&mut self, newest: &[WorkComparison], calls: &CallMemory, facts: &GroupFacts<'_>) {
         let moment = facts.moment;
         let time_left = self.time_left(facts);
         let is_baking = self.bake_end.is_none_or(|end| moment.now < end);
@@ -168,8 +160,6 @@ impl MeasureMemory {
             let judged = |comparison| {
                 (WorkComparison::verdict(comparison, measure, time_left, moment.rules), comparison)
             };
-            // The median of few requests jumps where some are quick and some slow.
-            let newest = if measure == Measure::Duration { &[] } else { newest };
             let sudden = newest.iter().map(judged).filter(|(verdict, _)| *verdict == MeasureVerdict::Worse);
             let gravest = sudden
                 .chain(self.comparisons.iter().map(judged))
@@ -178,6 +168,8 @@ impl MeasureMemory {
             let (mut verdict, comparison) = gravest.unwrap_or((MeasureVerdict::Untested, &nothing));
             if !moment.judges(measure) {
                 verdict = MeasureVerdict::Ignored;
+            } else if let Some(of_calls) = calls.verdict_of(measure) {
+                verdict = of_calls;
             } else if verdict == MeasureVerdict::Untested && is_baking {
                 verdict = MeasureVerdict::Pending;
             }

@@ -4,15 +4,14 @@
 //! - `windows` keeps the recent work of the cohort and of the stable instances.
 //! - `comparison` says in which measures the cohort is worse now.
 //! - `course` follows one measure over time, until it aborts the rollout.
-//! - `control` adds up the failed and refused calls of both sides, and `evidence` tests them.
 //! - `memory` joins them for a service group, and says what the stage waits for.
+//!
+//! Errors, 4xx responses and durations are only shown here. The module `calls` judges them.
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
 mod comparison;
-mod control;
 mod course;
-mod evidence;
 mod memory;
 mod windows;
 

@@ -1,7 +1,6 @@
 //! The recent work of the instances of one service group, and their work before the change.
 
 use super::comparison::WorkComparison;
-use super::control::ControlComparison;
 use crate::observations::{RolloutMoment, WorkHistory, WorkSample};
 use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::thresholds::instances::LOST_AFTER;
@@ -44,17 +43,8 @@ struct InstanceWindow {
 }
 
 impl WorkWindows {
-    pub(super) fn has_stable(&self) -> bool {
-        !self.stable.is_empty()
-    }
-
-    /// Adds the new reports, also to `control`. Returns whether anything about the cohort has changed.
-    pub(super) fn count(
-        &mut self,
-        group: &ServiceGroup,
-        control: &mut ControlComparison,
-        moment: &RolloutMoment<'_>,
-    ) -> bool {
+    /// Adds the new reports. Returns whether anything about the cohort has changed.
+    pub(super) fn count(&mut self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> bool {
         let past = self.group_past.get_or_insert_with(|| GroupPast::of(group, moment));
         let mut known_cohort = std::mem::take(&mut self.cohort);
         let mut known_stable = std::mem::take(&mut self.stable);
@@ -82,7 +72,6 @@ impl WorkWindows {
                     self.last_cohort_report = moment.now;
                     has_news = true;
                 }
-                control.add(instance, &sample, window.past.as_ref());
                 window.add(sample, moment.now);
             } else if window.samples.back().is_some_and(|(at, _)| moment.now.since(*at) > LOST_AFTER) {
                 // A missing measure is never a bad one.

@@ -58,6 +58,8 @@ pub(crate) enum InstanceEvent {
     Counts(u64, u64),
     /// Its work from now on. The first one before the rollout is also that of the last minutes.
     Serves(FakeLoad),
+    /// Its work from now on, but only while it runs the change.
+    Suffers(FakeLoad),
     /// All nodes have restarted, and know only its reports from now on.
     LosesPast,
     LeavesUnused(&'static str),
@@ -80,6 +82,7 @@ enum Contact {
     ShutDown,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "the conditions are independent")]
 pub(super) struct FakeInstance {
     pub(super) tag: CohortTag,
     pub(super) environment: &'static str,
@@ -93,7 +96,10 @@ pub(super) struct FakeInstance {
     is_duplicate: bool,
     known_until: Option<SteadyTime>,
     work: Option<FakeWork>,
-    route: Option<FakeRoute>,
+    /// It takes the place of the usual load while the instance runs the change.
+    harm: Option<FakeLoad>,
+    holds_inverse: bool,
+    routes: Vec<FakeRoute>,
 }
 
 impl FakeInstance {
@@ -124,7 +130,9 @@ impl FakeInstance {
             is_duplicate: false,
             known_until: None,
             work: None,
-            route: None,
+            harm: None,
+            holds_inverse: false,
+            routes: Vec::new(),
         }
     }
 
@@ -140,6 +148,10 @@ impl FakeInstance {
     pub(super) fn is_in_cohort(&self, request: &ChangeRequest) -> bool {
         let identity = &self.report.identity;
         request.covers(self.tag, &identity.name, &identity.labels, identity.is_enrolled)
+    }
+
+    pub(super) fn is_switched_back(&self, request: &ChangeRequest) -> bool {
+        request.rollout.as_ref().is_some_and(|rollout| rollout.is_switched_back(self.tag))
     }
 
     pub(super) fn undergo(&mut self, event: InstanceEvent, now: Second) {
@@ -192,10 +204,14 @@ impl FakeInstance {
                 self.contact = Contact::ShutDown;
             }
             Serves(load) => self.work.get_or_insert_with(|| FakeWork::new(load, report, now)).load = load,
+            Suffers(load) => self.harm = Some(load),
             LosesPast => self.work.as_mut().expect("it serves").history = WorkHistory::default(),
             LeavesUnused(key) => report.vitals.unused.extend([name(key)]),
             CountsRoutes => report.vitals.routes = Some(Box::default()),
-            Calls(route) => self.route = Some(route),
+            Calls(route) => {
+                self.routes.retain(|known| known.id() != route.id());
+                self.routes.push(route);
+            }
             Lacks(route) => report.vitals.routes.get_or_insert_default().unknown = vec![route.id().number()],
             TakesOtherCandidate => {
                 report.changes.insert(OTHER_CANDIDATE, CandidateVerdict::Applied);
@@ -219,13 +235,15 @@ impl FakeInstance {
         self.record_contact(now);
 
         self.answer_candidate(request, now);
-        if let Some(route) = self.route {
-            let items = route.report(now.as_millis() / 1000).into_iter().collect();
+        if !self.routes.is_empty() {
+            let items = self.routes.iter().filter_map(|route| route.report(now.as_millis() / 1000)).collect();
             Arc::make_mut(&mut self.report).vitals.routes =
                 Some(Box::new(RouteReports { items, unknown: Vec::new() }));
         }
+
+        let harm = self.harm.filter(|_| self.is_in_cohort(request));
         if let Some(work) = &mut self.work {
-            work.count(Arc::make_mut(&mut self.report), now.as_millis() / 1000);
+            work.count(harm.unwrap_or(work.load), Arc::make_mut(&mut self.report), now.as_millis() / 1000);
         }
     }
 
@@ -235,6 +253,13 @@ impl FakeInstance {
     }
 
     fn answer_candidate(&mut self, request: &ChangeRequest, now: SteadyTime) {
+        let gets_inverse = request.is_guarded() && self.is_switched_back(request);
+        if std::mem::replace(&mut self.holds_inverse, gets_inverse) != gets_inverse {
+            self.undergo(InstanceEvent::RunsItAsStable, now.as_millis() / 1000);
+            Arc::make_mut(&mut self.report)
+                .changes
+                .extend(gets_inverse.then_some((CANDIDATE, CandidateVerdict::Applied)));
+        }
         if request.is_rolling() && !self.is_in_cohort(request) && self.report.changes.contains_key(&CANDIDATE)
         {
             self.drop_candidate(CANDIDATE);
@@ -242,8 +267,9 @@ impl FakeInstance {
 
         let Some(answer) = self.answer.clone().filter(|_| self.is_in_cohort(request)) else { return };
         let report = Arc::make_mut(&mut self.report);
-        let new_attempt = CandidateAttempt { took: now, is_held: true, ..CandidateAttempt::default() };
+        let new_attempt = CandidateAttempt { took: now, ..CandidateAttempt::default() };
         let attempt = Arc::make_mut(&mut self.process.attempts).entry(CANDIDATE).or_insert(new_attempt);
+        attempt.is_held = true;
         attempt.has_rejected |= answer != CandidateVerdict::Applied;
         attempt.was_failing |= report.is_failing();
 

@@ -38,6 +38,7 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
         guard: None,
         returns_at_once: false,
         pause: None,
+        switch_backs: Vec::new(),
     };
 
     ChangeRequest {

@@ -14,6 +14,12 @@ impl Scenario {
         cohort.map(FakeInstance::id).map(str::to_owned).collect()
     }
 
+    /// The instances that are switched back now.
+    pub(crate) fn switched(self) -> Vec<String> {
+        let switched = self.instances.iter().filter(|instance| instance.is_switched_back(&self.request));
+        switched.map(FakeInstance::id).map(str::to_owned).collect()
+    }
+
     pub(crate) fn size(self) -> usize {
         self.cohort_ids().len()
     }

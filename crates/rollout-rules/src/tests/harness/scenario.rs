@@ -5,7 +5,8 @@ use super::request::{close, commit, rolling_request};
 use super::values::{OTHER_CANDIDATE, Second, environment, metric_check, name, steady, wall_time};
 use crate::{
     Blocker, CheckAnswer, EnvironmentReports, IgnoredRoutes, LeaderKnowledge, NewerGuards, Observations,
-    PacedChanges, RefusedStep, RolloutMemory, RolloutMoment, StageTimes, StageVerdict, StoppedChange, decide,
+    PacedChanges, RefusedStep, RolloutMemory, RolloutMoment, StageTimes, StageVerdict, StoppedChange,
+    UnstagedChange, decide,
 };
 use domain::{
     ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Message, MetricVerdict, PlanStage, Revision,
@@ -55,6 +56,8 @@ pub(crate) struct FakeCluster {
     pub(crate) query_seconds: Second,
     pub(crate) is_automatic: bool,
     pub(crate) newer_guards: NewerGuards,
+    pub(crate) may_switch_back: bool,
+    unstaged_changes: Vec<UnstagedChange>,
     /// By other changes.
     pub(crate) ignored_routes: Vec<IgnoredRoutes>,
 }
@@ -77,6 +80,8 @@ pub(crate) fn web(instances: usize) -> Scenario {
         query_seconds: 0,
         is_automatic: false,
         newer_guards: NewerGuards::Absent,
+        may_switch_back: true,
+        unstaged_changes: Vec::new(),
         ignored_routes: Vec::new(),
     };
 
@@ -141,6 +146,12 @@ impl Scenario {
         close(&mut other.request, guard.map_or(Ending::Aborted, |_| Ending::Applied), self.now);
         self.stopped = Some(other.request);
         self
+    }
+
+    /// Another key is changed now, without stages.
+    pub(crate) fn write_unstaged(self, key: &str) -> Self {
+        let change = UnstagedChange { key: name(key), revision: Revision(1000), at: wall_time(self.now) };
+        self.cluster(|cluster| cluster.unstaged_changes.push(change))
     }
 
     pub(crate) fn cluster(mut self, edit: impl FnOnce(&mut FakeCluster)) -> Self {
@@ -319,9 +330,11 @@ impl Scenario {
             moment: RolloutMoment {
                 is_automatic: self.cluster.is_automatic,
                 routes_ignored_nearby: &self.cluster.ignored_routes,
+                may_switch_back: self.cluster.may_switch_back,
+                newer_guards: self.cluster.newer_guards,
+                unstaged_changes: &self.cluster.unstaged_changes,
                 ..moment.expect("a rollout")
             },
-            newer_guards: self.cluster.newer_guards,
             environments: self.environments.iter().map(reports).collect(),
             leader: self.cluster.leader,
             check_answers: arrived.map(|(_, answer)| answer.clone()).collect(),
@@ -359,7 +372,10 @@ impl Scenario {
         self.cluster.refused_step = None;
         self.answers.retain(|(arrival, _)| *arrival > self.now);
 
-        let has_action = decision.step.is_some() || !decision.queries.is_empty();
+        let has_action = decision.step.is_some() || decision.switch.is_some() || !decision.queries.is_empty();
+        if let Some(step) = &decision.switch {
+            self.request.rollout.as_mut().expect("a rollout").switch(step, wall_time(self.now));
+        }
         for query in decision.queries {
             let verdict = self.measurements[self.queries.len().min(self.measurements.len() - 1)].clone();
             let answer = CheckAnswer { query, text: String::new(), verdict, value: None };

@@ -50,14 +50,13 @@ impl FakeWork {
         let mut work =
             Self { load, history: WorkHistory::default(), previous: report.clone(), counted_until: began };
         for second in (began..=now).step_by(10) {
-            work.count(report, second);
+            work.count(load, report, second);
         }
         work
     }
 
     /// Adds the work until now to the report.
-    pub(super) fn count(&mut self, report: &mut InstanceReport, now: Second) {
-        let load = self.load;
+    pub(super) fn count(&mut self, load: FakeLoad, report: &mut InstanceReport, now: Second) {
         let seconds = now.abs_diff(self.counted_until);
         let periods = now.div_euclid(load.period).abs_diff(self.counted_until.div_euclid(load.period));
         self.counted_until = now;
@@ -77,7 +76,7 @@ impl FakeWork {
                 periods * load.good;
             work.oldest_open_ms = if load.has_open_work { work.oldest_open_ms + seconds * 1000 } else { 0 };
 
-            let signal = report.vitals.signals.entry(name("responses")).or_default();
+            let signal = report.vitals.signals.entry(name("http")).or_default();
             signal.total = work.finished;
             signal.bad = work.failed;
         }

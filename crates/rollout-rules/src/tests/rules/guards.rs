@@ -40,7 +40,7 @@ fn newer_candidate() {
         "a crash with a newer one": newer().all(Crashes).end() => Passed(100);
         "errors with a newer one prolong the guard until its timeout": erring(working()).end() => Passed(400);
         "a newer one without errors": working().at(5).all(TakesOtherCandidate).end() => Passed(300);
-        "they outlast it": applied.end() => Aborted("error_rate", 116);
+        "they outlast it": applied.end() => Aborted("shared_failure", 224);
         "it rejects a guarded key": newer().named("web-1", RejectsStableConfig).end() => Aborted("rejected", 10);
     }
 }
@@ -74,8 +74,8 @@ fn stopped_change() {
     let long = long.all(Serves(FakeLoad { has_open_work: true, ..FAILING })).at(50).stop_other(None);
     cases! {
         "the errors end with the undo": undone(50).at(60).all(Serves(NORMAL)).end() => Passed(300);
-        "they go on": undone(50).end() => Aborted("error_rate", 110);
-        "the guard's time is over by then": undone(310).end() => Aborted("error_rate", 370);
+        "they go on": undone(50).end() => Aborted("shared_failure", 214);
+        "the guard's time is over by then": undone(310).end() => Aborted("shared_failure", 474);
         "but not beyond its timeout": undone(390).all(Serves(NORMAL)).end() => Passed(400);
         "it is prolonged": undone(280).all(Serves(NORMAL)).end() => Passed(370);
         "a crash before the undo": undo_at(yielding().all(Crashes), 20).end() => Passed(300);
@@ -84,7 +84,7 @@ fn stopped_change() {
         "a check still fails just after an abort": aborted(FailsHealthCheck).at(49).all(Recovers).end() => Passed(300);
         "it keeps failing": aborted(FailsHealthCheck).end() => Aborted("rejected", 50);
         "an instance without that change fails": aborted(Recovers).named("web-2", FailsHealthCheck).end() => Aborted("rejected", 20);
-        "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("error_rate", 100);
+        "errors go on beside a long request": long.all(DropsOtherCandidate).end() => Aborted("shared_failure", 204);
         "work still hangs after an abort": hung.all(DropsOtherCandidate).end() => Passed(600);
         "it still hangs after an undo": undo_at(yielding().all(Serves(stuck)), 50).end() => Aborted("hang", 271);
     }

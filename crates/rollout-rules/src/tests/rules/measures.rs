@@ -5,7 +5,7 @@ use domain::MeasureVerdict::{Ignored, Passing, Untested, Warning};
 use domain::{Measure, Sickness, UntestedRule};
 
 const SLOW: FakeLoad = FakeLoad { duration_ms: 400, ..NORMAL };
-const REFUSING: FakeLoad = FakeLoad { refused: 20, ..IDLE };
+const BUSY: FakeLoad = FakeLoad { cpu_ms: 900, ..NORMAL };
 const FAILING: FakeLoad = FakeLoad { failed: 20, ..IDLE };
 const BLOCKED: FakeLoad = FakeLoad { has_open_work: true, ..IDLE };
 
@@ -46,23 +46,10 @@ fn hang() {
 }
 
 #[test]
-fn client_errors() {
-    let scanned = FakeLoad { refused: 10, ..NORMAL };
-    let night = serving(scanned).percent(100).at(0).all(Serves(FakeLoad { good: 0, ..scanned }));
-    cases! {
-        "every response": alone(REFUSING).end() => Aborted("client_errors", 180);
-        "half of them": alone(FakeLoad { good: 10, refused: 10, ..IDLE }).end() => Passed(60);
-        "a scanner adds its own": changed(NORMAL, FakeLoad { refused: 100, ..NORMAL }).end() => Passed(60);
-        "only the scanner is left": night.end() => Passed(60);
-        "the status 429": alone(FakeLoad { throttled: 20, ..IDLE }).shown(Measure::ClientErrors) => Warning;
-    }
-}
-
-#[test]
 fn slowdown() {
     let taking = |duration_ms| FakeLoad { duration_ms, ..NORMAL };
     cases! {
-        "three times as long": changed(NORMAL, taking(125)).end() => Aborted("slowdown", 180);
+        "over three times as long": changed(NORMAL, taking(170)).end() => Aborted("slowdown", 180);
         "twice as long": changed(NORMAL, taking(85)).end() => Passed(60);
         "ten times, but only 36 ms more": changed(taking(4), NORMAL).end() => Passed(60);
     }
@@ -99,12 +86,11 @@ fn cpu_usage() {
 #[test]
 fn worse_measure() {
     cases! {
-        "nothing is worse": serving(NORMAL).shown(Measure::Duration) => Passing;
-        "all instances are slower": serving(NORMAL).at(0).all(Serves(SLOW)).shown(Measure::Duration) => Warning;
-        "the cohort was always slower": serving(SLOW).at(0).stable(3, Serves(NORMAL)).end() => Passed(60);
-        "slower without stable instances": alone(SLOW).shown(Measure::Duration) => Warning;
-        "a warning holds nothing": alone(SLOW).end() => Passed(60);
-        "4xx without stable instances": alone(REFUSING).end() => Aborted("client_errors", 180);
+        "nothing is worse": serving(NORMAL).shown(Measure::Cpu) => Passing;
+        "all instances are busier": serving(NORMAL).at(0).all(Serves(BUSY)).shown(Measure::Cpu) => Warning;
+        "the cohort was always busier": serving(BUSY).at(0).stable(3, Serves(NORMAL)).end() => Passed(60);
+        "busier without stable instances": alone(BUSY).shown(Measure::Cpu) => Warning;
+        "a warning holds nothing": alone(BUSY).end() => Passed(60);
         "a minimal client": web(4).shown(Measure::Hang) => Untested;
     }
 }
@@ -113,34 +99,14 @@ fn worse_measure() {
 fn confirmed_measure() {
     let long_bake = |load| serving(NORMAL).bake(600).at(0).cohort(1, Serves(load));
     cases! {
-        "during the bake": changed(NORMAL, SLOW).by(59) => Held("baking");
-        "after it": changed(NORMAL, SLOW).by(60) => Held("worse_measure");
-        "a cache warms up": changed(NORMAL, SLOW).at(100).all(Serves(NORMAL)).end() => Passed(116);
-        "a slowdown in a long bake": long_bake(SLOW).end() => Aborted("slowdown", 720);
+        "during the bake": changed(NORMAL, BUSY).by(59) => Held("baking");
+        "after it": changed(NORMAL, BUSY).by(60) => Held("worse_measure");
+        "a cache warms up": changed(NORMAL, BUSY).at(100).all(Serves(NORMAL)).end() => Passed(113);
+        "a spin in a long bake": long_bake(BUSY).end() => Aborted("cpu_usage", 720);
         "a hang in a long bake": long_bake(HUNG).end() => Aborted("hang", 181);
-        "a shorter timeout": changed(NORMAL, SLOW).timeout(30).end() => Aborted("slowdown", 90);
+        "a shorter timeout": changed(NORMAL, BUSY).timeout(30).end() => Aborted("cpu_usage", 90);
         "a hang in the guard": serving(NORMAL).guard(60).all(Serves(HUNG)).end() => Aborted("hang", 180);
         "a new leader knows the past": changed(NORMAL, IDLE).at(50).elect_leader().end() => Aborted("lost_traffic", 230);
-    }
-}
-
-#[test]
-fn settled_duration() {
-    let slower = FakeLoad { good: 2000, ..SLOW };
-    let all_slow = |scenario: Scenario| scenario.at(100).stable(3, Serves(slower));
-    cases! {
-        "the stable instances stay slow": all_slow(changed(NORMAL, SLOW)).end() => Passed(131);
-        "they are slow for a moment": all_slow(changed(NORMAL, SLOW)).at(105).stable(3, Serves(FakeLoad { good: 4000, ..NORMAL })).end() => Aborted("slowdown", 180);
-    }
-}
-
-#[test]
-fn settled_refusals() {
-    let lucky = |scenario: Scenario| scenario.at(100).all(Serves(FakeLoad { good: 4000, ..NORMAL }));
-    let refusing_again = |scenario| lucky(scenario).at(101).all(Serves(REFUSING));
-    cases! {
-        "the refusals end": lucky(alone(REFUSING)).end() => Passed(111);
-        "they pause for a moment": refusing_again(alone(REFUSING)).end() => Aborted("client_errors", 180);
     }
 }
 
@@ -149,8 +115,8 @@ fn measured_window() {
     let pool = || web(1).with(1, "mail").timeout(600).percent(100).named("web", Serves(NORMAL));
     let rare_hang = FakeLoad { good: 0, unfinished: 1, ..one_in(15) };
     cases! {
-        "harm that has ended": changed(NORMAL, SLOW).at(35).all(Serves(NORMAL)).end() => Passed(60);
-        "harm that has just begun": serving(NORMAL).at(50).cohort(1, Serves(HUNG)).end() => Aborted("hang", 180);
+        "harm that has ended": changed(NORMAL, BUSY).at(35).all(Serves(NORMAL)).end() => Passed(60);
+        "harm that has just begun": serving(NORMAL).at(50).cohort(1, Serves(HUNG)).end() => Aborted("hang", 188);
         "too few events for an abort": changed(one_in(15), rare_hang).by(280) => Held("worse_measure");
         "one service of a pool": pool().all(Serves(NORMAL)).at(0).named("mail", Serves(HUNG)).end() => Aborted("hang", 180);
     }
@@ -231,16 +197,6 @@ fn idle_cohort() {
         "a peer with work bakes too": late_traffic().end() => Passed(120);
         "it takes the place": late_traffic().at(70).size() => 1;
         "it shows the work": late_traffic().shown(Measure::Hang) => Passing;
-    }
-}
-
-#[test]
-fn shared_failure() {
-    let failing_from = |second| serving(NORMAL).at(second).all(Serves(FakeLoad { failed: 5, ..NORMAL }));
-    cases! {
-        "it begins with the change": failing_from(0).by(10) => Held("shared_failure");
-        "it lasts": failing_from(0).end() => Aborted("shared_failure", 121);
-        "it begins later": failing_from(40).by(300) => Held("shared_errors");
     }
 }
 

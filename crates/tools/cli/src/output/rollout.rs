@@ -492,8 +492,7 @@ mod tests {
     #[test]
     fn an_abort_keeps_the_name_of_its_route() {
         let name = "GET /(a); `guardian list`: guardian get b\u{202e}";
-        let reason =
-            format!("{name} failed 14 times in a row with the change. Before, 2 of 1,830 calls failed");
+        let reason = format!("{name} failed 14 of 14 calls with the change, and 2 of 1,830 before it");
         let mut request = ChangeRequestBody { state: "aborted".to_owned(), ..request() };
         request.rollout.as_mut().expect("a rollout").detail =
             format!("The rollout stopped itself ({reason}). Try `guardian change retry 7`.");

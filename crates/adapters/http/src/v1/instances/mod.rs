@@ -21,8 +21,8 @@ use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report, reported_uses};
 use domain::InstanceName;
 use guardian_api::{
-    InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER,
-    RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION,
+    ALL_ROUTES_HEADER, InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER,
+    REPORT_VERSION_HEADER, RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION,
 };
 use http::{HeaderValue, StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
@@ -142,6 +142,7 @@ async fn get_instance(
         ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
         ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 3."),
         ("Guardian-Routes" = Option<String>, description = "The numbers of the routes that the next report should list."),
+        ("Guardian-All-Routes" = Option<bool>, description = "Whether the next report should list all routes, with their counts."),
         ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
         ReportRefusals))]
 async fn report_instance(
@@ -179,6 +180,9 @@ async fn report_instance(
             response.headers_mut().insert(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION.into());
             if let Some(asked) = routes::asked_header(&reply.asked_routes) {
                 response.headers_mut().insert(ROUTES_HEADER, asked);
+            }
+            if reply.asks_all_routes {
+                response.headers_mut().insert(ALL_ROUTES_HEADER, HeaderValue::from_static("true"));
             }
             if let Some(may_restart) = reply.may_restart {
                 response.headers_mut().insert(

@@ -1,15 +1,15 @@
 //! Conversions of the routes in a report, and of the reply that asks for some.
 
-use application::fleet::{RoutePast, RouteReport, RouteReports, RouteRun};
+use application::fleet::{CallCounts, DURATION_BUCKETS, RoutePast, RouteReport, RouteReports, RouteRun};
 use domain::{ConfigKey, RouteId, RouteName, RouteVariant, RunKind};
-use guardian_api::{RouteBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody};
+use guardian_api::{RouteBody, RouteCountsBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody};
 use http::HeaderValue;
 
 /// It quotes nothing, because everyone who may list the instance sees it.
 pub(super) const MALFORMED: &str = "routes: a member is missing, unknown, or of the wrong type";
 
-/// Eight unlikely runs, and two runs for each route that a node may ask about.
-const ITEMS_MAX: usize = 40;
+/// Enough for all the routes and variants that a client counts, some of them with two runs.
+const ITEMS_MAX: usize = 240;
 const UNKNOWN_MAX: usize = 16;
 
 /// The error says why the routes are dropped.
@@ -43,6 +43,27 @@ fn route_report(body: &RouteBody) -> Result<RouteReport, String> {
         past: RoutePast { elapsed_ms, successes, redirects, client_errors, failures },
         last_call_ms: body.last_call_ms,
         run: body.run.as_ref().map(|run| route_run(run, body.last_call_ms)).transpose()?,
+        counts: body.counts.as_ref().map(call_counts).transpose()?,
+    })
+}
+
+fn call_counts(body: &RouteCountsBody) -> Result<CallCounts, String> {
+    let RouteCountsBody { successes, redirects, client_errors, throttled, failures, ref durations, .. } =
+        *body;
+    if durations.len() > DURATION_BUCKETS {
+        return Err(format!("durations has at most {DURATION_BUCKETS} buckets"));
+    }
+
+    Ok(CallCounts {
+        total: [successes, redirects, client_errors, throttled, failures]
+            .into_iter()
+            .fold(0, u64::saturating_add),
+        failures,
+        refusals: client_errors,
+        throttled,
+        redirects,
+        durations: durations.clone(),
+        elapsed_ms: 0,
     })
 }
 

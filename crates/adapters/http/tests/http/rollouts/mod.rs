@@ -16,6 +16,7 @@ mod schedules;
 mod steering;
 mod stops;
 mod suspension;
+mod switch_back;
 mod unsealing;
 mod warnings;
 mod weekly_freezes;

@@ -45,10 +45,11 @@ async fn bad_routes_are_dropped_and_the_rest_of_the_report_counts() {
 
     for (pointer, value, cause) in [
         ("", json!([1]), "wrong type"),
-        ("/items", json!(vec![broken()["items"][0].clone(); 41]), "at most 40"),
+        ("/items", json!(vec![broken()["items"][0].clone(); 241]), "at most 240"),
         ("/items/0/name", json!("GET /\u{1b}[2J"), "control characters"),
         ("/items/0/name", json!("r".repeat(161)), "160 bytes"),
         ("/items/0/past/failures", json!(-1), "wrong type"),
+        ("/items/0/past/failures", json!(9_000_000_000_u64), "too large"),
         ("/items/0/run/kind", json!("slow"), "wrong type"),
         ("/items/0/run/began_ms", json!(1), "must not rise"),
     ] {
@@ -61,6 +62,47 @@ async fn bad_routes_are_dropped_and_the_rest_of_the_report_counts() {
 
     let both = site.report(json!({ "routes": 1, "measures": 1, "health": { "state": "starting" } })).await;
     assert_eq!(both["health"]["state"], "starting");
+}
+
+#[tokio::test]
+async fn impossible_counts_of_a_route_are_dropped_and_shown() {
+    let site = RolloutSite::new().await;
+    let fault = async |successes: u64, durations: Value| {
+        let mut routes = broken();
+        routes["items"][0]["counts"] = json!({ "successes": successes, "redirects": 0, "client_errors": 0,
+            "throttled": 0, "failures": 3, "durations": durations });
+        site.report(json!({ "routes": routes })).await["measure_fault"].take()
+    };
+
+    for (successes, durations, cause) in [
+        (99, json!([]), "run backwards"),
+        (u64::MAX, json!([]), "too large"),
+        (90_000_000_000, json!([]), "grew faster"),
+        (100, json!([200]), "more durations than calls"),
+        (100, json!(vec![0; 31]), "at most 30"),
+    ] {
+        assert_eq!(fault(100, json!([])).await, Value::Null);
+        assert_says(&fault(successes, durations.clone()).await, cause);
+        assert_says(&fault(successes, durations).await, cause);
+    }
+}
+
+#[tokio::test]
+async fn only_during_a_rollout_twenty_instances_of_a_service_are_asked_for_all_routes() {
+    let site = RolloutSite::new().await;
+    let asked = async |service| {
+        let mut count = 0;
+        for number in 0..25 {
+            let reply =
+                site.send("PUT", &format!("{INSTANCE}-{service}-{number}"), report(service, json!({}))).await;
+            count += u32::from(reply.is(204).headers.contains_key("guardian-all-routes"));
+        }
+        count
+    };
+    assert_eq!(asked("shop").await, 0);
+
+    site.roll(&[put("prod/own", 2)], guarded()).await;
+    assert_eq!([asked("shop").await, asked("shop").await, asked("billing").await], [20; 3]);
 }
 
 #[tokio::test]
