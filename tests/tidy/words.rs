@@ -41,6 +41,8 @@ const WORDS: &[&str] = &[
 /// Asynchronous tests need a runtime; production code of the inner crates does not.
 const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/", "tokio"),
+    // Reports have a signal of this name.
+    ("crates/rollout-rules/src/observations/calls.rs", "http"),
     // These fakes contain URLs with this scheme.
     ("crates/application/src/testing/node.rs", "http"),
     ("crates/application/src/testing/identity/provider.rs", "https"),

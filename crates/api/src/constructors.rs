@@ -16,7 +16,7 @@ use crate::{
     PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody,
     PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
     RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, RotateSecretKeyBody, RouteBody,
-    RoutePastBody, RouteRunBody, RoutesBody, RunKindBody, SchemaChange, SecondFactorBody,
+    RouteCountsBody, RoutePastBody, RouteRunBody, RoutesBody, RunKindBody, SchemaChange, SecondFactorBody,
     SecondFactorCodeBody, Secret, SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut,
     TokenExchangeBody, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
     UserChangeBody, WebhookChangeBody, WeeklyFreezeBody, WorkBody,
@@ -258,6 +258,13 @@ impl RoutesBody {
 }
 
 impl RoutePastBody {
+    /// A body in which all counts are 0.
+    pub fn new() -> Self {
+        Self::default()
+    }
+}
+
+impl RouteCountsBody {
     /// A body in which all counts are 0.
     pub fn new() -> Self {
         Self::default()

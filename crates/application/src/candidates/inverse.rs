@@ -1,10 +1,9 @@
 //! The candidate of a switch back in a guard: what the undo of the change would write.
 
+use crate::edits::{Step, inverse_steps};
 use crate::error::Error;
 use crate::layers::is_flag_layer;
 use crate::ports::View;
-use crate::review::inverse_steps;
-use crate::transactions::Step;
 use domain::{
     ChangeRequest, Commit, ConfigWrite, EnvironmentId, Operation, ReviewRefusal, Revision, SealTerms, State,
     is_within,

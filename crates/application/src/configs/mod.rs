@@ -13,7 +13,6 @@ mod write;
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
 pub use file_marks::FileMark;
 pub use patch::{PATCH_OPERATIONS_MAX, Patch, PatchConfig};
-pub(crate) use refreshes::is_only_refreshed;
 pub use rollback::Rollback;
 pub(crate) use rollback::restored_binding;
 pub(crate) use write::layer_mode;

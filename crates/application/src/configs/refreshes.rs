@@ -1,18 +1,13 @@
-//! Finds the versions of a flag that only refreshed its copies of segments. Nothing marks such a version, so the
-//! documents are compared.
+//! Tells readers of a history which versions of a flag only refreshed its copies of segments.
 
 use super::Configs;
 use crate::documents::history;
+use crate::edits::refreshed_between;
 use crate::error::Error;
 use crate::layers::is_flag_layer;
-use crate::ports::{Freshness, View};
+use crate::ports::Freshness;
 use crate::request::{RequestContext, yield_now};
-use domain::{ConfigId, ConfigRevision, Content, FLAG_SCHEMA, Permission, Resource, Revision};
-
-/// Maximum size of the versions of one layer that are passed over, in bytes.
-const COMPARED_BYTES_MAX: usize = 2 * 1024 * 1024;
-/// What a small version counts as, in bytes.
-const VERSION_COST_BYTES: usize = 4 * 1024;
+use domain::{ConfigRevision, FLAG_SCHEMA, Permission, Resource, Revision};
 
 impl Configs {
     /// For each of these versions, the segments whose copies are all that it changed. `revision` is that of the read
@@ -38,55 +33,10 @@ impl Configs {
             let mut pair = view.archive.config_history(&version.id, Some(version.version.next()), 2)?;
             pair.retain(|stored| history::visible(&view, stored));
             if let Ok([after, before]) = <[ConfigRevision; 2]>::try_from(pair) {
-                let bytes = text(&after).len();
+                let bytes = after.content.as_ref().map_or(0, |content| content.as_str().len());
                 *segments = ctx.work(bytes, move || refreshed_between(&before, &after)).await?;
             }
         }
         Ok(refreshed)
     }
-}
-
-/// Whether the layer of a flag has only been refreshed since its last version whose revision is known.
-pub(crate) fn is_only_refreshed(
-    view: &View,
-    id: &ConfigId,
-    is_known: impl Fn(Revision) -> bool,
-) -> Result<bool, Error> {
-    let Some(current) = view.state.config(id).filter(|_| is_flag_layer(&view.state, id)) else {
-        return Ok(false);
-    };
-    let Some(mut later) = view.archive.config_revision(id, current.version)? else { return Ok(false) };
-
-    let mut bytes = 0;
-    while bytes < COMPARED_BYTES_MAX {
-        let earlier = view.archive.config_history(id, Some(later.version), 1)?.pop();
-        let Some(earlier) = earlier.filter(|earlier| history::visible(view, earlier)) else { break };
-        if refreshed_between(&earlier, &later).is_empty() {
-            break;
-        }
-        bytes += text(&later).len().max(VERSION_COST_BYTES);
-        if is_known(earlier.revision) {
-            return Ok(true);
-        }
-        later = earlier;
-    }
-    Ok(false)
-}
-
-fn refreshed_between(before: &ConfigRevision, after: &ConfigRevision) -> Vec<String> {
-    if has_same_form(before, after) {
-        flag_rules::refreshed_segments(text(before), text(after))
-    } else {
-        Vec::new()
-    }
-}
-
-fn has_same_form(before: &ConfigRevision, after: &ConfigRevision) -> bool {
-    before.mode == after.mode
-        && before.schema == after.schema
-        && before.inherits_binding == after.inherits_binding
-}
-
-fn text(version: &ConfigRevision) -> &str {
-    version.content.as_ref().map_or("", Content::as_str)
 }

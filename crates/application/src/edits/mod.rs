@@ -4,18 +4,24 @@
 //! [overtakes](overtaking_change) the request, or is [merged](merged_command) with it. This module reads documents and
 //! commits nothing.
 
+mod inverse;
 mod kill;
 mod layer;
 mod merge;
 mod overtaking;
 mod record;
+mod refreshes;
+mod step;
 mod temporary;
 
+pub(crate) use inverse::inverse_steps;
 pub(crate) use kill::{KillHandling, with_present_kill};
 pub(crate) use layer::LayerDocument;
 pub(crate) use merge::{MergeVerdict, MergedCommand, merged_command, merged_document};
 pub(crate) use overtaking::overtaking_change;
 pub(crate) use record::{EditBasis, named_by_patch, record_edit, records_edit};
+pub(crate) use refreshes::{is_only_refreshed, refreshed_between};
+pub use step::Step;
 pub(crate) use temporary::{TemporaryTerms, merged_end, temporary_effects};
 
 use crate::error::Error;

@@ -20,7 +20,6 @@ pub use detail::{ChangeDetail, ChangeOffer};
 pub use inbox::InboxSelection;
 pub use policies::Policies;
 pub use retry::IntendedEffects;
-pub(crate) use undo::inverse_steps;
 pub use visible_alert::{
     RequestRemedy, SuspectRequest, SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect,
 };

@@ -6,7 +6,7 @@ use super::apply::stale;
 use super::undo::require_undoable;
 use crate::checks::CheckedChange;
 use crate::commit::{ChangeResult, ScheduledView};
-use crate::configs::is_only_refreshed;
+use crate::edits::is_only_refreshed;
 use crate::edits::stored_command;
 use crate::error::Error;
 use crate::ports::{Freshness, View};

@@ -31,12 +31,14 @@ use crate::secrets::{SealOutcome, with_seals};
 use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
-    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, ConfigWrite, Content,
-    EnvironmentId, LayerMode, Message, Operation, Permission, Precondition, Receipt, Rejection, Resource,
-    Revision, SealTerms, State, Version, WriteReceipt,
+    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, ConfigWrite, EnvironmentId,
+    LayerMode, Message, Operation, Permission, Precondition, Receipt, Rejection, Resource, Revision,
+    SealTerms, State, Version, WriteReceipt,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+pub use crate::edits::Step;
 
 /// Use cases that change several configs atomically.
 #[derive(Clone)]
@@ -46,28 +48,6 @@ pub struct Transactions {
 }
 
 debug_by_name!(Transactions);
-
-/// An operation of a transaction. Every operation is evaluated against the state before the transaction.
-#[derive(Clone, Debug)]
-pub enum Step {
-    /// Changes nothing; the transaction is refused if the precondition is not met.
-    Check { id: ConfigId, expected: Precondition },
-    /// Writes a whole document.
-    Put {
-        id: ConfigId,
-        /// The document; empty to hide the config of the base.
-        content: Content,
-        /// How the document combines with the base's document. `None` selects the same default as in a single write.
-        mode: Option<LayerMode>,
-        /// The change to the config's schema binding.
-        binding: BindingChange,
-        expected: Precondition,
-        /// The kind of change, for the history.
-        kind: ChangeKind,
-    },
-    /// Deletes a config; its history stays.
-    Delete { id: ConfigId, expected: Precondition },
-}
 
 /// The kind of an operation.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -103,19 +83,12 @@ pub struct StepResult {
     pub unchanged: bool,
 }
 
-impl Step {
-    /// The config that the operation concerns.
-    pub fn id(&self) -> &ConfigId {
-        match self {
-            Self::Check { id, .. } | Self::Put { id, .. } | Self::Delete { id, .. } => id,
-        }
-    }
-
-    fn kind(&self) -> StepKind {
-        match self {
-            Self::Check { .. } => StepKind::Check,
-            Self::Put { .. } => StepKind::Put,
-            Self::Delete { .. } => StepKind::Delete,
+impl StepKind {
+    fn of(step: &Step) -> Self {
+        match step {
+            Step::Check { .. } => Self::Check,
+            Step::Put { .. } => Self::Put,
+            Step::Delete { .. } => Self::Delete,
         }
     }
 }
@@ -388,7 +361,7 @@ fn results(steps: &[Step], changed: WriteOutcome<Receipt>) -> Result<WriteOutcom
                 Step::Put { .. } | Step::Delete { .. } => writes.next(),
             };
             let WriteReceipt { version, unchanged } = write.ok_or_else(Error::unexpected_receipt)?;
-            Ok(StepResult { step: step.kind(), id: step.id().clone(), version, unchanged })
+            Ok(StepResult { step: StepKind::of(step), id: step.id().clone(), version, unchanged })
         };
         let results = steps.iter().map(result).collect::<Result<_, Error>>()?;
         Ok(TransactionResult { results, secrets_left_out: Vec::new() })

@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 /// nothing about the amount of work.
 pub const LOGS_SIGNAL: &str = "logs";
 
+/// The signal in which an SDK counts all requests, whatever their protocol is.
+pub(crate) const REQUESTS_SIGNAL: &str = "http";
+
 /// Whose calls are compared.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum CallSubject {

@@ -13,6 +13,7 @@ mod stopped;
 mod work_history;
 mod work_sample;
 
+pub(crate) use calls::REQUESTS_SIGNAL;
 pub use calls::{CallCounts, CallKind, CallSubject, LOGS_SIGNAL};
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
 pub use ignored_routes::IgnoredRoutes;

@@ -2,7 +2,8 @@
 
 use crate::judging::group_facts::GroupFacts;
 use crate::observations::{
-    CallCounts, CallSubject, LOGS_SIGNAL, RouteReport, chance_of_run, is_variant_of_any_route,
+    CallCounts, CallSubject, LOGS_SIGNAL, REQUESTS_SIGNAL, RouteReport, chance_of_run,
+    is_variant_of_any_route,
 };
 use crate::thresholds::calls::UNUSUAL_RUN_CHANCE;
 use crate::time::SteadyTime;
@@ -94,7 +95,8 @@ fn contains(whole: &CallSubject, route: &RouteName) -> bool {
     let is_probe = route.as_str().starts_with("probe ");
     match whole {
         CallSubject::Signal(name) => {
-            name.as_str() == LOGS_SIGNAL || name.as_str() == if route.is_job() { "job" } else { "http" }
+            name.as_str() == LOGS_SIGNAL
+                || name.as_str() == if route.is_job() { "job" } else { REQUESTS_SIGNAL }
         }
         CallSubject::Route(_) => whole.part().is_none() && !route.is_job() && !is_probe,
         CallSubject::Work(_) => !is_probe,

@@ -7,7 +7,7 @@ use super::readings::{InstanceReading, NewCalls, ROUTES_MAX, Side};
 use super::series::CallSeries;
 use super::shown::signal_result;
 use super::tally::SubjectTally;
-use super::verdict::Suspicion;
+use super::verdict::CallSuspicion;
 use crate::judging::group_facts::GroupFacts;
 use crate::observations::{CallCounts, CallKind, CallSubject, LOGS_SIGNAL};
 use crate::survey::ClassifiedInstance;
@@ -30,7 +30,7 @@ pub(crate) struct CallMemory {
     /// Whether any instance that reports is on that side.
     pub(super) has_cohort: bool,
     pub(super) has_control: bool,
-    pub(super) suspicion: Suspicion,
+    pub(super) suspicion: CallSuspicion,
 }
 
 impl CallMemory {

@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 /// What the verdicts remember.
 #[derive(Debug, Default)]
-pub(super) struct Suspicion {
+pub(super) struct CallSuspicion {
     /// Since when any calls have been suspect without a break.
     since: Option<SteadyTime>,
     /// The first verdict of this leader.
@@ -53,7 +53,7 @@ struct Case<'a> {
 }
 
 /// Why a stage is stopped or held, and whether its troubles turn out not to be the change's.
-enum Outcome {
+enum CallOutcome {
     Found(RuleFinding),
     /// Those that began before this time.
     Accepted(SteadyTime),
@@ -111,8 +111,8 @@ impl CallMemory {
         self.suspicion = suspicion;
 
         match outcome {
-            Outcome::Found(finding) => finding,
-            Outcome::Accepted(deadline) => {
+            CallOutcome::Found(finding) => finding,
+            CallOutcome::Accepted(deadline) => {
                 let is_old = |series: &&mut CallSeries| {
                     series.trouble.is_some_and(|trouble| trouble.is_suspect && trouble.onset < deadline)
                 };
@@ -164,7 +164,7 @@ impl CallMemory {
     }
 }
 
-impl Suspicion {
+impl CallSuspicion {
     /// Records what users see, and drops the troubles that hold nothing.
     fn note_verdicts(&mut self, case: &mut Case<'_>) {
         let is_switching = case.facts.open_switch_back().is_some();
@@ -207,14 +207,14 @@ impl Suspicion {
         Box::new(calls)
     }
 
-    fn judge(&mut self, case: &Case<'_>, has_cohort: bool) -> Outcome {
+    fn judge(&mut self, case: &Case<'_>, has_cohort: bool) -> CallOutcome {
         let Case { facts, .. } = case;
         let moment = facts.moment;
         let open = facts.open_switch_back();
         let watched_since = *self.watched_since.get_or_insert(moment.now);
         self.ending = self.ending.take().filter(|_| open.is_some());
         if self.ending.is_some() {
-            return Outcome::Found(switch_back::watch(facts, self.ending.clone()));
+            return CallOutcome::Found(switch_back::watch(facts, self.ending.clone()));
         }
 
         let Some(gravest) = case.gravest().filter(|finding| finding.trouble.is_suspect) else {
@@ -223,7 +223,7 @@ impl Suspicion {
             let is_over = has_recovered || moment.now.since(watched_since) >= CALM_TIME;
             self.ending =
                 open.filter(|_| is_over).map(|switch| SwitchStep::End { group: switch.group, has_recovered });
-            return Outcome::Found(
+            return CallOutcome::Found(
                 switch_back::watch(facts, self.ending.clone()).followed_by(self.weak_hold(case)),
             );
         };
@@ -240,18 +240,18 @@ impl Suspicion {
                 Some(shared) => AbortReason::SharedFailure { calls, cause: shared },
                 None => AbortReason::WorseCalls(calls),
             };
-            return Outcome::Found(RuleFinding::of_harm(Some(reason), None, None));
+            return CallOutcome::Found(RuleFinding::of_harm(Some(reason), None, None));
         }
         if moment.now >= deadline + CALM_TIME {
             self.ending = open.map(|switch| SwitchStep::End { group: switch.group, has_recovered: false });
-            return Outcome::Accepted(deadline);
+            return CallOutcome::Accepted(deadline);
         }
 
         let calls = self.show(case, gravest);
         let earliest_abort = Some(case.earliest_abort(gravest));
         if let Some(switch) = open {
             let obstacle = Obstacle::SwitchedBack { calls, instances: switch.instances.len() };
-            return Outcome::Found(RuleFinding::of_harm(None, Some(obstacle), earliest_abort));
+            return CallOutcome::Found(RuleFinding::of_harm(None, Some(obstacle), earliest_abort));
         }
 
         let has_turn =
@@ -267,7 +267,10 @@ impl Suspicion {
         } else {
             Obstacle::WorseCalls(calls)
         };
-        Outcome::Found(RuleFinding { switch, ..RuleFinding::of_harm(None, Some(obstacle), earliest_abort) })
+        CallOutcome::Found(RuleFinding {
+            switch,
+            ..RuleFinding::of_harm(None, Some(obstacle), earliest_abort)
+        })
     }
 
     /// Rule `weak_evidence`: it holds the stage in which its last bad call came, for at most three minutes beyond the bake.

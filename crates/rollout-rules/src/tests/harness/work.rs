@@ -1,6 +1,7 @@
 //! The work of an instance, at an even rate.
 
 use super::values::{Second, name};
+use crate::observations::REQUESTS_SIGNAL;
 use crate::{DURATION_BOUNDS_MS, InstanceReport, WorkHistory};
 
 /// The length of the past before a rollout.
@@ -76,7 +77,7 @@ impl FakeWork {
                 periods * load.good;
             work.oldest_open_ms = if load.has_open_work { work.oldest_open_ms + seconds * 1000 } else { 0 };
 
-            let signal = report.vitals.signals.entry(name("http")).or_default();
+            let signal = report.vitals.signals.entry(name(REQUESTS_SIGNAL)).or_default();
             signal.total = work.finished;
             signal.bad = work.failed;
         }

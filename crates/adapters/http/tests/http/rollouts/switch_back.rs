@@ -138,10 +138,12 @@ async fn a_value_that_the_change_has_sealed_never_returns_as_plaintext() {
     let mut site = RolloutSite::new().await;
     site.server.test.optional.keyring = Some(Arc::new(FakeKeyring::default()));
     site.server.replace_ports(|_| {});
-    site.write(&[with(put("prod/shared", 0), "content", json!({ "n": 1, "pin": 7 }))]).await.is(200);
+    let write = |n| {
+        with(with(put("prod/shared", 0), "content", json!({ "n": n, "pin": 7 })), "mode", json!("replace"))
+    };
+    site.write(&[write(1)]).await.is(200);
 
-    let sealing = with(put("prod/shared", 0), "content", json!({ "n": 2, "pin": 7 }));
-    let mut fleet = GuardedFleet::guarding(site, with(sealing, "secrets", json!(["/pin"]))).await;
+    let mut fleet = GuardedFleet::guarding(site, with(write(2), "secrets", json!(["/pin"]))).await;
     fleet.pass(60, |_| true).await;
     assert_eq!((fleet.values("n"), fleet.values("pin")), (vec![Some(2); 3], vec![None; 3]));
     assert_eq!(fleet.request().await["rollout"]["reason_code"], "shared_failure");
