@@ -127,14 +127,15 @@ impl CallCounts {
         }
     }
 
-    /// `first_slow` is the first bucket of slow calls.
+    /// `first_slow` is the first bucket of slow calls. A failed call has no other kind, so an outage changes no other share.
     pub(crate) fn of_kind(&self, kind: CallKind, first_slow: usize) -> EventCounts {
         let timed = |first| self.durations.iter().skip(first).fold(0, |sum, calls| calls.saturating_add(sum));
+        let answered = self.total.saturating_sub(self.failures);
         let (total, bad) = match kind {
             CallKind::Failure => (self.total, self.failures),
-            CallKind::Refusal => (self.total, self.refusals),
-            CallKind::Throttling => (self.total, self.throttled),
-            CallKind::Redirect => (self.total, self.redirects),
+            CallKind::Refusal => (answered, self.refusals),
+            CallKind::Throttling => (answered, self.throttled),
+            CallKind::Redirect => (answered, self.redirects),
             CallKind::Slow => (timed(0), timed(first_slow)),
         };
         EventCounts { total, bad: bad.min(total) }

@@ -5,8 +5,9 @@
 //! if it arrives twice, or after a pause that its proposer had not seen.
 
 use super::events::{RolloutEvent, RolloutStep};
+use super::switch_back::SwitchStep;
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::ROLLOUTS_PER_ENVIRONMENT_MAX;
+use crate::limits::{ROLLOUTS_PER_ENVIRONMENT_MAX, SWITCHED_INSTANCES_MAX};
 use crate::upgrade::era::Era;
 use crate::{
     AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortPlacement, CohortWave, CommandProperties,
@@ -56,7 +57,7 @@ pub enum RolloutAction {
     /// Begins or ends a switch back. `after` is the revision of the step before. System actor only.
     Switch {
         after: Revision,
-        step: crate::SwitchStep,
+        step: SwitchStep,
     },
 }
 
@@ -266,4 +267,33 @@ impl Decision<'_> {
 
 pub(super) fn with_reason(message: String, reason: &Message) -> String {
     if reason.is_empty() { message } else { format!("{message}: {}", reason.as_str()) }
+}
+
+impl ChangeRequest {
+    /// `after` is the revision of the step before. A pause does not prevent a switch, because a failure still aborts.
+    fn switched(
+        &self,
+        after: Revision,
+        step: &SwitchStep,
+        at: Timestamp,
+    ) -> Result<RolloutStep, ReviewRefusal> {
+        let rollout = self.rollout.as_deref().filter(|_| self.is_rolling() || self.is_guarded());
+        let rollout = rollout.ok_or(ReviewRefusal::NotRolling(self.id.number))?;
+
+        let is_open = |group| rollout.open_switch_backs().any(|switch| switch.group == group);
+        let is_in_order = match step {
+            SwitchStep::Begin { group, instances } => {
+                !is_open(*group) && (1..=SWITCHED_INSTANCES_MAX).contains(&instances.len())
+            }
+            SwitchStep::End { group, .. } => is_open(*group),
+        };
+        if after != rollout.stepped || !is_in_order {
+            return Err(ReviewRefusal::StepOutdated);
+        }
+        Ok(RolloutStep::Switched { step: step.clone(), at })
+    }
+
+    pub fn has_open_switch_back(&self) -> bool {
+        self.rollout.as_ref().is_some_and(|rollout| rollout.open_switch_backs().next().is_some())
+    }
 }

@@ -1,6 +1,8 @@
 //! How far a rollout has come, and who is in its cohort.
 
+use super::switch_back::{SwitchBack, SwitchStep};
 use super::{cohort::Cohort, findings::StageFindings};
+use crate::limits::SWITCH_BACKS_MAX;
 use crate::{Actor, ChangeRequestId, InstanceName, Message, Revision, SchemaName, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -38,7 +40,7 @@ pub struct Rollout {
     pub pause: Option<RolloutPause>,
     /// The oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub switch_backs: Vec<crate::SwitchBack>,
+    pub switch_backs: Vec<SwitchBack>,
 }
 
 /// The cohort of a stage.
@@ -130,6 +132,43 @@ impl Rollout {
             (value ^ (value >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9)
         };
         mix(name.as_str().bytes().fold(mix(start.0), |hash, byte| mix(hash ^ u64::from(byte)))) >> 1
+    }
+}
+
+impl Rollout {
+    /// Those that have not ended.
+    pub fn open_switch_backs(&self) -> impl Iterator<Item = &SwitchBack> {
+        self.switch_backs.iter().filter(|switch| switch.ended_at.is_none())
+    }
+
+    pub fn is_switched_back(&self, instance: crate::CohortTag) -> bool {
+        self.open_switch_backs().any(|switch| switch.instances.contains(&instance))
+    }
+
+    pub fn switch(&mut self, step: &SwitchStep, at: Timestamp) {
+        match step {
+            SwitchStep::Begin { group, instances } => {
+                if self.switch_backs.len() >= SWITCH_BACKS_MAX
+                    && let Some(oldest) =
+                        self.switch_backs.iter().position(|switch| switch.ended_at.is_some())
+                {
+                    self.switch_backs.remove(oldest);
+                }
+                self.switch_backs.push(SwitchBack {
+                    group: *group,
+                    instances: instances.clone(),
+                    began_at: at,
+                    ended_at: None,
+                    has_recovered: false,
+                });
+            }
+            SwitchStep::End { group, has_recovered } => {
+                if let Some(switch) = self.switch_backs.iter_mut().rfind(|switch| switch.group == *group) {
+                    switch.ended_at = Some(at);
+                    switch.has_recovered = *has_recovered;
+                }
+            }
+        }
     }
 }
 

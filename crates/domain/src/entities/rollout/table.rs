@@ -146,3 +146,17 @@ impl ChangeRequest {
             && self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
     }
 }
+
+impl State {
+    /// The guards that give some instances of the environment their inverse edit.
+    pub fn switching_guards<'a>(&'a self, id: &'a EnvironmentId) -> impl Iterator<Item = &'a ChangeRequest> {
+        self.guards_of(&id.project)
+            .filter(|request| request.environments.contains(&id.name) && request.has_open_switch_back())
+    }
+
+    /// Whether an instance of the environment may get other documents than the stable ones.
+    pub fn has_candidates(&self, id: &EnvironmentId) -> bool {
+        (self.has_rollouts() && self.rollouts_in(id).next().is_some())
+            || self.switching_guards(id).next().is_some()
+    }
+}

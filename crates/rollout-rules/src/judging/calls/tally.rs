@@ -196,13 +196,15 @@ impl SubjectTally {
             let pace = pasts
                 .find(|past| past.elapsed_ms > 0)
                 .map_or(0.0, |past| past.total as f64 / past.elapsed_ms as f64);
+            // Calls that have failed are not missing.
+            let uncounted = if reference.kind.turns_away() { calls.now.failures as f64 } else { 0.0 };
             SideCalls {
                 total,
                 bad: total * rate_of(counts),
                 own_excess: total * (own_rate - group_rate),
                 counted_total: counts.total as f64,
                 counted_bad: counts.bad as f64,
-                expected: pace * calls.now.elapsed_ms as f64,
+                expected: (pace * calls.now.elapsed_ms as f64 - uncounted).max(0.0),
             }
         };
         instances.fold(SideCalls::default(), |sum, (_, calls)| sum + one(calls))

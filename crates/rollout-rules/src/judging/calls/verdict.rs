@@ -23,6 +23,8 @@ use std::collections::BTreeMap;
 pub(super) struct CallSuspicion {
     /// Since when any calls have been suspect without a break.
     since: Option<SteadyTime>,
+    /// Whether a change without stages came before that. Its repair hides when it was made.
+    follows_unstaged_change: bool,
     /// The first verdict of this leader.
     watched_since: Option<SteadyTime>,
     /// In the present stage.
@@ -234,7 +236,9 @@ impl CallSuspicion {
             .insert(self.since.filter(|_| moment.newer_guards != NewerGuards::Failing).unwrap_or(moment.now));
         let deadline = open.map_or(since, |switch| moment.steady(switch.began_at).max(since))
             + SETTLING_TIME.min(moment.timeout());
-        if let Some((finding, shared)) = case.failure(since, deadline, has_cohort) {
+        self.follows_unstaged_change =
+            (self.follows_unstaged_change && since < moment.now) || facts.follows_unstaged_change(since);
+        if let Some((finding, shared)) = case.failure(self.follows_unstaged_change, deadline, has_cohort) {
             let calls = self.show(case, finding);
             let reason = match shared {
                 Some(shared) => AbortReason::SharedFailure { calls, cause: shared },
@@ -305,7 +309,7 @@ impl<'a> Case<'a> {
     /// The trouble that takes the change back now. It has a cause if the control does not simply do better.
     fn failure(
         &self,
-        suspect_since: SteadyTime,
+        follows_unstaged_change: bool,
         deadline: SteadyTime,
         has_cohort: bool,
     ) -> Option<(Finding<'a>, Option<SharedCause>)> {
@@ -315,7 +319,7 @@ impl<'a> Case<'a> {
         }
 
         // Rule `unstaged_change`: after a newer change without stages, a guard undoes only if its control does better.
-        if self.facts.follows_unstaged_change(suspect_since) {
+        if follows_unstaged_change {
             return None;
         }
         confirmed.find_map(|finding| {

@@ -151,7 +151,7 @@ impl Scenario {
     /// Another key is changed now, without stages.
     pub(crate) fn write_unstaged(self, key: &str) -> Self {
         let change = UnstagedChange { key: name(key), revision: Revision(1000), at: wall_time(self.now) };
-        self.cluster(|cluster| cluster.unstaged_changes.push(change))
+        self.cluster(|cluster| cluster.unstaged_changes = vec![change])
     }
 
     pub(crate) fn cluster(mut self, edit: impl FnOnce(&mut FakeCluster)) -> Self {

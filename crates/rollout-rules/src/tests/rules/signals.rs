@@ -56,6 +56,8 @@ fn weights() {
 #[test]
 fn earlier_rate() {
     let earlier = |bad, total| web(2).stable(1, Counts(bad, total)).at(0);
+    let refusing = web(2).all(Serves(FakeLoad { good: 2, refused: 18, ..IDLE })).at(0);
+    let refusing_in_outage = refusing.stable(1, Serves(FakeLoad { failed: 19, refused: 1, ..IDLE }));
     cases! {
         "19 earlier events are no reference": limit_of(earlier(2, 19)) => 0.05;
         "20 are": limit_of(earlier(2, 20)) => 0.21;
@@ -63,6 +65,7 @@ fn earlier_rate() {
         "trouble of the control raises nothing": limit_of(serving().stable(1, Counts(4, 20))) => 0.03;
         "an incident from which the control has recovered": limit_of(earlier(100, 1000).stable(1, Counts(0, 500))) => 0.01;
         "a few good events may be luck": limit_of(earlier(100, 1000).stable(1, Counts(0, 25))) => 0.21;
+        "an outage of the control changes no other share": refusing_in_outage.by(50) => Held("baking");
         "four percentage points are no incident": limit_of(earlier(40, 1000).stable(1, Counts(0, 500))) => 0.09;
     }
 }

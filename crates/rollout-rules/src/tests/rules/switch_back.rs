@@ -95,6 +95,7 @@ fn unstaged_change() {
     let reading = || guard(3).all(ReadsOnly("db"));
     cases! {
         "all fail after it": guard(3).write_unstaged("mail").all(Serves(FAILING)).end() => Passed(433);
+        "it is changed again meanwhile": guard(3).write_unstaged("mail").all(Serves(FAILING)).at(200).write_unstaged("mail").end() => Passed(433);
         "a single instance does": guard(1).write_unstaged("mail").all(Serves(FAILING)).end() => Passed(411);
         "the switch back helps": guard(3).write_unstaged("mail").all(Suffers(FAILING)).end() => Aborted("error_rate", 93);
         "they do not read it": reading().write_unstaged("mail").all(Serves(FAILING)).end() => Aborted("shared_failure", 374);
