@@ -3,7 +3,6 @@
 #![expect(clippy::cast_precision_loss, reason = "durations are estimates")]
 
 use super::measures::DURATION_BOUNDS_MS;
-use super::work_sample::WorkSample;
 use crate::thresholds::calls::{SLOW_FACTOR, SLOW_MARGIN_MS};
 use domain::{CohortTag, EventCounts, LabelName, Measure, RouteId, RunKind};
 use serde::{Deserialize, Serialize};
@@ -101,19 +100,6 @@ impl CallKind {
 impl CallCounts {
     pub(crate) fn of_signal(events: EventCounts) -> Self {
         Self { total: events.total, failures: events.bad, ..Self::default() }
-    }
-
-    pub(crate) fn of_work(sample: &WorkSample) -> Self {
-        let work = &sample.work;
-        Self {
-            total: work.finished,
-            failures: work.failed,
-            refusals: work.client_errors,
-            throttled: work.throttled,
-            redirects: 0,
-            durations: work.durations.into(),
-            elapsed_ms: sample.work_elapsed_ms,
-        }
     }
 
     pub(crate) fn of_run(kind: RunKind, results: u64) -> Self {

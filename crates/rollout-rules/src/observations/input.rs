@@ -24,15 +24,6 @@ pub struct Observations<'a> {
     pub refused_step: Option<RefusedStep>,
 }
 
-/// The guards that began after this one, in any of its environments. The gravest counts.
-#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub enum NewerGuards {
-    Absent,
-    Calm,
-    /// See [`RolloutDecision::suspects_failure`](crate::RolloutDecision::suspects_failure).
-    Failing,
-}
-
 #[derive(Debug)]
 pub struct EnvironmentReports<'a> {
     pub id: EnvironmentId,

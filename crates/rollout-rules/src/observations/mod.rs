@@ -18,9 +18,7 @@ pub use calls::{CallCounts, CallKind, CallSubject, LOGS_SIGNAL};
 pub use history::{CandidateAttempt, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
 pub use ignored_routes::IgnoredRoutes;
 pub(crate) use ignored_routes::is_variant_of_any_route;
-pub use input::{
-    CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, NewerGuards, Observations, RefusedStep,
-};
+pub use input::{CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, Observations, RefusedStep};
 pub use measures::{DURATION_BOUNDS_MS, DURATION_BUCKETS, MeasureCounters, WorkCounters};
 pub use moment::RolloutMoment;
 pub(crate) use moment::elapsed;
@@ -30,6 +28,6 @@ pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
 };
 pub use routes::{RoutePast, RouteReport, RouteReports, RouteRun, chance_of_run};
-pub use stopped::{StoppedChange, UnstagedChange};
+pub use stopped::{NewerGuards, StoppedChange, UnstagedChange};
 pub use work_history::WorkHistory;
 pub use work_sample::WorkSample;

@@ -2,8 +2,7 @@
 
 use super::calls::{CallKind, CallSubject};
 use super::ignored_routes::IgnoredRoutes;
-use super::input::NewerGuards;
-use super::stopped::UnstagedChange;
+use super::stopped::{NewerGuards, UnstagedChange};
 use crate::rule_set::RuleSet;
 use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};

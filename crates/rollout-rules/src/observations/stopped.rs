@@ -47,3 +47,12 @@ impl<'a> StoppedChange<'a> {
         })
     }
 }
+
+/// The guards that began after this one, in any of its environments. The gravest counts.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum NewerGuards {
+    Absent,
+    Calm,
+    /// See [`RolloutDecision::suspects_failure`](crate::RolloutDecision::suspects_failure).
+    Failing,
+}

@@ -2,7 +2,7 @@
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
-use super::calls::{LOGS_SIGNAL, median_ms};
+use super::calls::{CallCounts, LOGS_SIGNAL, median_ms};
 use super::measures::{DURATION_BOUNDS_MS, MeasureCounters, WorkCounters};
 use super::report::InstanceReport;
 use crate::thresholds::measures::{
@@ -85,6 +85,19 @@ impl WorkSample {
     pub fn plus(mut self, other: &Self) -> Self {
         self.work.oldest_open_ms = self.work.oldest_open_ms.max(other.work.oldest_open_ms);
         self.combined(other, u64::saturating_add)
+    }
+
+    pub(crate) fn calls(&self) -> CallCounts {
+        let work = &self.work;
+        CallCounts {
+            total: work.finished,
+            failures: work.failed,
+            refusals: work.client_errors,
+            throttled: work.throttled,
+            redirects: 0,
+            durations: work.durations.into(),
+            elapsed_ms: self.work_elapsed_ms,
+        }
     }
 
     pub(crate) fn minus(self, other: &Self) -> Self {

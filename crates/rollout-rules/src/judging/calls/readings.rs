@@ -142,10 +142,10 @@ impl InstanceReading {
 
         let whole = CallSubject::Work(group.has_several_services.then(|| instance.tag()));
         if is_first && let Some(past) = earlier_work(instance, moment) {
-            self.note_past(whole.clone(), CallCounts::of_work(&past), &mut new);
+            self.note_past(whole.clone(), past.calls(), &mut new);
         }
         let counted = work.filter(|work| work.work_elapsed_ms > 0);
-        new.calls.extend(counted.map(|work| (whole, CallCounts::of_work(&work))));
+        new.calls.extend(counted.map(|work| (whole, work.calls())));
 
         if let Some(routes) = &report.vitals.routes {
             let first = instance.history.work.as_ref().and_then(|work| work.first_routes(moment.candidate()));
