@@ -71,7 +71,8 @@ async def break_another_key(fleet: SmallFleet) -> None:
     """An emergency change fails 45 % of the calls until its repair. An alert beside its own must call it a suspect."""
     operator = fleet.service.operator
     await operator.set(BANNER, {"text": "broken"}, "--emergency=the banner is wrong")
-    await asyncio.gather(is_alerted(fleet, "the newer change at revision", except_kind="emergency_change"), asyncio.sleep(EMERGENCY_S))
+    alerted = is_alerted(fleet, "the newer change at revision", except_kind="emergency_change")
+    await asyncio.gather(alerted, asyncio.sleep(EMERGENCY_S))
     await operator.set(BANNER, {"text": OLD}, "--emergency=the banner fails")
 
 
