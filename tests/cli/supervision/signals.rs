@@ -57,6 +57,8 @@ async fn a_signal_to_the_group_of_the_supervisor_reaches_the_command_once(form: 
     signal(command, "USR1");
     wrote(&shell, "log", "USR1").await;
     run.signal("CONT");
+    // Signals that are pending together arrive in any order.
+    wrote(&shell, "log", "INT").await;
     run.signal("USR2");
     assert_eq!(wrote(&shell, "log", "USR2").await, "USR1\nINT\nUSR2\n");
 }
