@@ -36,6 +36,8 @@ pub const RARE_WORK_SEEDS: &[u64] = &[
     509_018, // The median of the only stable instance jumps while the cohort is slow.
     509_973, // In the guard, all processes of one service exit cleanly and stay away.
     700_813, // A hang of an older change outlasts the undo of a newer one.
+    900_089, // A deploy takes away a single instance whose calls are suspect.
+    901_390, // An instance restarts while the whole cohort is switched back.
 ];
 const ORDINARY_SEEDS: Range<u64> = 0..80;
 /// One for each case.
@@ -43,8 +45,15 @@ const ROUTE_SEEDS: Range<u64> = FIRST_ROUTE_SEED..FIRST_ROUTE_SEED + RouteCase::
 /// Three for each case.
 const SERVICE_SEEDS: Range<u64> = FIRST_SERVICE_SEED..FIRST_SERVICE_SEED + 3 * SERVICE_CASES.len() as u64;
 const CONTROL_SEEDS: Range<u64> = FIRST_CONTROL_SEED..FIRST_CONTROL_SEED + 2 * CONTROL_CASES.len() as u64;
-/// A single worker is recycled more often in a held stage than its processes are remembered.
-const RARE_ROUTE_SEED: u64 = FIRST_ROUTE_SEED + 700_015;
+const RARE_ROUTE_SEEDS: &[u64] = &[
+    10_000_700_015, // A single worker is recycled more often in a held stage than its processes are remembered.
+    10_000_800_227, // By chance, the last calls of a route before the rollout were refused.
+    10_000_901_801, // The only broken pod is being recycled when the switch back begins.
+    10_000_902_430, // An outage of the first stage becomes suspect only in the last.
+    20_000_005_051, // A rare route has too few calls to show that an outage is over.
+    30_000_005_103, // A route that becomes slow was first reported for a run, without its durations.
+    30_000_005_249, // In an outage of the whole service, one route looks worse than its control by chance.
+];
 
 const OUTCOMES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/outcomes.txt");
 const HEADER: &str = "\
@@ -55,7 +64,8 @@ const HEADER: &str = "\
 
 pub fn seeds() -> Vec<u64> {
     let fleets = ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS].concat());
-    fleets.chain(ROUTE_SEEDS).chain([RARE_ROUTE_SEED]).chain(SERVICE_SEEDS).chain(CONTROL_SEEDS).collect()
+    let routes = ROUTE_SEEDS.chain(RARE_ROUTE_SEEDS.iter().copied());
+    fleets.chain(routes).chain(SERVICE_SEEDS).chain(CONTROL_SEEDS).collect()
 }
 
 /// Prints the faults of these runs, and returns whether there is none. With `UPDATE=1`, first writes their outcomes.

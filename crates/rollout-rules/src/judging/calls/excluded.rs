@@ -47,6 +47,22 @@ impl ExcludedRoutes {
         }
     }
 
+    /// A route that has worked since the rollout began is judged again. Its run may have been chance.
+    pub(super) fn note_recovery(
+        &mut self,
+        item: &RouteReport,
+        reported_at: SteadyTime,
+        facts: &GroupFacts<'_>,
+    ) {
+        let last_call = reported_at - Duration::from_millis(item.last_call_ms);
+        if item.run.is_none()
+            && last_call > facts.moment.rollout_began()
+            && let Some(results) = self.0.get_mut(&item.route.name)
+        {
+            results.runs.clear();
+        }
+    }
+
     /// Takes their calls out of those of one report, and out of the sums that contain them.
     pub(super) fn remove_from(&self, calls: &mut BTreeMap<CallSubject, CallCounts>, facts: &GroupFacts<'_>) {
         let is_excluded = |subject: &CallSubject| match subject {
@@ -63,7 +79,8 @@ impl ExcludedRoutes {
         }
     }
 
-    /// Rule `broken_before`: a route is not judged if most of its latest calls before the rollout were an unusual run.
+    /// Rule `broken_before`: a route is not judged if most of its latest calls before the rollout were an unusual run,
+    /// until it works again.
     fn was_broken(&self, name: &RouteName, facts: &GroupFacts<'_>) -> bool {
         let Some(FirstResults { runs, other_calls }) = self.0.get(name) else { return false };
         let Some(began) = runs.iter().map(|(began, ..)| *began).min() else { return false };

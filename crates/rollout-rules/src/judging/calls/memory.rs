@@ -71,11 +71,14 @@ impl CallMemory {
 
         let mut answers = RouteAnswers::default();
         (self.has_cohort, self.has_control) = (false, false);
+        let mut cohort_size = 0;
         for instance in &facts.group.instances {
             let side = self.count_instance(instance, earlier, &mut answers, facts);
             let is_heard = instance.silent_for() < OVERDUE;
             let is_stable = !instance.is_in_cohort() && instance.is_healthy_by_itself();
-            self.has_cohort |= is_heard && instance.is_in_cohort() && instance.is_judged;
+            let is_member = is_heard && instance.is_in_cohort() && instance.is_judged;
+            cohort_size += usize::from(is_member);
+            self.has_cohort |= is_member;
             self.has_control |= is_heard && (side == Some(Side::Control) || (is_stable && !instance.is_gone));
         }
         self.last_counted = Some(moment.now);
@@ -104,7 +107,7 @@ impl CallMemory {
                     self.has_control || subject.whole_route().is_some()
                 }
             };
-            tally.update(subject, has_control, closes, facts);
+            tally.update(subject, (cohort_size, has_control), closes, facts);
             for series in tally.series.iter_mut().filter(|series| moment.compares(subject, series.kind)) {
                 series.assess(subject, routes, switched_at, self.has_cohort, moment);
             }
@@ -133,7 +136,7 @@ impl CallMemory {
             self.readings.entry(tag).or_insert_with(|| InstanceReading::new(instance, earlier, moment));
         let has_just_started = self.last_counted.is_some_and(|at| instance.process().began >= at);
         let is_representative = |route: &RouteId| answers.are_enough(route, instance.is_in_cohort(), facts);
-        let NewCalls { mut calls, pasts, first_items } =
+        let NewCalls { mut calls, pasts, earlier_durations, first_items } =
             reading.follow(instance, facts.group, has_just_started, is_representative, moment);
 
         // An instance that was already unhealthy does not show what is usual.
@@ -147,10 +150,19 @@ impl CallMemory {
             }
             reading.earlier.insert(subject, past);
         }
+        for (subject, durations) in earlier_durations {
+            let tally =
+                self.subjects.get_mut(&subject).filter(|_| is_usual && subject.whole_route().is_none());
+            tally.into_iter().for_each(|tally| tally.earlier.add(&durations));
+        }
+
         for item in first_items {
             if self.subjects.contains_key(&CallSubject::Route(item.route.clone())) {
                 self.excluded.note(item, instance.process().last_report, facts);
             }
+        }
+        for item in instance.report().vitals.routes.iter().flat_map(|routes| &routes.items) {
+            self.excluded.note_recovery(item, instance.process().last_report, facts);
         }
 
         let side = reading.side?;

@@ -6,7 +6,7 @@
 //! - `tally` adds up the instances of each side, and knows the earlier rates.
 //! - `series` follows one kind of bad calls over time, with the statistics of `evidence`.
 //! - `memory` joins them for a service group, and `shown` has what users see.
-//! - `verdict` holds or aborts the rollout. Where a suspicion has no control, `switch_back` makes one.
+//! - `case` weighs the troubles, and `verdict` holds or aborts the rollout. Where a suspicion has no control, `switch_back` makes one.
 //! - `excluded` finds the routes that do not count, and `stopped_job` those whose calls have ended.
 
 #![expect(
@@ -16,6 +16,7 @@
     reason = "rates are estimates"
 )]
 
+mod case;
 mod earlier;
 mod evidence;
 mod excluded;

@@ -7,7 +7,7 @@ use crate::observations::{
 use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::time::SteadyTime;
 use domain::{RouteId, SignalCounts};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -33,6 +33,8 @@ pub(super) struct InstanceReading {
     /// Its calls before the change. Those of a signal are known only if it was noisier than its service group.
     pub(super) earlier: BTreeMap<CallSubject, Arc<CallCounts>>,
     routes: BTreeMap<RouteId, RouteReading>,
+    /// The routes that it first listed for a run, before it was asked for their counts.
+    without_durations: BTreeSet<RouteId>,
 }
 
 #[derive(Debug)]
@@ -48,6 +50,8 @@ pub(super) struct NewCalls<'a> {
     pub(super) calls: BTreeMap<CallSubject, CallCounts>,
     /// The subjects whose past has become known.
     pub(super) pasts: Vec<CallSubject>,
+    /// The earlier durations of routes whose past was known without them.
+    pub(super) earlier_durations: Vec<(CallSubject, CallCounts)>,
     /// The routes that the instance lists for the first time.
     pub(super) first_items: Vec<&'a RouteReport>,
 }
@@ -94,6 +98,7 @@ impl InstanceReading {
             side_since: changed_at.filter(|_| !instance.is_switched_back).unwrap_or(moment.now),
             earlier: earlier.collect(),
             routes: BTreeMap::new(),
+            without_durations: BTreeSet::new(),
         }
     }
 
@@ -172,8 +177,15 @@ impl InstanceReading {
             let subject = CallSubject::Route(item.route.clone());
             if !self.earlier.contains_key(&subject) {
                 let oldest = first.and_then(|first| first.items.iter().find(|old| old.route == item.route));
-                self.note_past(subject.clone(), oldest.unwrap_or(item).earlier_calls(), new);
+                let oldest = oldest.unwrap_or(item);
+                self.note_past(subject.clone(), oldest.earlier_calls(), new);
+                self.without_durations.extend(oldest.counts.is_none().then(|| item.route.clone()));
                 new.first_items.push(item);
+            }
+            if let Some(counts) = item.counts.as_ref().filter(|_| self.without_durations.remove(&item.route))
+            {
+                let durations = CallCounts { durations: counts.durations.clone(), ..CallCounts::default() };
+                new.earlier_durations.push((subject.clone(), durations));
             }
 
             let reading = RouteReading { calls: item.calls(), is_exact, at: self.reported_at };

@@ -107,6 +107,18 @@ impl CallSeries {
         self.forget();
     }
 
+    /// Ends a suspicion that has found no verdict by its deadline. If only the calls have ended, nothing shows that the change
+    /// is innocent, so the same trouble is suspect again when calls return.
+    pub(super) fn settle(&mut self, deadline: SteadyTime, has_cohort: bool) {
+        if self.trouble.is_some_and(|trouble| trouble.may_be_shared)
+            || self.goes_on_after(deadline, has_cohort)
+        {
+            self.accept();
+        } else {
+            self.forget();
+        }
+    }
+
     fn forget(&mut self) {
         self.windows.clear();
         self.has_open = false;

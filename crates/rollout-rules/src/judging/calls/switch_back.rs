@@ -7,6 +7,7 @@ use crate::judging::group_verdict::RuleFinding;
 use crate::observations::RolloutMoment;
 use crate::survey::{ClassifiedInstance, FleetSurvey};
 use crate::thresholds::calls::CALM_TIME;
+use crate::thresholds::instances::OVERDUE;
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
 use domain::SwitchStep;
@@ -44,17 +45,20 @@ pub(super) fn begin(plan: SwitchPlan<'_>, facts: &GroupFacts<'_>) -> Option<Swit
     let own_pace = (group.size() * usize::from(moment.plan.pace_percent()) / 100).max(1);
     let room = facts.pace[cohort.first()?.pace.service].free.min(own_pace).min(SWITCHED_INSTANCES_MAX);
 
+    // An instance that is restarting would come back with the change, and its trouble with it.
+    let members = group.in_cohort().filter(|instance| instance.silent_for() < OVERDUE);
     let instances = match plan {
-        SwitchPlan::WholeCohort => Some(cohort).filter(|cohort| cohort.len() <= room)?,
+        SwitchPlan::WholeCohort => Some(members.collect::<Vec<_>>()).filter(|all| all.len() <= room)?,
         SwitchPlan::Worst(series) => {
             let size = (cohort.len() / 3).max(1).min(cohort.len() - 1).min(room);
-            let mut eligible = cohort;
-            eligible.retain(|instance| {
-                Side::of(instance, moment) == Some(Side::Cohort) && runs_no_other_candidate(instance, moment)
-            });
-
             let excess =
                 |instance: &ClassifiedInstance| series.excess.get(&instance.tag()).copied().unwrap_or(0.0);
+            let is_eligible = |instance: &&ClassifiedInstance| {
+                let has_calls = Side::of(instance, moment) == Some(Side::Cohort) || excess(instance) > 0.0;
+                has_calls && instance.is_judged && runs_no_other_candidate(instance, moment)
+            };
+
+            let mut eligible: Vec<_> = members.filter(is_eligible).collect();
             eligible.sort_by(|left, right| excess(right).total_cmp(&excess(left)));
             eligible.truncate(size);
             eligible

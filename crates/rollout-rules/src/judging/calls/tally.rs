@@ -76,11 +76,11 @@ impl SubjectTally {
         }
     }
 
-    /// Gives each series the open window, and closes it if `closes`.
+    /// Gives each series the open window, and closes it if `closes`. `cohort_size` counts those that run the change now.
     pub(super) fn update(
         &mut self,
         subject: &CallSubject,
-        has_control: bool,
+        (cohort_size, has_control): (usize, bool),
         closes: bool,
         facts: &GroupFacts<'_>,
     ) {
@@ -92,7 +92,8 @@ impl SubjectTally {
         });
 
         // Without a control, one of three instances is a third of the evidence, and a switch back tells more about it.
-        let has_outlier = self.servers.len() >= OUTLIER_INSTANCES_MIN + usize::from(!has_control)
+        let has_outlier = self.servers.len().min(cohort_size)
+            >= OUTLIER_INSTANCES_MIN + usize::from(!has_control)
             && !facts.group.has_several_services;
         let mut all_series = std::mem::take(&mut self.series);
         for series in &mut all_series {

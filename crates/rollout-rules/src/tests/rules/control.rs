@@ -28,6 +28,8 @@ fn refusing(refused: u64) -> FakeLoad {
 fn worse_than_before() {
     let throttling = |throttled| FakeLoad { good: 15 - throttled, throttled, ..QUIET };
     let hosts = |first, second| web(2).named("web-1", Serves(first)).named("web-2", Serves(second));
+    let suspect = || serving(NORMAL).at(0).cohort(1, Serves(FakeLoad { failed: 2, ..NORMAL }));
+    let replaced = suspect().at(15).cohort(1, ShutsDown).all(Suffers(FakeLoad { failed: 2, ..NORMAL }));
     let late = serving(QUIET).bake(900).at(800).cohort(1, Serves(failing(8)));
     cases! {
         "one call in 15 is refused": changed(refusing(1)).end() => Passed(60);
@@ -40,6 +42,7 @@ fn worse_than_before() {
         "it is shown": changed(failing(8)).at(15).shown(Measure::Errors) => Worse;
         "a scale-out during a suspicion": changed(failing(8)).at(10).with(6, "web").at(19).size() => 1;
         "and without one": changed(QUIET).at(10).with(6, "web").at(19).size() => 3;
+        "a suspect cohort leaves": replaced.end() => Aborted("error_rate", 42);
         "the plan judges no signals": serving(QUIET).plan(|plan| plan.signals = Some(false)).at(0).all(Serves(failing(15))).end() => Passed(60);
     }
 }

@@ -37,7 +37,10 @@ fn named_route() {
         let failing = FakeLoad { failed, ..NORMAL };
         with(route).all(Serves(NORMAL)).at(1).cohort(1, Serves(failing)).at(60).blamed_route
     };
+    let working = web(2).timeout(600).all(Serves(NORMAL)).all(Calls(FakeRoute { kind: None, ..busy }));
+    let outage = working.at(0).cohort(1, Calls(busy)).all(Serves(FakeLoad { failed: 20, ..NORMAL }));
     cases! {
+        "no route is blamed in an outage of the whole service": outage.at(60).blamed_route => None;
         "a dead route": with(DEAD).end() => Aborted("failed_route", 80);
         "the control has too few calls for its test": with(DEAD).stable(1, Calls(FakeRoute { every: 200, ..WORKING })).end() => Aborted("failed_route", 150);
         "it fails every second call": with(FakeRoute { one_in: 2, every: 2, ..DEAD }).end() => Aborted("failed_route", 60);
@@ -57,9 +60,11 @@ fn broken_before() {
     let past = |redirects| RoutePast { successes: 2, redirects, ..DEAD.past };
     let login = FakeRoute { kind: Some(RunKind::Redirect), first: -900, past: past(10), ..DEAD };
     let failing_login = FakeRoute { past: past(101), first: 20, every: 15, ..DEAD };
+    let recovered = alone(-60).at(5).all(Calls(WORKING)).at(25);
     cases! {
         "it has failed for a minute": alone(-60).end() => Passed(60);
         "a login that always redirects now fails": web(1).timeout(600).all(Calls(login)).at(0).all(Calls(failing_login)).by(60) => Held("suspicious_route");
+        "it works again, and then fails": recovered.all(Calls(FakeRoute { first: 30, ..DEAD })).end() => Aborted("failed_route", 180);
         "only its last call has": alone(-5).end() => Aborted("failed_route", 155);
     }
 }

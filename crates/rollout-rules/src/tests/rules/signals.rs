@@ -41,6 +41,8 @@ fn weights() {
     let cohort = |scenario: Scenario| scenario.percent(100).at(0);
     let beside = |good| cohort(web(2)).named("web-1", Counts(900, 900)).named("web-2", Counts(0, good));
     let outlier = |scenario| cohort(scenario).all(Counts(10, 100)).named("web-1", Counts(60, 0));
+    let three = web(4).percent(75).pace(100).at(0).pause().all(Counts(10, 100));
+    let scaled_in = three.at(10).cohort(2, ShutsDown);
     cases! {
         "at most four times the median": rate(beside(100)) => 400.0 / 500.0;
         "below that, in full": rate(beside(300)) => 900.0 / 1200.0;
@@ -49,6 +51,7 @@ fn weights() {
         "among three without a control": rate(outlier(web(3))) => 0.3;
         "among four": rate(outlier(web(4))) => 0.1;
         "among three beside a control": rate(web(4).percent(75).pace(100).at(0).all(Counts(10, 100)).cohort(1, Counts(60, 0))) => 0.1;
+        "after the other two have left": rate(scaled_in.at(40).cohort(3, Counts(100, 100))) => 1.0;
         "in a pool of three": rate(outlier(web(1).with(1, "api").with(1, "cron"))) => 0.3;
     }
 }

@@ -67,11 +67,16 @@ fn returned_trouble() {
 #[test]
 fn shared_failure() {
     let failing_from = |second| serving(4).at(second).all(Serves(FAILING));
+    let half = serving(4).percent(50).pace(100).at(0).all(Serves(FAILING));
+    let restarting = half.at(20).cohort(1, ShutsDown);
+    let without_control = serving(4).percent(50).at(5).all(Serves(FAILING)).at(20).stable(2, ShutsDown);
     let unswitchable = |scenario: Scenario| scenario.cluster(|cluster| cluster.may_switch_back = false);
     cases! {
         "it begins with the change": failing_from(0).by(10) => Held("shared_failure");
         "the whole cohort is switched back": failing_from(0).at(30).size() => 0;
+        "also an instance that restarts": restarting.at(30).switched().len() => 2;
         "it bakes again after an outage": failing_from(0).at(120).all(Serves(NORMAL)).end() => Passed(240);
+        "the control leaves during an outage": without_control.at(250).all(Serves(NORMAL)).end() => Passed(370);
         "without a switch back, it aborts": unswitchable(failing_from(0)).end() => Aborted("shared_failure", 136);
         "unless it began later": unswitchable(failing_from(40)).by(300) => Held("shared_errors");
     }
@@ -80,12 +85,15 @@ fn shared_failure() {
 #[test]
 fn unsettled_trouble() {
     let refusing = |refused| guard(3).all(Serves(FakeLoad { good: 20 - refused, refused, ..IDLE }));
+    let long = serving(3).guard(3000).all(RunsItAsStable).at(50);
+    let idle_meanwhile = long.all(Serves(FAILING)).at(65).all(Serves(IDLE)).at(600).all(Serves(NORMAL));
     cases! {
         "both sides go on failing": guard(3).all(Serves(FAILING)).end() => Aborted("shared_failure", 374);
         "a new leader has its own five minutes": guard(3).all(Serves(FAILING)).at(370).elect_leader().end() => Aborted("shared_failure", 672);
         "they recover just in time": outage(guard(3), 360).end() => Passed(480);
         "all calls are refused": refusing(20).end() => Aborted("shared_failure", 374);
         "half of them are": refusing(10).end() => Passed(433);
+        "the calls end, and later fail again": idle_meanwhile.all(Suffers(FAILING)).end() => Aborted("error_rate", 643);
         "a shorter timeout": guard(3).timeout(100).all(Serves(FAILING)).end() => Aborted("shared_failure", 174);
     }
 }
