@@ -12,4 +12,5 @@ mod readers;
 mod routes;
 mod running;
 mod stages;
+mod switch_back;
 mod way_back;

@@ -76,6 +76,16 @@ async fn open(server: &Server, query: &str, headers: &[(&str, &str)]) -> Events 
     Events { body: response.into_body().into_data_stream(), text: String::new() }
 }
 
+/// The name and the data of the first event that an instance gets.
+pub async fn first_event(server: &Server, path: &str, instance: &str) -> (String, Value) {
+    let request = Request::builder().uri(path).header("x-api-key", &server.test.admin_secret);
+    let request = request.header("guardian-instance", instance).body(Body::empty()).expect("well formed");
+    let response = server.router.clone().oneshot(request).await.expect("the router never fails");
+    let mut events = Events { body: response.into_body().into_data_stream(), text: String::new() };
+    let (name, _, data) = events.next().await.expect("an event");
+    (name, data)
+}
+
 /// A server with the project `demo` and a short heartbeat.
 async fn lively(watchers_max: usize, stopping: watch::Receiver<bool>) -> Server {
     let rules = WatchRules { watchers_max, heartbeat: HEARTBEAT, stopping };

@@ -106,6 +106,30 @@ async fn only_during_a_rollout_twenty_instances_of_a_service_are_asked_for_all_r
 }
 
 #[tokio::test]
+async fn without_the_label_of_a_service_each_credential_has_its_own_twenty_instances() {
+    let site = RolloutSite::new().await;
+    site.roll(&[put("prod/own", 2)], guarded()).await;
+
+    let mut counts = Vec::new();
+    for name in ["shop", "billing"] {
+        let new = json!({ "name": name, "permissions": ["config:document:read", "fleet:instance:report"] });
+        let key = site.send("POST", "/api-keys", new).await.is(201).json();
+        let headers =
+            [("x-api-key", key["key"].as_str().expect("a secret")), ("content-type", "application/json")];
+        let body = json!({ "boot_id": "1", "applied_revision": 1, "routes": {} }).to_string();
+
+        let mut count = 0;
+        for number in 0..25 {
+            let path = format!("{PROJECT}{INSTANCE}-{name}-{number}");
+            let reply = site.server.raw("PUT", &path, &headers, body.clone().into()).await.is(204);
+            count += u32::from(reply.headers.contains_key("guardian-all-routes"));
+        }
+        counts.push(count);
+    }
+    assert_eq!(counts, [20; 2]);
+}
+
+#[tokio::test]
 async fn a_policy_keeps_its_ignored_routes_until_an_empty_list_clears_them() {
     let site = RolloutSite::new().await;
     let old = json!(["GET /old"]);

@@ -1,6 +1,7 @@
 //! The switch back of a guard, judged by the documents that three instances read.
 
 use super::*;
+use crate::watch::first_event;
 use application::testing::FakeKeyring;
 use std::sync::Arc;
 
@@ -101,6 +102,25 @@ async fn the_change_is_undone_if_the_instance_with_the_earlier_document_recovers
         Some(&json!(0.5))
     );
     assert_eq!(group["switch_backs"][0]["instances"], 1);
+}
+
+#[tokio::test]
+async fn a_watch_that_resumes_during_a_switch_back_starts_from_the_documents_of_its_instance() {
+    let mut fleet = GuardedFleet::new().await;
+    fleet.pass(35, |document| document["n"] == 2).await;
+
+    let server = &fleet.site.server;
+    let revision = server.test.node.state().revision();
+    let path =
+        format!("{PROJECT}/environments/prod/watch?snapshot=one&prefix=shared&after_revision={revision}");
+    let mut values = Vec::new();
+    for number in 0..3 {
+        let (name, data) = first_event(server, &path, &format!("\"web-{number}\"")).await;
+        assert_eq!(name, "reset", "{data}");
+        values.push(data["items"][0]["content"]["n"].as_u64());
+    }
+    values.sort_unstable();
+    assert_eq!(values, [1, 2, 2].map(Some));
 }
 
 #[tokio::test]
