@@ -151,9 +151,10 @@ impl CallMemory {
             reading.earlier.insert(subject, past);
         }
         for (subject, durations) in earlier_durations {
-            let tally =
-                self.subjects.get_mut(&subject).filter(|_| is_usual && subject.whole_route().is_none());
-            tally.into_iter().for_each(|tally| tally.earlier.add(&durations));
+            let is_own_past = is_usual && subject.whole_route().is_none();
+            if let Some(tally) = self.subjects.get_mut(&subject).filter(|_| is_own_past) {
+                tally.earlier.add(&durations);
+            }
         }
 
         for item in first_items {
