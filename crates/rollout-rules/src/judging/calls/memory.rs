@@ -93,6 +93,8 @@ impl CallMemory {
         let switched_at = facts.open_switch_back().map(|switch| moment.steady(switch.began_at));
         let has_switched =
             std::mem::replace(&mut self.was_switching, switched_at.is_some()) != switched_at.is_some();
+        // Only a stage switches its whole cohort back. The cohort of a guard is merely not judged beside a newer candidate.
+        let may_have_cohort = self.has_cohort || moment.is_guard();
         for (subject, tally) in
             self.subjects.iter_mut().filter(|(_, tally)| tally.has_news || closes || has_switched)
         {
@@ -109,7 +111,7 @@ impl CallMemory {
             };
             tally.update(subject, (cohort_size, has_control), closes, facts);
             for series in tally.series.iter_mut().filter(|series| moment.compares(subject, series.kind)) {
-                series.assess(subject, routes, switched_at, self.has_cohort, moment);
+                series.assess(subject, routes, switched_at, may_have_cohort, moment);
             }
         }
     }

@@ -73,6 +73,14 @@ fn runs_no_other_candidate(instance: &ClassifiedInstance, moment: &RolloutMoment
     instance.report().candidates().all(|number| number == moment.candidate())
 }
 
+/// Ends a switch back whose instances have all left, so that others can take their place.
+pub(super) fn abandoned(facts: &GroupFacts<'_>) -> Option<SwitchStep> {
+    let switch = facts.open_switch_back()?;
+    let mut switched = facts.group.instances.iter().filter(|instance| instance.is_switched_back);
+    let has_left = switched.all(|instance| instance.silent_for() >= OVERDUE);
+    has_left.then_some(SwitchStep::End { group: switch.group, has_recovered: false })
+}
+
 /// Holds the stage while a switch back ends, and for a minute afterwards, in which its trouble may return.
 pub(super) fn watch(facts: &GroupFacts<'_>, ending: Option<SwitchStep>) -> RuleFinding {
     let moment = facts.moment;

@@ -194,7 +194,7 @@ impl CallSuspicion {
         let moment = facts.moment;
         let open = facts.open_switch_back();
         let watched_since = *self.watched_since.get_or_insert(moment.now);
-        self.ending = self.ending.take().filter(|_| open.is_some());
+        self.ending = self.ending.take().or_else(|| switch_back::abandoned(facts)).filter(|_| open.is_some());
         if self.ending.is_some() {
             return CallOutcome::Found(switch_back::watch(facts, self.ending.clone()));
         }
@@ -238,7 +238,8 @@ impl CallSuspicion {
         }
 
         let calls = self.show(case, gravest);
-        let earliest_abort = Some(case.earliest_abort(gravest));
+        let is_outage = open.is_some() && gravest.trouble.may_be_shared;
+        let earliest_abort = Some(if is_outage { deadline } else { case.earliest_abort(gravest) });
         if let Some(switch) = open {
             let obstacle = Obstacle::SwitchedBack { calls, instances: switch.instances.len() };
             return CallOutcome::Found(RuleFinding::of_harm(None, Some(obstacle), earliest_abort));

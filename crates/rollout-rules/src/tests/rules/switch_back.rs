@@ -26,6 +26,9 @@ fn outage(scenario: Scenario, end: Second) -> Scenario {
 fn switch_back() {
     let switched = |scenario: Scenario| scenario.all(Serves(FAILING)).at(80).switched().len();
     let beside_other = serving(3).all(TakesOtherCandidate).guard(300).at(50);
+    let abandoned = || guard(3).all(Serves(FAILING)).at(80).named("web-1", ShutsDown);
+    let harmed = guard(3).all(Suffers(FAILING)).at(75);
+    let beside_newer = harmed.named("web-2", TakesOtherCandidate).named("web-3", TakesOtherCandidate);
     let slow = FakeLoad { duration_ms: 400, ..NORMAL };
     cases! {
         "late harm in the guard": guard(3).all(Suffers(FAILING)).end() => Aborted("error_rate", 93);
@@ -37,6 +40,8 @@ fn switch_back() {
         "which passes a minute after it": outage(last_stage(3), 190).end() => Passed(310);
         "under a new leader": guard(3).all(Suffers(FAILING)).at(80).elect_leader().end() => Aborted("error_rate", 103);
         "which does not end it during an outage": outage(guard(3).all(Serves(FAILING)).at(90).elect_leader(), 170).end() => Passed(300);
+        "another takes the place of one that leaves": abandoned().at(120).switched() => ["web-2"];
+        "beside a newer candidate, nobody has recovered": beside_newer.at(200).switched() => ["web-1"];
         "one bad host goes first": guard(3).named("web-2", Serves(FAILING)).at(80).switched() => ["web-2"];
         "and is not the change's fault": guard(3).named("web-2", Serves(FAILING)).end() => Passed(433);
         "a third of the service": switched(guard(9).pace(100)) => 3;
