@@ -1586,7 +1586,7 @@ paths:
         '201': {$ref: '#/components/responses/CreatedApiKeyResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `grant_exceeds_own`, `quota_exceeded`; 409 `api_key_exists`, `secret_shown_once`
+          description: 403 `grant_exceeds_own`, `quota_exceeded`; 404 `environment_not_found`; 409 `api_key_exists`, `secret_shown_once`
   /api/v1/projects/{project}/api-keys/{api_key}:
     get:
       tags: [api-keys]
@@ -2309,6 +2309,20 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `unsafe_change`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/environments/{environment}/alarms:
+    post:
+      tags: [changes]
+      summary: Send alarms
+      description: |-
+        Only for the API key of a monitor. An alarm aborts the rollouts that reached the environment before it began, or else
+        undoes the newest such change whose guard still watches. The body is read as JSON whatever its media type, and may be
+        empty. A delivery can be repeated.
+      operationId: send_alarms
+      parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/EnvironmentPath'}]
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Alarms'}}}, required: true}
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: 'Received, also if it concerns no change'}
+        default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`; 504 `outcome_unknown`'}
   /api/v1/projects/{project}/environments/{environment}/bindings:
     post:
       tags: [configs]
@@ -4953,6 +4967,42 @@ components:
           id: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
           last_used_at: null
           name: laptop
+    Alarm:
+      type: object
+      description: One alarm. Its labels and its start identify it.
+      properties:
+        labels:
+          type: object
+          description: |-
+            `alertname` is its name. With `service`, it concerns only the changes that this service reads, and those that no
+            instance reports on.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        startsAt:
+          type: [string, 'null']
+          format: date-time
+          description: 'When it began. Default: at its first delivery.'
+          x-omitempty: true
+        status:
+          type: [string, 'null']
+          description: '`firing`, which is the default, or `resolved`.'
+          x-omitempty: true
+    Alarms:
+      type: object
+      description: A notification of Alertmanager or Grafana. Without `alerts`, it is one alarm that begins now.
+      properties:
+        alerts:
+          type: [array, 'null']
+          items: {$ref: '#/components/schemas/Alarm'}
+          description: The alarms.
+          x-omitempty: true
+        labels:
+          type: object
+          description: 'Without `alerts`: the labels of the alarm.'
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        status: {type: [string, 'null'], description: 'Without `alerts`: `resolved` ends the alarm.', x-omitempty: true}
+      example: {alerts: [{labels: {alertname: WrongPrices}, startsAt: '2026-11-20T08:00:00Z', status: firing}]}
     Alert:
       type: object
       description: Something in a project that needs attention.
@@ -5044,12 +5094,17 @@ components:
           type: [array, 'null']
           items: {type: string}
           description: The prefixes of config keys in scope; `null` for all.
+        last_alarm_at:
+          type: string
+          format: date-time
+          description: When the monitor last sent an alarm, to within a minute. Absent if it never has.
         last_used_at:
           type: string
           format: date-time
           description: |-
             When the API key was last used, to within five minutes. Only when keys are listed or read. Absent after 400
             days without use, or while the identity database is down.
+        monitor: {type: boolean, description: Whether it is the key of a monitor. It then only sends alarms.}
         name: {type: string, description: The display name.}
         networks:
           type: array
@@ -5620,6 +5675,9 @@ components:
           format: int64
           description: 'For a temporary change: how long it lasts once it is applied.'
           minimum: 0
+        given_plan:
+          $ref: '#/components/schemas/RolloutPlan'
+          description: The plan that its author or a policy gave, if Guardian has added an order, stages or a longer guard to that.
         guard:
           $ref: '#/components/schemas/Guard'
           description: The guard, once a request whose plan has `guard_seconds` is applied.
@@ -8239,6 +8297,11 @@ components:
           description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
+        monitor:
+          type: boolean
+          description: |-
+            `true`: a key that only sends alarms, for the `environments`, which it needs. Leave out `permissions`. The caller must
+            be allowed to write the configs there.
         name:
           type: string
           description: The display name, at most 100 bytes.
@@ -8548,6 +8611,11 @@ components:
           description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
+        monitor:
+          type: boolean
+          description: |-
+            `true`: a key that only sends alarms, for the `environments`, which it needs. Leave out `permissions`. The caller must
+            be allowed to write the configs there.
         name:
           type: string
           description: The display name, at most 100 bytes.
@@ -8932,6 +9000,26 @@ components:
           maxItems: 1000
       additionalProperties: false
       example: {hand_over: []}
+    Order:
+      type: object
+      description: The order in which a rollout takes its environments, as far as the caller may read them.
+      required: [environments, bake_seconds, skipped]
+      properties:
+        bake_seconds:
+          type: integer
+          format: int64
+          description: The time of all bakes together. The rollout takes at least this long, and its guard follows.
+          minimum: 0
+        environments:
+          type: array
+          items: {type: array, items: {type: string}}
+          description: |-
+            The environments of each item get the change together, after those of the item before. Empty if skipping has left
+            no order.
+        skipped:
+          type: array
+          items: {type: string}
+          description: The environments that would come before production, but have no instance that reads the change.
     Organisation:
       type: object
       description: An organisation.
@@ -9223,6 +9311,10 @@ components:
       description: The policy of a protected environment.
       required: [environment, approvals, freezes, version, updated_at, updated_by, names]
       properties:
+        after:
+          type: array
+          items: {type: string}
+          description: The environments that finish the stages of a change before this one gets it.
         approvals: {type: integer, format: int32, description: How many users must approve a change., minimum: 0}
         approvers:
           type: array
@@ -9347,6 +9439,13 @@ components:
       description: The rules of a new or changed policy.
       required: [approvals]
       properties:
+        after:
+          type: [array, 'null']
+          items: {type: string}
+          description: |-
+            The environments that finish the stages of a change before this one gets it, if the change reaches them too.
+            Default: those that the policy has. `[]` removes them.
+          x-omitempty: true
         approvals:
           type: integer
           format: int32
@@ -10018,6 +10117,7 @@ components:
           items: {type: string}
           description: The drop-in endpoints through which these environments are read. Their clients get a change all at once.
         instances: {type: integer, format: int32, description: The live instances that read a changed key., minimum: 0}
+        order: {$ref: '#/components/schemas/Order', description: Absent if all environments get the change together.}
         silent_watchers:
           type: integer
           format: int64
@@ -10344,8 +10444,9 @@ components:
         stages:
           type: array
           items: {$ref: '#/components/schemas/Stage'}
-          description: The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time.
-          maxItems: 11
+          description: |-
+            The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time. A
+            client may give at most 11. Guardian repeats them for environments that it takes in order.
           minItems: 1
         timeout_seconds:
           type: [integer, 'null']

@@ -54,6 +54,7 @@ const HARMLESS: &[(&str, &str)] = &[
         "abort_change advance_change pause_change resume_change",
     ),
     ("a report can only pass or abort a stage of such a rollout", "delete_instance report_instance"),
+    ("an alarm can only abort a rollout, or undo a change during its guard", "send_alarms"),
     ("a suspension only refuses changes", "resume_project suspend_project"),
     ("a contract only refuses changes", "delete_contract put_contract"),
     (

@@ -189,16 +189,21 @@ async fn a_min_plan_demands_a_rollout_that_is_at_least_as_careful() {
         json!({ "stages": stages.collect::<Value>() })
     };
     for looser in [
-        stages(&[(100, 600)]),
-        stages(&[(11, 60), (100, 60)]),
         stages(&[(10, 59), (100, 60)]),
         stages(&[(10, 60), (100, 59)]),
         with(careful(), json!({ "abort_after_failures": 2 })),
-        json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 60 }] }),
     ] {
         let answer = farm.submit(&change, json!({ "plan": looser })).await;
         assert_eq!(answer.code(), "plan_too_loose", "{looser}");
         assert_eq!(answer.json()["environment"], "prod");
+    }
+    for wider in [
+        stages(&[(100, 600)]),
+        stages(&[(11, 60), (100, 60)]),
+        json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 60 }] }),
+    ] {
+        let request = farm.submit(&change, json!({ "plan": wider })).await.is(201).json();
+        assert_eq!(request["plan"]["stages"][0], policy["min_plan"]["stages"][0], "{wider}");
     }
     farm.submit(&change, json!({ "plan": stages(&[(1, 60), (10, 61), (50, 60)]) })).await.is(201);
 

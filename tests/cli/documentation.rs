@@ -17,6 +17,7 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
     ("GET", "/.well-known/jwks.json", "for services that verify access tokens"),
     ("GET", "/docs", "a page for browsers"),
     ("GET", "/openapi.yaml", "`guardian openapi` prints it without a server"),
+    ("POST", "/api/v1/projects/{project}/environments/{environment}/alarms", "for monitors"),
     ("GET", "/startupz", "for the supervisor of the node"),
     (
         "POST",

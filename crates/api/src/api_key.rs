@@ -74,7 +74,7 @@ pub struct ApiKeyRequestBody {
     /// The display name, at most 100 bytes.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
     pub name: String,
-    /// The permissions, at most those of the creator. Only an assistant's key has none.
+    /// The permissions, at most those of the creator. The keys of assistants and monitors have none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(schema_with = permission_list))]
     pub permissions: Vec<String>,
@@ -82,6 +82,10 @@ pub struct ApiKeyRequestBody {
     /// what it proposes. Leave out `permissions`, which every other key needs. Whoever may propose can create one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub assistant: bool,
+    /// `true`: a key that only sends alarms, for the `environments`, which it needs. Leave out `permissions`. The caller must
+    /// be allowed to write the configs there.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub monitor: bool,
     /// The environments in scope. The default is all.
     #[cfg_attr(feature = "openapi", schema(schema_with = environment_list))]
     pub environments: Option<Vec<String>>,
@@ -156,6 +160,13 @@ pub struct ApiKeyBody {
     /// Whether it is the key of an assistant. It then only reads and proposes, and only where its creator could.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub assistant: bool,
+    /// Whether it is the key of a monitor. It then only sends alarms.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub monitor: bool,
+    /// When the monitor last sent an alarm, to within a minute. Absent if it never has.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime, nullable = false))]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_alarm_at: Option<String>,
     /// When the API key expires; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub expires_at: Option<String>,

@@ -170,6 +170,10 @@ pub struct ChangeRequestBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub plan: Option<crate::RolloutPlanBody>,
+    /// The plan that its author or a policy gave, if Guardian has added an order, stages or a longer guard to that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
+    pub given_plan: Option<crate::RolloutPlanBody>,
     /// The consumers whose contracts it may break.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub waive: Vec<String>,

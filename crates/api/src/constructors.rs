@@ -47,7 +47,7 @@ macro_rules! constructors {
 constructors! {
     AccessRolePut(permissions: Vec<String>; description)
     ApiKeyGrantBody(permissions: Vec<String>;)
-    ApiKeyRequestBody(name: String, permissions: Vec<String>; assistant, environments, key_prefixes, expires_at, networks)
+    ApiKeyRequestBody(name: String, permissions: Vec<String>; assistant, monitor, environments, key_prefixes, expires_at, networks)
     AuditRetentionChange(age_days: Option<u64>;)
     BindingBody(name: String; version)
     BindingsBody(schema: BindingField; keys, prefixes, message)
@@ -163,6 +163,7 @@ impl PolicyPut {
             exceptions: None,
             weekly_freezes: None,
             automatic: None,
+            after: None,
         }
     }
 }

@@ -11,6 +11,7 @@
 
 mod access;
 mod account;
+mod alarm;
 mod alert;
 mod all_projects;
 mod api_key;
@@ -79,6 +80,7 @@ pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
     SessionBody, UserCallerBody, UserLockBody,
 };
+pub use alarm::{AlarmBody, AlarmsBody};
 pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, SuspectUndoBody};
 pub use all_projects::{FeedItem, ProjectAlertItem, ProjectSearchItem};
 pub use api_key::{
@@ -165,8 +167,8 @@ pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
 pub use reader_effect::{ChangedValueBody, ReaderEffectBody, WithEffect};
 pub use role::{AccessRoleBody, AccessRolePut};
 pub use rollout::{
-    CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, ReadersBody, ResetCandidates,
-    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
+    CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, OrderBody, ReadersBody,
+    ResetCandidates, RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
 };
 pub use rollout_evidence::{
     CohortGroupBody, ComparisonBody, GuardBody, MeasurementBody, SignalBody, SwitchBackBody, UntestedKeyBody,

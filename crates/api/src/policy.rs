@@ -37,6 +37,10 @@ pub struct PolicyPut {
     /// instance reads skip the stages. Switching it on loosens a policy. Default: what the policy has; `true` for a new one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub automatic: Option<bool>,
+    /// The environments that finish the stages of a change before this one gets it, if the change reaches them too.
+    /// Default: those that the policy has. `[]` removes them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<Vec<String>>,
 }
 
 /// A time in which an environment accepts only emergency changes.
@@ -111,6 +115,9 @@ pub struct PolicyBody {
     /// Whether clients start the demanded rollouts by themselves, and some changes skip the stages. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub automatic: bool,
+    /// The environments that finish the stages of a change before this one gets it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub after: Vec<String>,
     /// Whether the environment has it for its name, and nobody has set a policy since. It then demands nothing of a direct
     /// change that no instance reads, and any other policy may replace it. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -12,8 +12,9 @@ use utoipa::ToSchema;
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct RolloutPlanBody {
-    /// The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time.
-    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 11))]
+    /// The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time. A
+    /// client may give at most 11. Guardian repeats them for environments that it takes in order.
+    #[cfg_attr(feature = "openapi", schema(min_items = 1))]
     pub stages: Vec<StageBody>,
     /// Prometheus queries that must stay within their bounds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -281,6 +282,23 @@ pub struct ReadersBody {
     /// With a plan: what it can detect in each group, as far as the caller may read the group's configs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub detection: Vec<crate::DetectionBody>,
+    /// Absent if all environments get the change together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub order: Option<OrderBody>,
+}
+
+/// The order in which a rollout takes its environments, as far as the caller may read them.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct OrderBody {
+    /// The environments of each item get the change together, after those of the item before. Empty if skipping has left
+    /// no order.
+    pub environments: Vec<Vec<String>>,
+    /// The time of all bakes together. The rollout takes at least this long, and its guard follows.
+    pub bake_seconds: u64,
+    /// The environments that would come before production, but have no instance that reads the change.
+    pub skipped: Vec<String>,
 }
 
 /// The data of a watch's `reset` as an instance reads it.

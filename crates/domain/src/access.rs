@@ -199,6 +199,13 @@ pub enum Denial {
         "the key of an assistant can only read, propose (propose=true, or --propose), and withdraw its own proposals"
     )]
     Assistant,
+    /// The principal is the API key of a monitor.
+    #[error("the key of a monitor can only send alarms")]
+    Monitor,
+    #[error(
+        "only the key of a monitor can send alarms; create one with `guardian api-key create NAME --for-monitor`"
+    )]
+    NotMonitor,
 }
 
 /// The permissions that a decision demands of its actor.

@@ -61,6 +61,7 @@ pub fn authorize(
     let rights = rights(state, who, at)?;
     let rights = match &rights {
         EffectiveRights::All => return Ok(()),
+        EffectiveRights::Key(key) if key.is_monitor() => return Err(Denial::Monitor),
         EffectiveRights::Key(key)
             if matches!(permission, Permission::DocumentRead | Permission::FlagEvaluate)
                 && is_unnamed(state, key, resource) =>

@@ -61,7 +61,8 @@ pub use entities::alert::harm::{
 };
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{
-    ApiKey, AssistantGrant, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret,
+    Alarm, AlarmArrival, AlarmDelivery, AlarmNotice, ApiKey, AssistantGrant, KeyExtension, KeyRotation,
+    MonitorState, NewApiKey, NewKeySecret, PreviousSecret,
 };
 pub use entities::change::consequences::WriteConsequences;
 pub use entities::change::edit::{
@@ -105,6 +106,7 @@ pub use entities::project::{
     FIRST_ENVIRONMENT, Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange,
 };
 pub use entities::receipt::NewReceipt;
+pub use entities::rollout::alarms::AlarmStop;
 pub use entities::rollout::cohort::{
     ChurnCounts, Cohort, CohortSeat, CohortTag, CohortWave, EventCounts, GroupBaseline, Sickness,
     SignalCounts,
@@ -117,6 +119,7 @@ pub use entities::rollout::findings::{
 };
 
 pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
+pub use entities::rollout::order::EnvironmentOrder;
 pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
 pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
@@ -166,7 +169,7 @@ pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
 pub use secret_place::{CIPHERTEXT_PREFIX, SecretForm, SecretPlace, is_within};
 pub use state::gate::ReviewCounts;
-pub use state::impact::{ContractResult, Impact, PlanDetection, PolicyDemand, Readers};
+pub use state::impact::{ContractResult, Impact, PlanDetection, PlannedOrder, PolicyDemand, Readers};
 pub use state::revocations::{LostRevocations, RepeatedRevocation, Revocation};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -87,6 +87,18 @@ pub const PURGED_CONFIGS_MAX: usize = 1000;
 pub const API_KEY_SCOPES_MAX: usize = 64;
 /// Maximum lifetime of an assistant's API key, in milliseconds.
 pub const ASSISTANT_KEY_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;
+/// Maximum number of alarms of one monitor that can still stop a change.
+pub const ALARMS_PER_MONITOR_MAX: usize = 100;
+/// Maximum size of a body with alarms, in bytes.
+pub const ALARM_BODY_BYTES_MAX: usize = 256 * 1024;
+/// The length to which the name and the service of an alarm are cut, in bytes.
+pub const ALARM_TEXT_BYTES_MAX: usize = 200;
+/// The time for which the deliveries of an alarm without a start count as one alarm, in milliseconds.
+pub const UNDATED_ALARM_MS: i64 = 15 * 60 * 1000;
+/// The time that an alarm gets to end after a change was taken back, in milliseconds.
+pub const ALARM_SETTLING_MS: i64 = 5 * 60 * 1000;
+/// The shortest guard in an environment that has a monitor, in seconds.
+pub const MONITORED_GUARD_SECONDS: u32 = 15 * 60;
 /// Maximum number of valid API keys for assistants that one user or API key has created in a project.
 pub const ASSISTANT_KEYS_PER_CREATOR_MAX: usize = 10;
 /// Maximum number of open proposals of one assistant.

@@ -1,5 +1,6 @@
 //! Rollouts, the fleet and contracts.
 
+mod alarms;
 mod automatic;
 mod contracts;
 mod exceptions;
@@ -7,6 +8,7 @@ mod exemptions;
 mod fleet;
 mod groups;
 mod options;
+mod order;
 mod queue;
 mod readers;
 mod routes;

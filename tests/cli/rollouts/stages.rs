@@ -124,7 +124,7 @@ async fn a_minimum_plan_says_what_to_type_and_survives_other_changes() {
 
     let planned = shell.run_line("set web 2 --dry-run").ok();
     assert!(planned.ends_with("need a rollout, at least 50%+0s,100%+0s."), "{planned}");
-    let message = shell.run_line("set web 2 --stages 90%").fails(2);
+    let message = shell.run_line("set web 2 --stages 90% --allow-untested").fails(2);
     assert!(message.contains("`guardian policy show default`"), "{message}");
     let message = shell.run_line("set web 2").fails(4);
     assert!(!message.contains("propose=true"), "{message}");

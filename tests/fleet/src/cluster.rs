@@ -219,7 +219,13 @@ impl SimulatedCluster {
             kind: ChangeKind::Update,
         });
         let transact = Transact { steps: steps.collect(), message: Message::default() };
-        let terms = RequestTerms { plan: Some(scenario.plan.clone()), ..RequestTerms::default() };
+
+        // The oracle follows the scenario's stages. Guardian adds none to a plan that names its environments.
+        let mut plan = scenario.plan.clone();
+        if scenario.layout != Layout::OnlyProd && plan.stages[0].environments.is_empty() {
+            plan.stages[0].environments = ["prod", "staging"].map(|name| environment(name).name).into();
+        }
+        let terms = RequestTerms { plan: Some(plan), ..RequestTerms::default() };
         let leader = &self.nodes[self.leader];
         leader.hold(None);
         block_on(leader.app.changes.submit(&self.test.admin, transact, terms)).expect("a request");

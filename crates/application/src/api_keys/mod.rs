@@ -2,6 +2,7 @@
 
 mod assistants;
 mod leftovers;
+mod monitors;
 
 pub use leftovers::{KeyLeftover, KeyLeftovers};
 

@@ -22,6 +22,15 @@ pub(crate) fn inverse_steps<'a>(
     guarded.filter_map(|target| inverse_step(view, request, target.layer()?, target).transpose())
 }
 
+/// Whether the request is in force in each of its layers, and its guard may take it back there. A guard may only restore a
+/// version or delete a layer, so it cannot edit one that the request has created.
+pub(crate) fn has_whole_inverse(view: &View, request: &ChangeRequest) -> bool {
+    request.targets.iter().filter(|target| target.is_guarded).all(|target| {
+        let step = target.layer().and_then(|id| inverse_step(view, request, id, target).ok()?);
+        step.is_some_and(|step| !matches!(step, Step::Put { kind: ChangeKind::Update, .. }))
+    })
+}
+
 /// The operation that takes back what the request did to a layer, and leaves later changes to its other values. `None` if
 /// the layer has the earlier values again.
 fn inverse_step(

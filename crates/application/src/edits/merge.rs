@@ -13,6 +13,7 @@ use domain::{
 };
 use exact_json::PlaceSet;
 
+#[expect(clippy::large_enum_variant, reason = "it is matched at once, and never stored")]
 pub(crate) enum MergeVerdict {
     Merged(MergedCommand),
     Overtaken(OvertakingChange),

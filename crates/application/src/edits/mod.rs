@@ -14,7 +14,7 @@ mod refreshes;
 mod step;
 mod temporary;
 
-pub(crate) use inverse::inverse_steps;
+pub(crate) use inverse::{has_whole_inverse, inverse_steps};
 pub(crate) use kill::{KillHandling, with_present_kill};
 pub(crate) use layer::LayerDocument;
 pub(crate) use merge::{MergeVerdict, MergedCommand, merged_command, merged_document};

@@ -264,6 +264,8 @@ impl From<Denial> for Error {
             | Denial::OutOfScope
             | Denial::InheritedBinding(_)
             | Denial::Assistant
+            | Denial::Monitor
+            | Denial::NotMonitor
             | Denial::InheritedBindings => Self::Forbidden(denied),
         }
     }

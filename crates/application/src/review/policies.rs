@@ -112,6 +112,12 @@ impl Policies {
         }
         rules.weekly_freezes.take_if(|freezes| freezes.is_empty());
 
+        if rules.after.is_none() && old_rules.after.is_some() {
+            rules.after.clone_from(&old_rules.after);
+            expected = expected.or(old.map(|old| old.revision));
+        }
+        rules.after.take_if(|after| after.is_empty());
+
         // The same holds for the measures and routes that a minimum plan ignores.
         let ignoring = old.filter(|old| old.rules.plans().any(domain::RolloutPlan::ignores_anything));
         rules.keep_ignored_of(ignoring.map_or(&no_rules, |old| &old.rules));

@@ -85,6 +85,10 @@ impl ControllerAction {
         }
     }
 
+    pub(super) fn is_stop(&self) -> bool {
+        matches!(self, Self::Stop(..))
+    }
+
     pub(super) fn begins_switch_back(&self) -> bool {
         matches!(self, Self::Step(RolloutAction::Switch { step: SwitchStep::Begin { .. }, .. }))
     }

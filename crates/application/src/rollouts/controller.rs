@@ -99,6 +99,18 @@ impl Job for RolloutJob {
                 }
             }
 
+            // An alarm takes the place of a change's next step. If the change fails anyway, its own reason says more.
+            let projects: BTreeSet<_> =
+                view.state.rollouts().chain(view.state.guards()).map(|request| &request.id.project).collect();
+            for project in projects {
+                for (request, stop) in self.rollouts.alarm_actions(&view, project).await {
+                    actions.retain(|(other, action)| other.id != request.id || action.is_stop());
+                    if actions.iter().all(|(other, _)| other.id != request.id) {
+                        actions.push((request, stop));
+                    }
+                }
+            }
+
             let steps = self.commit_all(actions).await?;
             match failure {
                 Some(error) => Err(error.into()),

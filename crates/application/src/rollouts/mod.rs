@@ -3,6 +3,7 @@
 //! `candidates`, and what users see in `cohorts`.
 
 mod actions;
+mod alarms;
 mod alerts;
 mod blocker;
 mod controller;

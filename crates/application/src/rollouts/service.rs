@@ -195,7 +195,10 @@ fn replaces_secret(view: &crate::ports::View, request: &domain::ChangeRequest) -
 
         let is_in_earlier =
             |new: &domain::SecretPlace| earlier.secrets().iter().any(|old| old.pointer == new.pointer);
-        if newer_secrets(&earlier, &LayerDocument::present(view, id)?.content).iter().any(is_in_earlier) {
+        // A later write may have replaced a secret too, but the undo leaves that one as it is.
+        let applied = view.archive.config_revision(id, domain::Version(target.version + 1))?;
+        let applied = LayerDocument::of_version(view, id, applied.as_ref());
+        if newer_secrets(&earlier, &applied.content).iter().any(is_in_earlier) {
             return Ok(true);
         }
     }

@@ -19,7 +19,7 @@ use std::time::Duration;
 /// An instance that has crashed or fallen silent counts as a reader for this long.
 const SILENT_READER_TIME: Duration = Duration::from_mins(10);
 /// An instance that has shut down may be restarting for this long.
-const RESTART_TIME: Duration = Duration::from_mins(1);
+pub(super) const RESTART_TIME: Duration = Duration::from_mins(1);
 /// Number of keys that are examined before other tasks get a turn.
 const KEYS_PER_TURN: usize = 100;
 
@@ -147,7 +147,12 @@ impl Writer {
     }
 
     /// What the instances of the environment select, with those that have shut down within `restart_time`.
-    fn readers(&self, state: &State, id: &EnvironmentId, restart_time: Duration) -> Vec<Arc<KeyFilter>> {
+    pub(super) fn readers(
+        &self,
+        state: &State,
+        id: &EnvironmentId,
+        restart_time: Duration,
+    ) -> Vec<Arc<KeyFilter>> {
         let counts = |instance: &KnownInstance| {
             let has_shut_down = instance.has_left && instance.report.vitals.crash.is_none();
             instance.silent < if has_shut_down { restart_time } else { SILENT_READER_TIME }

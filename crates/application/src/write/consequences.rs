@@ -1,15 +1,19 @@
-//! Works out what a write means for the other requests on its keys, for temporary changes and for the marks of files.
+//! Works out what a write means for the other requests and the guards on its keys, for temporary changes and for the marks of files.
 
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, PlannedArchive, ScheduledView, WarningCode, apply_to_copy, stop_warning};
-use crate::edits::{TemporaryTerms, operations_of, overtaking_change, stored_command, temporary_effects};
+use crate::edits::{
+    TemporaryTerms, has_whole_inverse, operations_of, overtaking_change, stored_command, temporary_effects,
+};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::request::{ChangeRoute, QueueManner, RequestContext};
+use crate::request::{ChangeRoute, QueueManner, RequestContext, yield_now};
 use domain::{
-    Actor, ChangeDirection, ChangeRequest, ChangeRequestId, Command, EarlierStep, EditTerms, ExemptionKind,
-    FORMAT_VERSION_MAX, Operation, OvertakeKind, OvertakingChange, State, WriteConsequences,
+    Actor, ChangeDirection, ChangeRequest, ChangeRequestId, Command, Commit, ConfigId, EarlierStep,
+    EditTerms, ExemptionKind, FORMAT_VERSION_MAX, Operation, OvertakeKind, OvertakingChange, State,
+    WriteConsequences,
 };
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Maximum number of open requests that one write is compared with. The others are judged when their turn comes.
@@ -36,7 +40,8 @@ impl Writer {
         let (ChangeRoute::Propose(terms), Some(project)) = (&ctx.route, command.properties().project) else {
             return Ok(None);
         };
-        let state = self.replica.view(Freshness::STALE).await?.state;
+        let view = self.replica.view(Freshness::STALE).await?;
+        let state = &view.state;
         if !state.has_edits() {
             return Ok(None);
         }
@@ -56,6 +61,7 @@ impl Writer {
             duration_ms: options.duration_ms,
             stop: stop_of(ctx, command).or(terms.edit.as_ref().and_then(|retried| retried.stop)),
             files: options.files.clone(),
+            read_in: Box::pin(self.read_in(ctx, &view, project, command)).await?,
         };
         let terms = domain::RequestTerms { edit: Some(edit), ..(**terms).clone() };
         Ok(Some(Box::new(RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() })))
@@ -89,7 +95,8 @@ impl Writer {
             }
             self.committer.require_version(FORMAT_VERSION_MAX).await?;
         }
-        if is_plain && ctx.options.is_none() && view.state.open_changes_of(project).next().is_none() {
+        let mut active = view.state.open_changes_of(project).chain(view.state.guards_of(project));
+        if is_plain && ctx.options.is_none() && active.next().is_none() {
             return Ok(ExaminedWrite::default());
         }
 
@@ -149,6 +156,13 @@ impl Writer {
         }
 
         let near = state.layers_near(command.layers());
+        let starts_rollout =
+            matches!(ctx.route, ChangeRoute::Apply(_)) && own.is_some_and(ChangeRequest::starts_rollout);
+        let is_written = !ctx.route.is_proposal() && !starts_rollout;
+        if is_written && !ctx.dry_run && matches!(stop, None | Some(OvertakeKind::Emergency)) {
+            consequences.kept_guards = Box::pin(self.kept_guards(ctx, view, command, &near)).await?;
+        }
+
         // A step meets other documents than these.
         let is_ahead =
             ctx.route.schedule().is_some() || own.is_some_and(|own| own.awaited().next().is_some());
@@ -172,10 +186,7 @@ impl Writer {
             Some(request.id.number) != replaced && (is_told || request.window.not_before.is_some())
         });
         let warnings = stopped.map(|request| self.stale_warning(ctx, state, request)).collect();
-        let starts_rollout =
-            matches!(ctx.route, ChangeRoute::Apply(_)) && own.is_some_and(ChangeRequest::starts_rollout);
-        let has_effect =
-            !ctx.route.is_proposal() && !starts_rollout && consequences != WriteConsequences::default();
+        let has_effect = is_written && consequences != WriteConsequences::default();
         Ok(ExaminedWrite { consequences: has_effect.then(|| Box::new(consequences)), warnings })
     }
 
@@ -213,13 +224,9 @@ impl Writer {
             return Ok(Vec::new());
         }
 
-        // If the copy refuses the command, so will the commit.
-        let without_key = RequestContext { idempotency: None, ..ctx.clone() };
-        let proposal = Arc::new(self.proposal(&without_key, command.clone()).await?);
-        let (state, applied) = apply_to_copy(ctx, view, &proposal, ctx.route.authority()).await?;
-        let Some(committed) = applied.committed else { return Ok(Vec::new()) };
-        let archive = Arc::new(PlannedArchive::with_configs(view.archive.clone(), &committed));
-        let after = View { state: Arc::new(state), archive, stale_for_ms: None };
+        let Some((after, committed)) = self.view_after(ctx, view, command).await? else {
+            return Ok(Vec::new());
+        };
 
         let mut overtaken = Vec::new();
         for other in compared {
@@ -237,6 +244,47 @@ impl Writer {
             overtaken.push((other.id.number, by));
         }
         Ok(overtaken)
+    }
+
+    /// The guards on these layers that can still undo their changes after the command. Any other guard there ends with it.
+    async fn kept_guards(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: &Command,
+        near: &BTreeSet<ConfigId>,
+    ) -> Result<Vec<u64>, Error> {
+        let guards = near.first().into_iter().flat_map(|id| view.state.guards_of(&id.project));
+        let is_near =
+            |guard: &&ChangeRequest| guard.has_edits() && guard.changed_layers().any(|id| near.contains(id));
+        let guards: Vec<_> = guards.filter(is_near).take(COMPARED_REQUESTS_MAX).collect();
+        if guards.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let Some((after, _)) = self.view_after(ctx, view, command).await? else { return Ok(Vec::new()) };
+        let mut kept = Vec::new();
+        for guard in guards {
+            kept.extend(has_whole_inverse(&after, guard).then_some(guard.id.number));
+            yield_now().await;
+        }
+        Ok(kept)
+    }
+
+    /// `None` if a copy of the state refuses the command, and so will the commit.
+    pub(super) async fn view_after(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: &Command,
+    ) -> Result<Option<(View, Commit)>, Error> {
+        let without_key = RequestContext { idempotency: None, ..ctx.clone() };
+        let proposal = Arc::new(self.proposal(&without_key, command.clone()).await?);
+        let (state, applied) = apply_to_copy(ctx, view, &proposal, ctx.route.authority()).await?;
+        Ok(applied.committed.map(|committed| {
+            let archive = Arc::new(PlannedArchive::with_configs(view.archive.clone(), &committed));
+            (View { state: Arc::new(state), archive, stale_for_ms: None }, committed)
+        }))
     }
 
     fn stale_warning(&self, ctx: &RequestContext, state: &State, request: &ChangeRequest) -> ChangeWarning {

@@ -3,6 +3,7 @@
 use super::exemption::AbortScope;
 use super::routes::exempted;
 use super::summary::visible_impact;
+use super::summary::visible_order;
 use super::writer::{Writer, changes_something};
 use crate::candidates::{AffectedKeys, differing_keys};
 use crate::change_warnings::{LayerEdits, WarningOccasion, examine_documents, freeze_warnings};
@@ -101,8 +102,10 @@ impl Writer {
                 )
                 .is_ok()
             });
+            let order = self.previewed_order(&view.state, project, &keys, (&impact, request));
             impact.readers = Some(Readers {
                 contracts,
+                order: order.map(|order| visible_order(order, &impact.environments)),
                 without_secret_permission,
                 ..self.cohorts.readers(ctx, view, project, &keys, request)
             });

@@ -38,6 +38,7 @@ mod holds;
 mod kills;
 mod new_keys;
 mod newer_secrets;
+mod order;
 mod outcome;
 mod planned_state;
 mod protection;

@@ -131,7 +131,7 @@ fn has_other_plan(ctx: &RequestContext, state: &State, stopped: &ChangeRequest) 
         let id = EnvironmentId { project: stopped.id.project.clone(), name: name.clone() };
         state.policy(&id).is_some_and(|policy| Some(policy.revision) > since)
     };
-    let is_other = |plan: &RolloutPlan| stopped.plan.as_deref() != Some(plan);
+    let is_other = |plan: &RolloutPlan| stopped.given_plan() != Some(plan);
     stopped.stop_code().is_none()
         && stopped.has_edits()
         && match &ctx.route {

@@ -109,3 +109,15 @@ pub(crate) fn visible_impact(
     impact.demands.retain(|demand| impact.environments.contains(&demand.environment.name));
     impact
 }
+
+/// The order without the environments that the caller may not read.
+pub(crate) fn visible_order(
+    mut planned: domain::PlannedOrder,
+    visible: &std::collections::BTreeSet<domain::EnvironmentName>,
+) -> domain::PlannedOrder {
+    for environments in planned.order.iter_mut().chain([&mut planned.skipped]) {
+        environments.retain(|name| visible.contains(name));
+    }
+    planned.order.retain(|environments| !environments.is_empty());
+    planned
+}

@@ -103,8 +103,7 @@ impl Writer {
             // A request without a plan gets the minimum plan by itself, and a kill needs none.
             let demands = state.impact_of_change(old, now).demands;
             let own_plan = old
-                .plan
-                .as_deref()
+                .given_plan()
                 .filter(|plan| demands.iter().all(|demand| demand.min_plan.as_ref() != Some(*plan)));
             terms.plan = terms.plan.or(own_plan.cloned());
             *ctx = ctx.with_write_options(|options| {

@@ -203,6 +203,8 @@ pub(crate) struct GrantContent<'a> {
     environments: &'a Option<BTreeSet<EnvironmentName>>,
     expires_at: Option<i64>,
     key_prefixes: &'a Option<BTreeSet<String>>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    monitor: bool,
     name: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     networks: Option<&'a crate::Networks>,
@@ -216,6 +218,7 @@ impl<'a> GrantContent<'a> {
             environments: &key.environments,
             expires_at: key.expires_at.map(|at| at.0),
             key_prefixes: &key.key_prefixes,
+            monitor: key.is_monitor(),
             name: key.name.as_str(),
             networks: key.networks.as_ref(),
             permissions: &key.permissions,

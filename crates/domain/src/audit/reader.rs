@@ -128,7 +128,8 @@ impl ChangeAction {
             // A hold is on a project or on a config.
             A::LayersHold | A::LayersRelease => resource.split('/').next(),
             // The resource of a platform API key contains no slash.
-            A::ApiKeyCreate
+            A::ApiKeyAlarm
+            | A::ApiKeyCreate
             | A::ApiKeyGrant
             | A::ApiKeyNarrow
             | A::ApiKeyRevoke

@@ -69,6 +69,10 @@ entity_enum! {
         ExtendApiKey(payload: crate::KeyExtension),
         /// Creates an API key that only reads and proposes, with a part of the actor's rights.
         CreateAssistantKey { project: ProjectName, key: NewApiKey },
+        /// Creates an API key that only sends alarms.
+        CreateMonitorKey { project: ProjectName, key: NewApiKey },
+        /// Stores the alarms of the monitor that is the actor.
+        ReceiveAlarms(payload: crate::AlarmDelivery),
     }
     AuditCommands {
         /// Sets the audit anchor: the start and the end of the audit log in the database. System actor only.
@@ -209,6 +213,8 @@ entity_enum! {
         ApiKeyNarrowed { key: KeyRef, environment: EnvironmentName },
         /// An API key got more permissions.
         ApiKeyExtended { key: ApiKey },
+        /// A monitor sent alarms.
+        AlarmsReceived(payload: crate::AlarmArrival),
     }
     AuditEvents {
         /// The audit anchor was set.
@@ -305,6 +311,7 @@ change_actions! {
     AlertAcknowledge = "alert.acknowledge",
     AlertOpen = "alert.open",
     AlertResolve = "alert.resolve",
+    ApiKeyAlarm = "api_key.alarm",
     ApiKeyCreate = "api_key.create",
     ApiKeyGrant = "api_key.grant",
     ApiKeyNarrow = "api_key.narrow",

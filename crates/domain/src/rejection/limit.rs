@@ -92,6 +92,8 @@ pub enum Limit {
     ProposalBytes,
     /// Change requests of a project that wait only for their turn.
     QueuedChanges,
+    /// Alarms of one monitor that can still stop a change.
+    Alarms,
 }
 
 impl Limit {
@@ -126,6 +128,7 @@ impl Limit {
             Self::Approvers => "approvers",
             Self::Freezes => "freezes",
             Self::OpenChanges => "open_changes",
+            Self::Alarms => "alarms",
             Self::AssistantKeys => "assistant_keys",
             Self::AssistantProposals => "assistant_proposals",
             Self::ProjectProposals => "project_proposals",
@@ -176,6 +179,7 @@ impl std::fmt::Display for Limit {
             Self::Approvers => "approvers",
             Self::Freezes => "freezes per policy",
             Self::OpenChanges => "open change requests per project",
+            Self::Alarms => "alarms per monitor",
             Self::AssistantKeys => "API keys for assistants per creator and project",
             Self::AssistantProposals => "open proposals per assistant",
             Self::ProjectProposals => "open proposals of assistants per project",

@@ -59,7 +59,7 @@ pub(super) fn decide_as(
         // An exception that follows a moved config loosens nothing, so the gate need not see it.
         ended.extend(state.follow_moves(&events).events);
         if state.has_rollouts() || !state.guarding.is_empty() {
-            ended.extend(state.overtaken_guards(&events));
+            ended.extend(state.overtaken_guards(&events, proposal.command.kept_guards()));
             ended.extend(state.ended_pauses(&events));
             // This includes the guards that `overtaken_guards` has just ended.
             ended.extend(state.ended_rollout_alerts(events.iter().chain(&ended)));

@@ -147,7 +147,13 @@ impl State {
 
         let place = PlanPlace { environment: &id.name, is_alone, era: case.era };
         let shortfall_of = |plan: &RolloutPlan| minima.iter().find_map(|min| plan.shortfall(min, place));
-        let shortfall = match case.plan {
+        // The order of a request cannot name an environment that is newer, which gets the change in the last stage.
+        let is_newer = |request: &&ChangeRequest| {
+            !request.order().is_empty()
+                && self.environment(id).is_some_and(|environment| environment.revision > request.revision)
+                && !request.order().iter().any(|names| names.contains(&id.name))
+        };
+        let shortfall = match case.request.filter(is_newer).map_or(case.plan, ChangeRequest::given_plan) {
             // Without approvals, the author alone says which effects are intended.
             Some(plan) if rules.is_automatic() && required == 0 => {
                 shortfall_of(&RolloutPlan { ignore: None, ignore_routes: None, ..plan.clone() })

@@ -116,6 +116,7 @@ impl State {
                 (!is_as_strict).then(|| ChangeSubject::Policy(new.id.clone()))
             }
             Event::Alert(_)
+            | Event::AlarmsReceived(_)
             | Event::ApiKeyCreated { .. }
             | Event::ApiKeyExtended { .. }
             | Event::ApiKeyNarrowed { .. }

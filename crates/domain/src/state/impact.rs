@@ -111,6 +111,25 @@ pub struct Readers {
     pub without_secret_permission: Vec<String>,
     /// With a plan: one for each service group.
     pub detection: Vec<PlanDetection>,
+    pub order: Option<PlannedOrder>,
+}
+
+/// The order in which a change takes its environments.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct PlannedOrder {
+    pub order: crate::EnvironmentOrder,
+    /// Of all bakes together.
+    pub seconds: u64,
+    /// The environments that would come before production, but have no instance that reads the change.
+    pub skipped: BTreeSet<EnvironmentName>,
+}
+
+impl PlannedOrder {
+    /// `None` for a request without stages.
+    pub fn of(request: &crate::ChangeRequest) -> Option<Self> {
+        let seconds = request.plan.as_ref()?.bake_seconds();
+        Some(Self { order: request.order().to_vec(), seconds, skipped: BTreeSet::new() })
+    }
 }
 
 /// What a plan can detect in the first cohort of a service group, at its present traffic.

@@ -209,5 +209,6 @@ fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
         secrets_ended_at: None,
         networks: None,
         assistant: None,
+        monitor: None,
     }
 }

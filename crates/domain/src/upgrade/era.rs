@@ -78,6 +78,8 @@ rules! { Era:
     inherits_contracts since 7,
     /// A rotation without an overlap ends the requests, the invitations and the assistants of its API key.
     ends_work_with_secret since 7,
+    /// A plan gets the stages of a minimum plan that it lacks.
+    completes_plans since 7,
 }
 
 impl Era {
@@ -87,8 +89,12 @@ impl Era {
     /// The format version of the commands that edits, the queue and temporary changes need.
     pub(crate) const EDITS_VERSION: u32 = 7;
 
-    /// The format version of an environment that is created with a policy, and of an exception that keeps its policy's plan.
+    /// The format version of an environment that is created with a policy, of an exception that keeps its policy's plan, and
+    /// of a policy with an order.
     pub(crate) const PROTECTION_VERSION: u32 = 7;
+
+    /// The format version of monitors and their alarms.
+    pub(crate) const ALARMS_VERSION: u32 = 7;
 
     pub(crate) fn of_version(version: u32) -> Self {
         Self(version)

@@ -6,7 +6,7 @@ use crate::verdict::{AbortReason, EmptyCohort, NameSample};
 use domain::UntestedRule;
 
 /// Rule `empty_cohort`: a stage without instances passes only where nothing changes, or if the plan allows untested keys
-/// and it is certain that nobody reads them.
+/// and it is certain that nobody reads them. Where Guardian has chosen the order, the later stages still test the change.
 pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> {
     let StageEvidence { moment, survey, leader, .. } = evidence;
     if moment.is_guard() || moment.is_before_first_stage() || !evidence.is_untested() {
@@ -22,8 +22,8 @@ pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> 
     if survey.groups.iter().any(|group| group.is_all_unhealthy && group.share(stage) > 0) {
         Some(EmptyCohort::OnlyUnhealthy)
     } else if survey.read_environments.iter().any(|name| stage.reaches(name)) {
-        Some(EmptyCohort::NoneSelected)
-    } else if moment.plan.untested != Some(UntestedRule::Allow) {
+        (!moment.is_before_production()).then_some(EmptyCohort::NoneSelected)
+    } else if moment.plan.untested != Some(UntestedRule::Allow) && !moment.is_ordered_stage() {
         let keys = moment.request.changed_layers().map(|layer| &layer.key);
         Some(EmptyCohort::NoReaders(NameSample::of(keys.collect())))
     } else if leader.hears_all_nodes || (moment.is_automatic && leader.is_settled_for >= READER_WAIT) {

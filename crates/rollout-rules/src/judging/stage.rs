@@ -12,7 +12,7 @@ use super::timeout::WaitMemory;
 use crate::observations::RolloutMoment;
 use crate::time::{SteadyTime, seconds};
 use crate::verdict::StageVerdict::{Abort, Hold};
-use crate::verdict::{AbortReason, HoldReason, Obstacle, StageVerdict, StageWait};
+use crate::verdict::{AbortReason, CheckObstacle, HoldReason, Obstacle, StageVerdict, StageWait};
 use domain::{CohortTag, StopCode};
 
 /// The rules run from top to bottom, and the first finding is the verdict.
@@ -222,7 +222,10 @@ fn wait_of_stage(
     let obstacle = match bake_end {
         None => Obstacle::EmptyCohort(empty_cohort(evidence)?),
         Some(end) if end <= now && lacks_signals(evidence) => Obstacle::NoSignals,
-        Some(end) => checks.iter().find_map(|check| check.obstacle(end, now))?,
+        Some(end) => checks.iter().filter_map(|check| check.obstacle(end, now)).find(|obstacle| {
+            !(matches!(obstacle, Obstacle::Check(_, CheckObstacle::NoData(_)))
+                && evidence.moment.is_before_production())
+        })?,
     };
     Some(StageWait { obstacle, has_other_groups: false })
 }
@@ -235,6 +238,7 @@ fn lacks_signals(evidence: &StageEvidence<'_>) -> bool {
 
     demands_events
         && !moment.is_guard()
+        && !moment.is_before_production()
         && !evidence.is_untested()
         && !evidence.groups.iter().any(|group| group.has_signals)
 }

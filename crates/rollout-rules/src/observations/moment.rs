@@ -58,6 +58,20 @@ impl<'a> RolloutMoment<'a> {
         })
     }
 
+    /// Whether Guardian has given this stage its environments, to take them in order.
+    pub(crate) fn is_ordered_stage(&self) -> bool {
+        !self.request.order().is_empty() && !self.stage().environments.is_empty()
+    }
+
+    /// Whether such a stage has no production, and a later one has. The plan was written for production, whose labels,
+    /// signals and metrics the other environments may lack.
+    pub(crate) fn is_before_production(&self) -> bool {
+        let is_production = domain::EnvironmentName::is_production;
+        self.is_ordered_stage()
+            && !self.stage().environments.iter().any(is_production)
+            && self.request.order().iter().flatten().any(is_production)
+    }
+
     pub fn is_guard(&self) -> bool {
         self.request.end.is_some()
     }

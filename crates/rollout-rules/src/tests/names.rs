@@ -51,8 +51,8 @@ fn the_manual_lists_every_reason_code() {
 #[test]
 fn the_tables_expect_every_code_of_an_abort() {
     let mut codes = names(&read(STOP_CODES), "=> \"", "\"");
-    // No rule gives this one, but the write after the last stage.
-    codes.retain(|code| code != "apply_refused");
+    // No rule gives these, but the write after the last stage, and a monitor.
+    codes.retain(|code| code != "apply_refused" && code != "alarm");
 
     let mut expected = names(&read("src/tests/rules"), "=> Aborted(\"", "\"");
     expected.dedup();

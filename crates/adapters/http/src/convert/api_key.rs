@@ -19,7 +19,7 @@ pub(crate) fn create_api_key_request(
     Ok(CreateApiKey {
         project,
         name: KeyLabel::parse(&body.name)?,
-        permissions: if body.assistant && body.permissions.is_empty() {
+        permissions: if (body.assistant || body.monitor) && body.permissions.is_empty() {
             BTreeSet::new()
         } else {
             permissions(&body.permissions)?
@@ -84,6 +84,8 @@ pub(crate) fn api_key_body(key: &ApiKey) -> ApiKeyBody {
         key_prefixes: key.key_prefixes.as_ref().map(|all| all.iter().cloned().collect()),
         networks: key.networks.as_ref().map(|all| all.ranges().iter().map(ToString::to_string).collect()),
         assistant: key.is_assistant(),
+        monitor: key.is_monitor(),
+        last_alarm_at: key.monitor.as_ref().and_then(|monitor| monitor.last_alarm_at).map(rfc3339),
         expires_at: key.expires_at.map(rfc3339),
         created_at: rfc3339(key.created_at),
         created_by: key.created_by.to_string(),

@@ -66,6 +66,10 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
         reason: reason(summary),
         plan: request.plan.as_deref().map(rollout_plan_body),
+        given_plan: request
+            .given_plan()
+            .filter(|given| request.plan.as_deref() != Some(given))
+            .map(rollout_plan_body),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
         guard: summary

@@ -1,6 +1,6 @@
 //! Bodies of policies and of their demands.
 
-use super::api_key::timestamp;
+use super::api_key::{environments, timestamp};
 use super::invalid;
 use super::rollout::{checked_plan, readers_body, rollout_plan_body, unchecked_plan};
 use super::weekly_freeze::{weekly_freeze_body, weekly_freezes};
@@ -22,6 +22,7 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
         Ok::<_, Problem>(Freeze { from, reason: Reason::parse(&freeze.reason)?, until })
     };
     Ok(PolicyRules {
+        after: body.after.as_deref().map(environments).transpose()?,
         approvals: body.approvals,
         automatic: body.automatic,
         exceptions: body.exceptions.as_ref().map(|all| all.iter().map(exception).collect()).transpose()?,
@@ -65,6 +66,7 @@ fn exception_body(exception: &PolicyException) -> PolicyExceptionBody {
 /// The rules as a client would send them.
 pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
+    body.after = rules.after.as_ref().map(|names| names.iter().map(ToString::to_string).collect());
     body.automatic = rules.automatic;
     body.approvers = rules.approvers.as_ref().map(ids);
     body.freezes = rules.freezes.iter().map(freeze_body).collect();
@@ -77,10 +79,11 @@ pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
 }
 
 pub(crate) fn policy_body(policy: &Policy, policies: &application::Policies) -> PolicyBody {
-    let PolicyPut { approvals, approvers, freezes, min_plan, exceptions, weekly_freezes, .. } =
+    let PolicyPut { after, approvals, approvers, freezes, min_plan, exceptions, weekly_freezes, .. } =
         rules_body(&policy.rules);
     PolicyBody {
         environment: policy.id.name.to_string(),
+        after: after.unwrap_or_default(),
         approvals,
         approvers,
         freezes,

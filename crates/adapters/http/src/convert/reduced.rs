@@ -62,7 +62,7 @@ pub(crate) fn reduced_project(project: ProjectBody, change: &ProjectChange) -> R
 
 /// The rotated API key with only the values that the rotation has set.
 pub(crate) fn reduced_api_key(rotated: CreatedApiKeyBody) -> ReducedBody<CreatedApiKeyBody> {
-    let ApiKeyBody { id, project, prefix, previous_secret_expires_at, revision, assistant, .. } =
+    let ApiKeyBody { id, project, prefix, previous_secret_expires_at, revision, assistant, monitor, .. } =
         rotated.item;
     let item = ApiKeyBody {
         id,
@@ -79,6 +79,8 @@ pub(crate) fn reduced_api_key(rotated: CreatedApiKeyBody) -> ReducedBody<Created
         last_used_at: None,
         networks: None,
         assistant,
+        monitor,
+        last_alarm_at: None,
         revision,
     };
     let withheld =

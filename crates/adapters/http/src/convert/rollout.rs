@@ -303,5 +303,18 @@ pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
         dialects: readers.dialects.iter().cloned().collect(),
         contracts: readers.contracts.iter().map(contract).collect(),
         detection: readers.detection.iter().map(detection_body).collect(),
+        order: readers.order.as_ref().and_then(order_body),
     }
+}
+
+/// `None` if all environments get the change together, and none is skipped.
+fn order_body(planned: &domain::PlannedOrder) -> Option<guardian_api::OrderBody> {
+    let names = |all: &std::collections::BTreeSet<domain::EnvironmentName>| {
+        all.iter().map(ToString::to_string).collect()
+    };
+    (planned.order.len() > 1 || !planned.skipped.is_empty()).then(|| guardian_api::OrderBody {
+        environments: planned.order.iter().map(names).collect(),
+        bake_seconds: planned.seconds,
+        skipped: names(&planned.skipped),
+    })
 }

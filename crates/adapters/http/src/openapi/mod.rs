@@ -108,9 +108,9 @@ pub(crate) fn complete(document: &mut Document) {
             let replicated = api && !has_tag(&["auth", "users", "audit"]);
             let reads = is_get && replicated;
             // Membership changes are idempotent and have no dry run.
-            // A delivery on request and a report change nothing in the replicated state.
+            // A delivery on request and a report change nothing in the replicated state. An alarm is idempotent.
             let id = operation.operation_id.as_deref();
-            let is_report = matches!(id, Some("report_instance" | "delete_instance"));
+            let is_report = matches!(id, Some("report_instance" | "delete_instance" | "send_alarms"));
             let is_delivery = is_report || matches!(id, Some("test_webhook" | "redeliver_webhook_event"));
             let changes = !is_get && replicated && !has_tag(&["cluster"]) && !is_delivery;
             let import = handling(operation) == Handling::Import;

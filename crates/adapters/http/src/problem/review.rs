@@ -46,6 +46,7 @@ impl From<ReviewRefusal> for Problem {
             R::NoPolicy(_) => problem(Code::PolicyNotFound),
             R::PolicyConflict(_) | R::Rescheduled => problem(Code::VersionConflict),
             R::TooFewApprovers { .. } => problem(Code::InvalidBody).with("field", "approvers"),
+            R::InvalidOrder(_) => problem(Code::InvalidBody).with("field", "after"),
             R::EmptyFreeze => problem(Code::InvalidBody).with("field", "freezes"),
             R::NoAlert(_) => problem(Code::AlertNotFound),
             R::NoWebhook(_) => problem(Code::WebhookNotFound),

@@ -37,7 +37,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ListRefusals: COMMON, READ, LIST, IN_PROJECT;
     CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
-        &[Code::GrantExceedsOwn, Code::QuotaExceeded, Code::ApiKeyExists, Code::SecretShownOnce];
+        &[Code::GrantExceedsOwn, Code::QuotaExceeded, Code::ApiKeyExists, Code::SecretShownOnce, Code::EnvironmentNotFound];
     ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::ApiKeyNotFound];
     RotateRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::SecretShownOnce];
@@ -189,10 +189,15 @@ pub(super) async fn create(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let body: ApiKeyRequestBody = bytes.parse().await?;
-    let is_assistant = body.assistant;
+    let ApiKeyRequestBody { assistant: is_assistant, monitor: is_monitor, .. } = body;
+    if is_assistant && is_monitor {
+        return Err(crate::convert::invalid("monitor", "cannot be combined with assistant"));
+    }
     let (ctx, request) = (change.with(&bytes), create_api_key_request(body, project)?);
     let changed = if is_assistant {
         api.app.access.create_for_assistant(&ctx, request).await?
+    } else if is_monitor {
+        api.app.access.create_for_monitor(&ctx, request).await?
     } else {
         api.app.access.create(&ctx, request).await?
     };

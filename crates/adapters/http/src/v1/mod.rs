@@ -2,6 +2,7 @@
 
 mod access;
 mod actors;
+mod alarms;
 mod all_projects;
 mod api_keys;
 mod audit;
@@ -79,6 +80,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(plans::routes())
         .merge(changes::routes())
         .merge(rollouts::routes())
+        .merge(alarms::routes())
         .merge(policies::routes())
         .merge(instances::routes())
         .merge(contracts::routes())

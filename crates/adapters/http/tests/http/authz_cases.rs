@@ -244,6 +244,7 @@ fn fleet_case(operation: &str) -> Option<Case> {
             Case { needs: Some(Obstacle::Contract), ..PLAIN }
         }
         "report_instance" => body(r#"{"boot_id":"b","applied_revision":1}"#),
+        "send_alarms" => body("{}"),
         "put_contract" => body(r#"{"schema":{}}"#),
         "create_join_token" => body(r#"{"name":"hosts"}"#),
         "create_trust_rule" => body(

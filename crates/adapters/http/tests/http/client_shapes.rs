@@ -5,7 +5,9 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The optional lists and maps of requests that mean the same whether they are empty or absent.
-const EMPTY_MEANS_ABSENT: [(&str, &str); 16] = [
+const EMPTY_MEANS_ABSENT: [(&str, &str); 18] = [
+    ("Alarm", "labels"),
+    ("Alarms", "labels"),
     ("Bindings", "keys prefixes"),
     ("ConfigPut", "secrets unseal"),
     (

@@ -214,7 +214,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 241, "the number of operations changed");
+    assert_eq!(operations.len(), 242, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;
@@ -261,7 +261,8 @@ async fn every_operation_is_fully_documented() {
             assert!(responses.contains_key("401"), "{place}: no 401");
             assert_eq!(operation["security"].as_array().map(Vec::len), Some(3), "{place}: security");
         }
-        if path.starts_with("/api/") {
+        // An alarm may have any media type.
+        if path.starts_with("/api/") && !path.ends_with("/alarms") {
             assert_eq!(responses.contains_key("415"), operation["requestBody"].is_object(), "{place}: body");
         }
     }

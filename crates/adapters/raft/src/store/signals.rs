@@ -99,6 +99,7 @@ impl AffectedEnvironments {
                 Event::Enrolment(event) => self.projects.extend(event.wakes().cloned()),
                 // An applied request or an emergency change has the events of its command too.
                 Event::Alert(_)
+                | Event::AlarmsReceived(_)
                 | Event::ApiKeyCreated { .. }
                 | Event::AuditAnchored { .. }
                 | Event::AuditPruned { .. }

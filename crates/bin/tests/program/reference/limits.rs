@@ -27,6 +27,7 @@ const SECTIONS: &[(&str, &str)] = &[
         "Rollouts",
         "ROLLOUTS STAGE SWITCH ENVIRONMENTS_PER_STAGE LABELS PAUSE BAKE FAILURES CHECK ROUTE VARIANT_NAME",
     ),
+    ("Alarms", "ALARM MONITORED"),
     ("Project alerts and webhooks", "ALERTS WEBHOOKS"),
     ("Users and API keys", "API_KEY ASSISTANT KEY_LABEL EMAIL GRANTS EPOCHS"),
     ("The cluster", "MEMBER RESTORED"),

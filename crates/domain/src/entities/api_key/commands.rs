@@ -4,6 +4,7 @@ use crate::access::{Denial, holds, identify, may_grant};
 use crate::entities::ApiKeyCommands;
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
+use crate::upgrade::era::Era;
 use crate::{
     Actor, ApiKey, BuiltInRole, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyExtension,
     KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, State,
@@ -19,19 +20,29 @@ impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
         let grows = CommandWeight::Grows { content_bytes: 0 };
         let (project, weight) = match *self {
             Self::CreateApiKey { project, .. } => (project.as_ref(), grows),
-            Self::CreateAssistantKey { project, .. } => (Some(project), grows),
+            Self::CreateAssistantKey { project, .. } | Self::CreateMonitorKey { project, .. } => {
+                (Some(project), grows)
+            }
+            // Whatever stops a rollout is upkeep, so that it works on full disks and in a read-only cluster.
+            Self::ReceiveAlarms(delivery) => (Some(&delivery.environment.project), CommandWeight::Upkeep),
             Self::RevokeApiKey { key } => (key.project.as_ref(), CommandWeight::Upkeep),
             Self::RotateApiKey(KeyRotation { key, .. }) | Self::ExtendApiKey(KeyExtension { key, .. }) => {
                 (key.project.as_ref(), CommandWeight::Steady)
             }
         };
-        CommandProperties::new(project, weight)
+        let properties = CommandProperties::new(project, weight);
+        if matches!(self, Self::CreateMonitorKey { .. } | Self::ReceiveAlarms(_)) {
+            return CommandProperties { format_version: Era::ALARMS_VERSION, ..properties };
+        }
+        properties
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
         match *self {
             Self::CreateApiKey { project, key } => decision.create_api_key(project.as_ref(), key),
             Self::CreateAssistantKey { project, key } => decision.create_assistant_key(project, key),
+            Self::CreateMonitorKey { project, key } => decision.create_monitor_key(project, key),
+            Self::ReceiveAlarms(delivery) => decision.receive_alarms(delivery),
             Self::RevokeApiKey { key } => decision.revoke_api_key(key),
             Self::RotateApiKey(rotation) => decision.rotate_api_key(rotation),
             Self::ExtendApiKey(extension) => decision.extend_api_key(extension),
@@ -149,6 +160,9 @@ impl Decision<'_> {
         if key.is_assistant() {
             return Err(Rejection::Denied(Denial::Assistant));
         }
+        if key.is_monitor() {
+            return Err(Rejection::Denied(Denial::Monitor));
+        }
         key.permissions.extend(permissions);
         self.within_own_rights(&key)?;
         Ok(vec![Event::ApiKeyExtended { key }])
@@ -167,6 +181,14 @@ impl Decision<'_> {
             }
         } else if state.is_recovery_key(who.actor) {
             identify(state, who, at).map(|()| true)
+        } else if key.is_monitor() {
+            // Its alarms take changes back, which only a writer may do.
+            may_grant(
+                state,
+                who,
+                &ApiKey { permissions: [Permission::DocumentWrite].into(), ..key.clone() },
+                at,
+            )
         } else if key.is_for_recovery() {
             // Its secret leads to an administrator key, so it counts as one.
             let permissions = BuiltInRole::PlatformAdmin.permissions_in(state.era());
@@ -212,6 +234,7 @@ impl Decision<'_> {
             secrets_ended_at: None,
             networks: new.networks.clone(),
             assistant: None,
+            monitor: None,
         }
     }
 

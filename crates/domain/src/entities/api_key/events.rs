@@ -4,8 +4,8 @@ use crate::audit::change::{AuditChange, GrantContent};
 use crate::entities::ApiKeyEvents;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    Actor, ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef, NewKeySecret,
-    Permission, PreviousSecret, Receipt, Resource, ResourceKind, State, UserId,
+    Actor, AlarmArrival, ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef,
+    NewKeySecret, Permission, PreviousSecret, Receipt, Resource, ResourceKind, State, UserId,
 };
 use std::collections::BTreeSet;
 
@@ -20,6 +20,11 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
             }
             Self::ApiKeyRotated(secret) => rotate_api_key(state, committed, secret),
             Self::ApiKeyNarrowed { key, environment } => state.narrow_api_key(key, environment),
+            Self::AlarmsReceived(AlarmArrival { key, monitor, .. }) => {
+                if let Some(key) = state.api_keys.get_mut(key) {
+                    key.monitor = Some(Box::new(monitor.clone()));
+                }
+            }
         }
     }
 
@@ -42,6 +47,14 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
                 environment: Some(environment),
                 ..AuditChange::new(ChangeAction::ApiKeyNarrow, key)
             },
+            Self::AlarmsReceived(AlarmArrival { key, raised, .. }) => {
+                let alarm = raised.as_ref()?;
+                AuditChange {
+                    environment: Some(&alarm.environment),
+                    message: Some(&alarm.name),
+                    ..AuditChange::new(ChangeAction::ApiKeyAlarm, key)
+                }
+            }
         })
     }
 
@@ -50,6 +63,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
             Self::ApiKeyCreated { key } => (EffectAction::Create, &key.key),
             Self::ApiKeyExtended { key } => (EffectAction::Update, &key.key),
             Self::ApiKeyRevoked { key } => (EffectAction::Delete, key),
+            Self::AlarmsReceived(_) => return None,
             Self::ApiKeyRotated(NewKeySecret { key, .. }) | Self::ApiKeyNarrowed { key, .. } => {
                 (EffectAction::Update, key)
             }
@@ -62,7 +76,10 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
         match *self {
             Self::ApiKeyCreated { key } => Some(Receipt::ApiKey(key.clone())),
             Self::ApiKeyRotated(secret) => after.api_key(&secret.key).cloned().map(Receipt::ApiKey),
-            Self::ApiKeyRevoked { .. } | Self::ApiKeyExtended { .. } | Self::ApiKeyNarrowed { .. } => None,
+            Self::ApiKeyRevoked { .. }
+            | Self::ApiKeyExtended { .. }
+            | Self::ApiKeyNarrowed { .. }
+            | Self::AlarmsReceived(_) => None,
         }
     }
 }

@@ -1,12 +1,15 @@
 //! API keys, the credentials of programs.
 
 mod administrator;
+mod alarm;
 mod assistant;
 mod commands;
 mod events;
+mod monitor;
 mod recovery;
 mod table;
 
+pub use alarm::{Alarm, AlarmArrival, AlarmDelivery, AlarmNotice, MonitorState};
 pub use assistant::AssistantGrant;
 
 use crate::access::Scope;
@@ -58,6 +61,9 @@ pub struct ApiKey {
     /// permissions and scope.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assistant: Option<Vec<AssistantGrant>>,
+    /// For the key of a monitor, which only sends alarms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub monitor: Option<Box<MonitorState>>,
 }
 
 /// A secret that was replaced by a rotation.

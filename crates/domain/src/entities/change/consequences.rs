@@ -31,6 +31,22 @@ pub struct WriteConsequences {
     pub end: Option<TemporaryEnd>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<FileMarkChange>,
+    /// The requests whose guards go on, because it changes only other values of their configs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kept_guards: Vec<u64>,
+}
+
+impl Command {
+    /// See [`WriteConsequences::kept_guards`].
+    pub(crate) fn kept_guards(&self) -> &[u64] {
+        match self {
+            Self::Contract(crate::ContractCommand::Checked { command, .. }) => command.kept_guards(),
+            Self::Change(super::ChangeCommand::WithConsequences { consequences, .. }) => {
+                &consequences.kept_guards
+            }
+            _ => &[],
+        }
+    }
 }
 
 impl State {

@@ -5,8 +5,11 @@
 
 use super::outcome::ExemptionKind;
 use super::target::EarlierStep;
-use crate::{Actor, ChangeRequest, ConfigId, Digest, Revision};
+use crate::{
+    Actor, ChangeRequest, ConfigId, Digest, EnvironmentName, EnvironmentOrder, Revision, RolloutPlan,
+};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// When a request starts without a further command. A scheduled request always does.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
@@ -39,6 +42,9 @@ pub struct EditTerms {
     /// For the change of a folder: the marks that its configs get.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<FileMarkChange>,
+    /// For a change to several environments: those in which instances read it. The state does not know the instances.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub read_in: BTreeSet<EnvironmentName>,
 }
 
 /// The digest of the file that a config comes from; `None` if the file is gone.
@@ -67,6 +73,11 @@ pub struct RequestEdit {
     /// For the request of the system that ends a temporary change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends: Option<TemporaryValues>,
+    /// See [`ChangeRequest::given_plan`]; `None` if the request has that plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub given_plan: Option<Box<RolloutPlan>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub order: EnvironmentOrder,
 }
 
 /// The last time that the stored command of a request was replaced by its merge with newer documents.

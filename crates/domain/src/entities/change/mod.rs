@@ -11,6 +11,7 @@ pub(crate) mod exemption;
 mod intent;
 mod missed;
 pub(crate) mod outcome;
+mod plan;
 pub(crate) mod queue;
 pub(crate) mod rebase;
 pub(crate) mod refusal;
@@ -224,7 +225,7 @@ impl ChangeRequest {
             window: self.window,
             schedule_revision: None,
             replaces: self.replaces,
-            plan: self.plan.as_deref().cloned(),
+            plan: self.given_plan().cloned(),
             waive: self.waive.clone(),
             retries: self.retries,
             direction: self.direction.unwrap_or_default(),

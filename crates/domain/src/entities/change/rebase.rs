@@ -100,7 +100,7 @@ impl Decision<'_> {
             let terms = RequestTerms { plan: None, ..old.terms() };
             let unplanned = Submission::new(Command::clone(command), Message::default(), terms, None);
             let plan = rebase.needs_stages.then(|| self.plan_of(&unplanned, &id.project, &new.targets));
-            new.plan = plan.transpose()?.flatten().map(Box::new);
+            new.plan = plan.transpose()?.flatten().map(|settled| Box::new(settled.plan));
         }
 
         let mark = RebaseMark { revision: state.revision().next(), digest: intent::digest(command, &new) };

@@ -161,6 +161,8 @@ pub enum ReviewRefusal {
         "change request {0} ends a temporary change, and cannot be stopped; to keep a value, write it again without a duration"
     )]
     TemporaryEnd(u64),
+    #[error("{0}")]
+    InvalidOrder(String),
 }
 
 fn approvals(count: u32) -> String {

@@ -1,6 +1,7 @@
 //! Submitting a change request, and the room that requests and comments need.
 
 use super::edit::{EditTerms, RequestEdit, RequestStart};
+use super::plan::SettledPlan;
 use super::subjects::{Subjects, reviewable};
 use super::target::ChangeTarget;
 use super::{ChangeBody, ChangeComment, ChangeEvent, ChangeRequest, ChangeWindow, Submission, intent};
@@ -9,7 +10,6 @@ use crate::limits::{
     CHANGE_BYTES_PER_PROJECT_MAX, CHANGES_PER_PROJECT_MAX, COMMENTS_PER_CHANGE_MAX, CONTRACTS_PER_CONFIG_MAX,
     HISTORY_ROW_BYTES, OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
 };
-use crate::state::demands::ChangeCase;
 use crate::{
     Authority, ChangeRequestId, ChangeSubject, Command, CommentText, Digest, EarlierStep, Event, Limit,
     Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, ScheduledVersion, Timestamp,
@@ -56,13 +56,21 @@ impl Decision<'_> {
         }
 
         let targets = self.targets_of(submission, subjects, &planned);
-        let plan = self.plan_of(submission, &project, &targets)?;
+        let (plan, given_plan, order) = match self.plan_of(submission, &project, &targets)? {
+            Some(SettledPlan { plan, given, order }) => (Some(plan), given, order),
+            None => Default::default(),
+        };
         let replaced =
             replaces.map(|number| self.own_change(&ChangeRequestId { project: project.clone(), number }));
         let replaced = replaced.transpose()?;
 
-        let edit =
-            |terms: &EditTerms| RequestEdit { terms: terms.clone(), builds_on, ..RequestEdit::default() };
+        let edit = |terms: &EditTerms| RequestEdit {
+            terms: terms.clone(),
+            builds_on,
+            given_plan,
+            order,
+            ..RequestEdit::default()
+        };
         let mut request = ChangeRequest {
             // Decides the command once more, this time with the author's own permissions.
             is_by_writer: self.events(command).is_ok(),
@@ -219,57 +227,6 @@ impl Decision<'_> {
     fn is_pinned(&self, subject: &ChangeSubject) -> bool {
         let ChangeSubject::Config(id) = subject else { return false };
         self.state.config(id).and_then(|layer| layer.binding.as_ref()?.pinned).is_some()
-    }
-
-    /// The plan of a new request: the one asked for, or a minimum plan that meets all policies.
-    pub(super) fn plan_of(
-        &self,
-        submission: &Submission,
-        project: &ProjectName,
-        targets: &[ChangeTarget],
-    ) -> Result<Option<RolloutPlan>, ReviewRefusal> {
-        let asked = submission.plan.as_deref();
-        if !submission.command.writes_documents() {
-            return asked.map_or(Ok(None), |_| Err(ReviewRefusal::NotOfDocuments));
-        }
-        asked.map_or(Ok(()), |plan| self.state.check_plan(project, plan))?;
-
-        let guarded: BTreeSet<_> =
-            targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject).collect();
-        let demands = |plan: Option<&RolloutPlan>| {
-            let case = ChangeCase {
-                subjects: guarded.iter().copied().collect(),
-                plain: targets
-                    .iter()
-                    .filter(|target| target.is_plain)
-                    .filter_map(ChangeTarget::layer)
-                    .collect(),
-                plan,
-                request: None,
-                is_exempt: submission.exemption.is_some(),
-                is_outline: false,
-                era: submission.era(),
-            };
-            self.state.impact_on(&case, self.proposal.at).demands
-        };
-        let unmet = |plan: &RolloutPlan| {
-            demands(Some(plan)).into_iter().find_map(|demand| Some((demand.environment, demand.shortfall?)))
-        };
-        // If no minimum plan meets all policies, the first one is taken, and the refusal below says what it lacks.
-        let strictest = || {
-            let mut minima: Vec<_> = demands(None).into_iter().filter_map(|demand| demand.min_plan).collect();
-            minima.dedup();
-            minima.iter().find(|min| unmet(min).is_none()).or(minima.first()).cloned()
-        };
-
-        let Some(plan) = asked.cloned().or_else(strictest) else { return Ok(None) };
-        match unmet(&plan) {
-            None => Ok(Some(plan)),
-            Some((environment, shortfall)) if submission.era().explains_shortfall() => {
-                Err(ReviewRefusal::PlanFallsShort { environment, shortfall })
-            }
-            Some((environment, _)) => Err(ReviewRefusal::PlanTooLoose(environment)),
-        }
     }
 
     /// A request that has ended can still be discussed.

@@ -40,6 +40,9 @@ pub struct Policy {
 /// The demands of a policy. The audit chain records them, so the fields are in alphabetical order.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct PolicyRules {
+    /// The environments that get a change before this one, if it reaches them too. In a write, `None` keeps the stored ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<BTreeSet<EnvironmentName>>,
     /// With 0 and no `min_plan`, changes need no request.
     pub approvals: u32,
     /// The only users whose approvals count; `None` for all who have the permission.
@@ -175,6 +178,11 @@ impl PolicyRules {
         // Every change to the exceptions counts as a loosening.
         self.approvals >= old.approvals
             && keeps_plan
+            && old
+                .after
+                .iter()
+                .flatten()
+                .all(|name| self.after.as_ref().is_some_and(|own| own.contains(name)))
             && (old.is_automatic() || !self.is_automatic())
             && self.exceptions() == old.exceptions()
             && has_no_new_approver

@@ -33,6 +33,9 @@ impl PolicyRules {
         if let Some(fault) = self.exception_fault() {
             return Err(ReviewRefusal::InvalidException(fault).into());
         }
+        if let Some(fault) = self.after.as_ref().and_then(|after| state.order_fault(id, after)) {
+            return Err(ReviewRefusal::InvalidOrder(fault).into());
+        }
 
         // An environment of a present plan may have been deleted. That must not prevent a freeze.
         let is_new = |plan: &&RolloutPlan| {
@@ -45,8 +48,9 @@ impl PolicyRules {
 impl<'a> EntityCommand<'a> for &'a PolicyCommand {
     fn properties(&self) -> CommandProperties<'a> {
         let mut properties = CommandProperties::new(Some(&self.id.project), CommandWeight::Steady);
-        if self.rules.iter().flat_map(PolicyRules::exceptions).any(|exception| exception.keeps_plan.is_some())
-        {
+        let mut exceptions = self.rules.iter().flat_map(PolicyRules::exceptions);
+        let has_order = self.rules.as_ref().is_some_and(|rules| rules.after.is_some());
+        if has_order || exceptions.any(|exception| exception.keeps_plan.is_some()) {
             properties.format_version = Era::PROTECTION_VERSION;
         }
         properties

@@ -150,8 +150,9 @@ impl State {
         })
     }
 
-    /// The events that end the guards whose documents these events change. `self` is the state before them.
-    pub(crate) fn overtaken_guards(&self, events: &[Event]) -> Vec<Event> {
+    /// The events that end the guards whose documents these events change, except the `kept` ones. `self` is the state
+    /// before them.
+    pub(crate) fn overtaken_guards(&self, events: &[Event], kept: &[u64]) -> Vec<Event> {
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
         let overtaken = |request: &ChangeRequest| {
             let lock = RolloutLock::on(self, request, request.changed_layers());
@@ -160,7 +161,9 @@ impl State {
         };
         let guards = projects.into_iter().flat_map(|project| self.guards_of(project));
         guards
-            .filter(|request| Some(&request.id) != super::guard::undone(events))
+            .filter(|request| {
+                Some(&request.id) != super::guard::undone(events) && !kept.contains(&request.id.number)
+            })
             .filter_map(overtaken)
             .collect()
     }

@@ -70,21 +70,50 @@ impl RolloutPlan {
         shortfalls.into_iter().flatten().next()
     }
 
-    /// The first stage of `min` that this plan skips, in words. The plan may go beyond a stage of `min` only after one
-    /// of its own stages has [stood for it](PlanStage::stands_for). It may have further stages in between.
+    /// Adds the stages of `min` that this plan skips. One that it has with a shorter bake is the author's to correct.
+    pub(crate) fn add_missing_stages(&mut self, min: &Self, place: PlanPlace<'_>) {
+        while let Some((Some(at), missing)) = self.first_gap(min, place) {
+            // A plan that names environments keeps its order.
+            let own = &self.stages[at].environments;
+            let environments =
+                if missing.environments.is_empty() { own } else { &missing.environments }.clone();
+            let added = PlanStage { environments, ..missing.clone() };
+
+            let has_cohort = |own: &PlanStage| own.cohort_text() == added.cohort_text();
+            if self.stages.iter().any(has_cohort) {
+                return;
+            }
+            self.stages.insert(at, added);
+        }
+    }
+
+    /// The first stage of `min` that this plan skips, in words.
     fn missing_stage(&self, min: &Self, place: PlanPlace<'_>) -> Option<String> {
+        let (at, missing) = self.first_gap(min, place)?;
+        let demand = missing.demand_text();
+        Some(at.map_or_else(
+            || format!("at their end, its stages need {demand}"),
+            |at| {
+                format!(
+                    "before stage {} ({}), its stages need {demand}",
+                    at + 1,
+                    self.stages[at].cohort_text()
+                )
+            },
+        ))
+    }
+
+    /// The first stage of `min` that this plan skips, with the index of the stage that goes beyond it, if there is one. The
+    /// plan may do so only after one of its own stages has [stood for it](PlanStage::stands_for). It may have further stages
+    /// in between.
+    fn first_gap<'a>(&self, min: &'a Self, place: PlanPlace<'_>) -> Option<(Option<usize>, &'a PlanStage)> {
         let is_here = |stage: &&PlanStage| stage.reaches(place.environment);
         let mut passed = 0;
         for (at, stage) in self.stages.iter().enumerate() {
             let Some(next) = min.stages.get(passed) else { break };
             let mut allowed = min.stages[..=passed].iter().filter(is_here);
             if is_here(&stage) && !allowed.any(|allowed| stage.is_within(allowed)) {
-                let number = at + 1;
-                let cohort = stage.cohort_text();
-                return Some(format!(
-                    "before stage {number} ({cohort}), its stages need {}",
-                    next.demand_text()
-                ));
+                return Some((Some(at), next));
             }
 
             // Only the last stage stands for the last one of `min`, which is everyone.
@@ -93,7 +122,7 @@ impl RolloutPlan {
             passed += usize::from(is_in_turn && stage.stands_for(next, before, place));
         }
 
-        min.stages.get(passed).map(|next| format!("at their end, its stages need {}", next.demand_text()))
+        min.stages.get(passed).map(|next| (None, next))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Rollouts: change requests that reach the instances stage by stage. Until the last stage ends, the stable configs stay
 //! as they are, and the change is only a candidate. The rollout is a part of the row of its request.
 
+pub(crate) mod alarms;
 mod alerts;
 mod candidate;
 pub(crate) mod cohort;
@@ -11,6 +12,7 @@ pub(crate) mod guard;
 mod locks;
 pub(crate) mod measure;
 pub(crate) mod minimum;
+pub(crate) mod order;
 pub(crate) mod pause;
 pub(crate) mod plan;
 pub(crate) mod progress;

@@ -28,6 +28,8 @@ pub enum StopCode {
     SharedFailure,
     /// From format version 6.
     FailedRoute,
+    /// From format version 7.
+    Alarm,
 }
 
 impl StopCode {
@@ -54,6 +56,7 @@ impl StopCode {
             Self::RepeatedExits => "repeated_exits",
             Self::SharedFailure => "shared_failure",
             Self::FailedRoute => "failed_route",
+            Self::Alarm => "alarm",
         }
     }
 }

@@ -26,6 +26,7 @@ fn key(owner: Option<&str>, permissions: &[Permission]) -> ApiKey {
         secrets_ended_at: None,
         networks: None,
         assistant: None,
+        monitor: None,
     }
 }
 

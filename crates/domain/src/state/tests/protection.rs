@@ -120,6 +120,7 @@ proptest! {
 #[test]
 fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     let rules = |approvals, approvers: Option<&[&str]>, freezes: &[(i64, i64)]| PolicyRules {
+        after: None,
         exceptions: None,
         weekly_freezes: None,
         automatic: None,

@@ -1,7 +1,7 @@
 //! `guardian api-key`.
 
 use super::shown_once::{ShownOnce, if_lost};
-use super::{instance_variables, scope, whole};
+use super::{instance_variables, monitor_settings, scope, whole};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -34,7 +34,7 @@ pub enum ApiKeyCommand {
     Get(IdArg),
     /// Create an API key. Its secret is printed once; `-o raw` prints only the secret
     #[command(
-        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'my assistant' --for-assistant\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write\n  guardian api-key create siem --platform --permission audit:record:read"
+        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'my assistant' --for-assistant\n  guardian api-key create alertmanager --only-env prod --for-monitor\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write\n  guardian api-key create siem --platform --permission audit:record:read"
     )]
     Create(CreateArgs),
     /// Add permissions to an API key. Its secret stays valid
@@ -92,6 +92,7 @@ pub struct IdArg {
 
 /// `guardian api-key create`.
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub struct CreateArgs {
     /// Display name
     name: String,
@@ -107,6 +108,9 @@ pub struct CreateArgs {
     /// Create a key that only reads and proposes, for at most 30 days. A person must confirm what it proposes
     #[arg(long, conflicts_with_all = ["platform", "permissions", "for_instance"])]
     for_assistant: bool,
+    /// Create a key that only sends alarms, which stop and undo changes, and print the settings for Alertmanager
+    #[arg(long, conflicts_with_all = ["platform", "permissions", "for_instance", "for_assistant", "key_prefixes"])]
+    for_monitor: bool,
     /// Limit the API key to this environment, as --env does. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     environments: Vec<String>,
@@ -228,6 +232,12 @@ fn permissions(key: &ApiKeyBody) -> String {
     let has_all = PERMISSIONS.iter().all(|known| key.permissions.iter().any(|held| held == known));
     if key.assistant {
         "assistant: reads and proposes".to_owned()
+    } else if key.monitor {
+        let last = key
+            .last_alarm_at
+            .as_deref()
+            .map_or("no alarm yet".to_owned(), |at| format!("last alarm {}", ago(at)));
+        format!("monitor: {last}")
     } else if has_all {
         ALL.to_owned()
     } else {
@@ -252,6 +262,10 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
         scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
     }
 
+    if args.for_monitor && args.environments.is_empty() {
+        return Err(Failure::usage("--for-monitor needs the environments that the monitor watches")
+            .advise("add --only-env NAME"));
+    }
     if owner.platform && args.permissions == [ALL] {
         args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
     }
@@ -260,11 +274,13 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
             args.permissions.push((*needed).to_owned());
         }
     }
-    let has_defaults = !args.for_assistant && args.permissions == INSTANCE_PERMISSIONS;
+    let has_no_permissions = args.for_assistant || args.for_monitor;
+    let has_defaults = !has_no_permissions && args.permissions == INSTANCE_PERMISSIONS;
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
-    let permissions = if args.for_assistant { Vec::new() } else { args.permissions };
+    let permissions = if has_no_permissions { Vec::new() } else { args.permissions };
     let mut body = ApiKeyRequestBody::new(args.name, permissions);
     body.assistant = args.for_assistant;
+    body.monitor = args.for_monitor;
     body.environments = some(args.environments);
     body.key_prefixes = some(args.key_prefixes);
     body.networks = some(args.networks);
@@ -291,6 +307,9 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
         .print(&invocation.out, &key)?;
     if args.for_instance && !owner.platform && invocation.out.is_text() {
         instance_variables::print(invocation, &key).await?;
+    }
+    if args.for_monitor && invocation.out.is_text() {
+        monitor_settings::print(invocation, &key)?;
     }
     Ok(())
 }

@@ -31,7 +31,9 @@ pub enum EnvironmentCommand {
     ///
     /// The policy is automatic, and demands no approval. A change goes to 5% of the instances and then to all, for a
     /// minute each, and has a guard of five minutes. If somebody has set a policy, the command only shows it.
-    #[command(after_help = "Example: guardian env protect prod")]
+    #[command(
+        after_help = "Examples:\n  guardian env protect prod\n  guardian env protect prod-us --after prod-eu"
+    )]
     Protect(ProtectArgs),
     /// Change the base of an environment
     #[command(after_help = "Example: guardian env update staging --base common")]

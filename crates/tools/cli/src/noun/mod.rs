@@ -25,6 +25,7 @@ mod key_overview;
 mod limited;
 pub mod login;
 pub mod member;
+mod monitor_settings;
 mod offboarding;
 pub mod organisation;
 mod personal_data;

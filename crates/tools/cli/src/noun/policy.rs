@@ -67,6 +67,7 @@ pub struct ProtectedArg {
 
 /// `guardian policy set`.
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub struct SetArgs {
     #[command(flatten)]
     protected: ProtectedArg,
@@ -86,6 +87,12 @@ pub struct SetArgs {
     /// Decline or take back --automatic
     #[arg(long, conflicts_with = "automatic")]
     no_automatic: bool,
+    /// Take a change only after this environment, if the change reaches both. May be repeated; replaces the list
+    #[arg(long, value_name = "NAME", add = complete::environments())]
+    after: Vec<String>,
+    /// Take back --after
+    #[arg(long, conflicts_with = "after")]
+    no_after: bool,
     #[command(flatten)]
     plan: MinPlanArgs,
     #[command(flatten)]
@@ -135,6 +142,10 @@ pub struct DeleteArgs {
 }
 
 impl ProtectedArg {
+    pub(super) fn of(name: String) -> Self {
+        Self { name: Some(name) }
+    }
+
     pub(super) fn name<'a>(&'a self, invocation: &'a Invocation) -> Result<&'a str> {
         match (self.name.as_deref(), invocation.target.explicit_environment()) {
             (Some(name), Some(other)) if name != other => {
@@ -186,6 +197,7 @@ impl ProtectedArg {
                 body.freezes = policy.freezes;
                 body.min_plan = policy.min_plan;
                 body.automatic = Some(policy.automatic);
+                body.after = (!policy.after.is_empty()).then_some(policy.after);
                 body.exceptions = Some(policy.exceptions);
                 body.weekly_freezes = Some(policy.weekly_freezes);
             }
@@ -281,8 +293,9 @@ fn with_review_advice(failure: Failure) -> Failure {
 async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     let ids = user_ids(invocation, &args.approvers).await?;
     let names_approvals = args.approvals.is_some() || args.any_approver || !ids.is_empty();
+    let names_order = args.no_after || !args.after.is_empty();
     let only_adjusts_stages =
-        !names_approvals && (args.plan.is_given() || args.automatic || args.no_automatic);
+        !names_approvals && (args.plan.is_given() || names_order || args.automatic || args.no_automatic);
     let edit = |policy: &mut PolicyPut, is_by_name: bool| {
         // The first policy that somebody sets demands an approval, unless it only adjusts the stages that are there.
         let default = if is_by_name && !only_adjusts_stages { 1 } else { policy.approvals };
@@ -294,6 +307,9 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
             policy.automatic = Some(true);
         } else if args.no_automatic {
             policy.automatic = Some(false);
+        }
+        if names_order {
+            policy.after = Some(args.after.clone());
         }
         args.plan.edit(&mut policy.min_plan)
     };
@@ -448,6 +464,11 @@ pub(super) fn plan_lines(plan: &RolloutPlanBody) -> Vec<String> {
     plan_facts(plan).iter().map(|(label, value)| format!("  {label:<7} {value}")).collect()
 }
 
+pub(super) fn order_line(policy: &PolicyBody) -> Option<String> {
+    let earlier = (!policy.after.is_empty()).then(|| policy.after.join(", "))?;
+    Some(format!("It gets a change only after {earlier}, where the change reaches both."))
+}
+
 pub(super) fn describe(policy: &PolicyBody) -> String {
     let approvals = approvals_text(policy.approvals);
     let from = approvers(policy).map_or_default(|names| format!(" from {names}"));
@@ -468,6 +489,7 @@ pub(super) fn describe(policy: &PolicyBody) -> String {
         .chain(facts)
         .chain((policy.automatic && policy.min_plan.is_some()).then(|| automatic.to_owned()))
         .chain(policy.by_name.then(|| by_name.to_owned()))
+        .chain(order_line(policy))
         .chain(exceptions)
         .chain(freezes)
         .chain(policy_weekly::describe(policy))

@@ -106,7 +106,7 @@ impl InitStep {
             Self::CreateEnvironment(name) => {
                 project.call(Method::POST, &["environments"]).body(&NewEnvironment::new(name))
             }
-            Self::ProtectProd => protection::creation(&project.environment(PROD)),
+            Self::ProtectProd => protection::creation(&project.environment(PROD), Vec::new()),
             Self::DeleteDefault => project.call(Method::DELETE, &["environments", DEFAULT_ENVIRONMENT]),
         }
     }

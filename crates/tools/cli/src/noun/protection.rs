@@ -1,6 +1,6 @@
 //! The automatic policy that `guardian env protect` gives an environment, and that production has from its creation.
 
-use super::policy::{advise_automatic, describe};
+use super::policy::{ProtectedArg, advise_automatic, describe, order_line};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -19,22 +19,38 @@ pub struct ProtectArgs {
     /// Name of the environment
     #[arg(add = complete::environments())]
     name: String,
+    /// Take a change only after this environment, if the change reaches both. May be repeated
+    #[arg(long, value_name = "NAME", add = complete::environments())]
+    after: Vec<String>,
     #[command(flatten)]
     change: DirectChangeArgs,
 }
 
-/// Protects an environment that has no policy, or only the one for its name. Any other policy is only shown.
-pub async fn protect(invocation: &Invocation, ProtectArgs { name, change }: ProtectArgs) -> Result {
+/// Protects an environment that has no policy, or only the one for its name. Any other policy only gets the order,
+/// or else is shown.
+pub async fn protect(invocation: &Invocation, ProtectArgs { name, after, change }: ProtectArgs) -> Result {
     let environment = invocation.project()?.environment(&name);
     match environment.call(Method::GET, &["policy"]).json::<PolicyBody>().await {
         Ok(policy) if policy.by_name => {}
-        Ok(policy) => return show_existing(invocation, &policy),
+        Ok(policy) if after.iter().all(|name| policy.after.contains(name)) => {
+            return show_existing(invocation, &policy);
+        }
+        Ok(_) => {
+            let edit = |policy: &mut PolicyPut| {
+                policy.after.get_or_insert_default().extend(after);
+                Ok(())
+            };
+            return ProtectedArg::of(name).rewrite(invocation, &change.into(), None, edit).await;
+        }
         Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
         Err(error) => return Err(error.into()),
     }
 
-    let done = |_: &PolicyBody| Confirmation::new(&name, confirmation(&name));
-    invocation.change(creation(&environment), &change.into(), done).await.map_err(|failure| {
+    let done = |policy: &PolicyBody| {
+        let lines: Vec<_> = [confirmation(&name)].into_iter().chain(order_line(policy)).collect();
+        Confirmation::new(&name, lines.join("\n"))
+    };
+    invocation.change(creation(&environment, after), &change.into(), done).await.map_err(|failure| {
         match failure.code {
             Some(Code::VersionConflict) => failure
                 .advise(format!("somebody has just given it a policy; see `guardian policy show {name}`")),
@@ -71,7 +87,7 @@ fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
 }
 
 /// The call that stores the policy, on the condition that nobody has set one.
-pub(super) fn creation(environment: &EnvironmentClient) -> Call {
+pub(super) fn creation(environment: &EnvironmentClient, after: Vec<String>) -> Call {
     let stage = |percent| {
         let mut stage = StageBody::new(BAKE_SECONDS);
         stage.percent = Some(percent);
@@ -84,6 +100,7 @@ pub(super) fn creation(environment: &EnvironmentClient) -> Call {
     let mut policy = PolicyPut::new(0);
     policy.min_plan = Some(plan);
     policy.automatic = Some(true);
+    policy.after = (!after.is_empty()).then_some(after);
     environment.call(Method::PUT, &["policy"]).precondition(CallPrecondition::Version(0)).body(&policy)
 }
 

@@ -4,7 +4,8 @@ use super::amount::{counted, named, span};
 use super::detection::detection_lines;
 use super::inert;
 use guardian_client::api::{
-    ImpactBody, MetricCheckBody, ReadersBody, RolloutPlanBody, StageBody, UntestedBody, UntestedKeyBody,
+    ImpactBody, MetricCheckBody, OrderBody, ReadersBody, RolloutPlanBody, StageBody, UntestedBody,
+    UntestedKeyBody,
 };
 use std::collections::BTreeMap;
 
@@ -100,6 +101,7 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
             ));
         }
     }
+    lines.extend(readers.order.iter().flat_map(order_lines));
     lines.extend(untested_line(&readers.untested).filter(|_| needs_plan || !lines.is_empty()));
     lines.extend(detection_lines(&readers.detection));
     lines.extend(unstaged_lines(readers));
@@ -110,6 +112,17 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
         inert(&format!("The contract of {} for {place} {verb} {}.", contract.consumer, contract.result))
     }));
     lines
+}
+
+fn order_lines(order: &OrderBody) -> Vec<String> {
+    let steps: Vec<_> = order.environments.iter().map(|names| names.join(" and ")).collect();
+    let duration = span(order.bake_seconds);
+    let ordered = (steps.len() > 1)
+        .then(|| format!("It goes to {}. Its stages take at least {duration}.", steps.join(", then to ")));
+    let skipped = named(order.skipped.iter().cloned()).map(|names| {
+        format!("note: no instance reads the change in {names}, so it is not tested there before production")
+    });
+    ordered.into_iter().chain(skipped).collect()
 }
 
 /// Names the changed configs that no instance reads.

@@ -58,7 +58,8 @@ impl<'a> RolloutView<'a> {
     pub fn state(self, is_stalled: bool) -> String {
         let phase = self.needs_attention(is_stalled).then_some(&self.rollout.phase);
         let checks: Vec<_> = self.troubled_checks().map(|check| (&check.name, &check.state)).collect();
-        format!("{} {phase:?} {checks:?} {}", self.place(), self.first_symptom().is_some())
+        let has_symptom = self.first_symptom().is_some();
+        format!("{} {phase:?} {checks:?} {has_symptom} {}", self.place(), self.is_switching_back())
     }
 
     /// The progress on one line. `is_stalled`: whether the rollout has been waiting for a while.
@@ -75,12 +76,18 @@ impl<'a> RolloutView<'a> {
     /// Whether the progress needs the server's sentence. A symptom explains a wait by itself.
     fn needs_attention(self, is_stalled: bool) -> bool {
         let is_unexplained = is_stalled && self.first_symptom().is_none();
-        is_unexplained || !matches!(self.rollout.phase.as_str(), "waiting" | "baking")
+        is_unexplained
+            || self.is_switching_back()
+            || !matches!(self.rollout.phase.as_str(), "waiting" | "baking")
     }
 
     /// The sentence of a hold for a route. It differs from others in naming an option that the user may want to copy.
     pub fn route_hold(self) -> Option<String> {
         self.is_held_for_route().then(|| self.sentence())
+    }
+
+    fn is_switching_back(self) -> bool {
+        self.rollout.reason_code.as_deref() == Some("switched_back")
     }
 
     fn is_held_for_route(self) -> bool {
@@ -328,7 +335,11 @@ impl<'a> RolloutView<'a> {
             return Some("a route may be broken".to_owned());
         }
         let Some((group, signal)) = self.signals().find(|(_, signal)| is_failing(signal)) else {
-            return self.rollout.groups.iter().flat_map(worse_measures).next();
+            // The value of a measure is that of the whole service, in which the trouble of one route may not show.
+            return self.rollout.groups.iter().find_map(|group| {
+                let measure = worse_measures(group).next()?;
+                Some(group.comparison.as_ref().map_or(measure, |it| inert(it.sentence.trim_end_matches('.'))))
+            });
         };
         let rate = signal.rate.map_or("failing".to_owned(), |rate| format!("{} bad", percentage(rate)));
         Some(inert(&format!("{} of {} is {rate}", signal.name, group.name)))

@@ -71,18 +71,18 @@ async fn a_read_only_cluster_only_delays_the_undo() {
 }
 
 #[tokio::test]
-async fn a_later_change_of_its_documents_ends_the_guard() {
+async fn a_later_change_of_its_values_ends_the_guard() {
     for cause in ["own was changed", "changed again", "base", "restored"] {
         let site = RolloutSite::new().await;
         site.guard(&[with(put("prod/own", 2), "mode", json!("replace"))]).await;
-        site.write(&[put("prod/other", 1)]).await.is(200);
+        site.write(&[put("prod/other", 1), put("default/own", 4)]).await.is(200);
         assert_eq!(site.get("/changes/1").await["guard"]["state"], "watching");
         match cause {
             "own was changed" => {
-                site.write(&[put("default/own", 3)]).await.is(200);
+                site.write(&[put("prod/own", 3)]).await.is(200);
             }
             "changed again" => {
-                let later = site.roll(&[put("default/own", 3)], quick()).await;
+                let later = site.roll(&[put("prod/own", 3)], quick()).await;
                 assert_eq!(site.get("/changes/1").await["guard"]["state"], "watching");
                 assert_eq!(site.settle(later).await["state"], "applied");
             }
@@ -96,7 +96,7 @@ async fn a_later_change_of_its_documents_ends_the_guard() {
         assert_eq!(guard["state"], "passed");
         assert_eq!(guard["ended_early"], true);
         assert_says(&guard["reason"], cause);
-        assert_eq!(site.get(OWN).await["content"]["n"], 2);
+        assert_eq!(site.get(OWN).await["content"]["n"], if cause.contains("changed") { 3 } else { 2 });
     }
 }
 

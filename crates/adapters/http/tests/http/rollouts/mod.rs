@@ -1,6 +1,7 @@
 //! Guards, undo, retry, and what policies demand of rollouts. No instance takes part: the tests run the leader's jobs on
 //! a fake clock, and report failures as the controller would.
 
+mod alarms;
 mod automatic;
 mod by_name;
 mod contracts;
@@ -9,6 +10,7 @@ mod guard;
 mod held_back;
 mod intent;
 mod measures;
+mod order;
 mod plans;
 mod root_keys;
 mod routes;

@@ -50,7 +50,13 @@ async fn a_plan_meets_every_member_of_the_minimum() {
             plan["min_events"] = json!(0);
         }
         site.policy(json!({ "approvals": 0, "min_plan": plan })).await.is_problem(409, "approval_required");
-        assert_says(&site.submit(&change, plan).await.is_problem(422, "plan_too_loose")["detail"], member);
+        // A request gets the stages that it lacks.
+        if member != "stages" {
+            assert_says(
+                &site.submit(&change, plan).await.is_problem(422, "plan_too_loose")["detail"],
+                member,
+            );
+        }
     }
     assert_eq!(site.submit(&change, Value::Null).await.is(201).json()["plan"], policy["min_plan"]);
 }
@@ -101,10 +107,8 @@ async fn a_plan_that_is_too_loose_learns_what_is_demanded() {
     let site = RolloutSite::new().await;
     let change = [put("prod/own", 2)];
     let plan = json!({ "stages": stages(&[1, 6]) });
-    site.submit(&change, plan.clone()).await.is(201);
+    site.submit(&change, plan).await.is(201);
     site.policy(json!({ "approvals": 0, "min_plan": { "stages": stages(&[5, 50]) } })).await.is(200);
-    for refused in [site.submit(&change, plan).await, site.post("/changes/1/apply").await] {
-        let demand = "before stage 3 (100%), its stages need one of 50% that bakes for at least 0 s";
-        assert_says(&refused.is_problem(422, "plan_too_loose")["detail"], demand);
-    }
+    let demand = "before stage 3 (100%), its stages need one of 50% that bakes for at least 0 s";
+    assert_says(&site.post("/changes/1/apply").await.is_problem(422, "plan_too_loose")["detail"], demand);
 }

@@ -139,6 +139,31 @@ async fn after_an_outage_all_get_the_change_again_and_other_edits_reach_them_mea
 }
 
 #[tokio::test]
+async fn a_guard_outlasts_writes_to_other_values_and_its_undo_keeps_them() {
+    let mut site = RolloutSite::new().await;
+    site.server.test.optional.keyring = Some(Arc::new(FakeKeyring::default()));
+    site.server.replace_ports(|_| {});
+    let write = |n, pin| {
+        with(
+            with(put("default/shared", 0), "content", json!({ "n": n, "pin": pin })),
+            "secrets",
+            json!(["/pin"]),
+        )
+    };
+    site.write(&[write(1, 7)]).await.is(200);
+    let mut fleet = GuardedFleet::guarding(site, write(2, 7)).await;
+    fleet.pass(35, |document| document["n"] == 2).await;
+
+    fleet.site.write(&[write(2, 8)]).await.is(200);
+    let other = with(with(put("prod/shared", 0), "content", json!({ "m": 5 })), "mode", json!("merge"));
+    fleet.site.write(&[other]).await.is(200);
+    fleet.pass(60, |document| document["n"] == 2).await;
+    assert_eq!(fleet.request().await["guard"]["state"], "undone");
+    let document = fleet.site.get(&format!("{SHARED}?reveal=true")).await["content"].take();
+    assert_eq!(document, json!({ "n": 1, "pin": 8, "m": 5 }));
+}
+
+#[tokio::test]
 async fn a_newer_change_without_stages_is_named_and_the_guarded_one_stays() {
     let mut fleet = GuardedFleet::new().await;
     fleet.site.write(&[put("prod/own", 9)]).await.is(200);
