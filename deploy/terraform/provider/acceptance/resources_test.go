@@ -131,6 +131,57 @@ func TestAPolicyIgnoresOnlyTheRoutesOfItsResource(t *testing.T) {
 	w.converge()
 }
 
+func TestAPolicyFollowsOnlyTheEnvironmentsOfItsResource(t *testing.T) {
+	w := newProject(t)
+	const policy, after = "environments/prod/policy", "after = [guardian_environment.it.name]"
+	w.write(block("environment", "it", `name = "staging"`), block("policy", "it", `environment = "prod"`, "approvals = 0", after))
+	w.converge()
+	w.has(policy, "after", `["staging"]`)
+
+	require(os.Remove(filepath.Join(w.folder, "terraform.tfstate")))
+	for kind, id := range map[string]string{"environment": "staging", "policy": "prod"} {
+		w.file(kind+".tf", fmt.Sprintf("import {\nto = guardian_%s.it\nid = \"PROJECT/%s\"\n}", kind, id))
+	}
+	w.apply().exits(0, "2 imported, 0 added, 0 changed")
+
+	w.send("PUT "+policy, `{"approvals": 0, "after": ["default", "staging"]}`)
+	w.apply().exits(0, `- "default"`, "1 changed")
+	w.has(policy, "after", `["staging"]`)
+
+	w.edit(after, `after = ["missing"]`)
+	w.plan().exits(1, "does not exist")
+
+	w.edit(`after = ["missing"]`, "# none")
+	w.converge()
+	w.has(policy, "after", "")
+
+	w.edit("# none", "after = []")
+	w.converge()
+}
+
+func TestAnAPIKeyHasPermissionsOrIsThatOfAMonitor(t *testing.T) {
+	w := newProject(t)
+	const permissions = `permissions = ["config:document:read"]`
+	w.write(block("api_key", "it", `name = "alerts"`, `environments = ["prod"]`, "monitor = true"))
+	w.converge()
+	w.has("api-keys", "items.0.monitor", "true")
+
+	require(os.Remove(filepath.Join(w.folder, "terraform.tfstate")))
+	w.file("import.tf", "import {\nto = guardian_api_key.it\nid = \"PROJECT/"+w.get("api-keys").at("items.0.id")+"\"\n}")
+	w.apply().exits(0, "1 imported, 0 added, 0 changed")
+	require(os.Remove(filepath.Join(w.folder, "import.tf")))
+
+	w.edit("monitor = true", "monitor = true\n"+permissions)
+	w.plan().exits(1, "either permissions or monitor")
+
+	w.edit("monitor = true", "")
+	w.apply().exits(0, "1 added, 0 changed, 1 destroyed")
+	w.has("api-keys", "items.0.monitor", "")
+
+	w.edit(permissions, "")
+	w.plan().exits(1, "either permissions or monitor")
+}
+
 func TestForceDestroy(t *testing.T) {
 	t.Parallel()
 	w := newWorkspace(t)

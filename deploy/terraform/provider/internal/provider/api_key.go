@@ -14,7 +14,8 @@ type apiKey struct {
 	Project      string   `tfsdk:"project" json:"-"`
 	ID           string   `tfsdk:"id" json:"id,omitzero"`
 	Name         string   `tfsdk:"name" json:"name"`
-	Permissions  []string `tfsdk:"permissions" json:"permissions"`
+	Permissions  []string `tfsdk:"permissions" json:"permissions,omitzero"`
+	Monitor      bool     `tfsdk:"monitor" json:"monitor,omitzero"`
 	Environments []string `tfsdk:"environments" json:"environments,omitzero"`
 	KeyPrefixes  []string `tfsdk:"key_prefixes" json:"key_prefixes,omitzero"`
 	Networks     []string `tfsdk:"networks" json:"networks,omitzero"`
@@ -30,10 +31,13 @@ var apiKeyKind = kind[apiKey]{
 	identity:    []string{"project", "id"},
 	missing:     client.APIKeyNotFound,
 	attributes: map[string]attribute{
-		"project":      projectAttribute,
-		"id":           computedText("The id, as in `guardian api-key list`."),
-		"name":         requiredText("The name for people.").replacing(),
-		"permissions":  permissionsAttribute.replacing().growing(),
+		"project":     projectAttribute,
+		"id":          computedText("The id, as in `guardian api-key list`."),
+		"name":        requiredText("The name for people.").replacing(),
+		"permissions": optionalSet("The permissions, such as `config:document:read`. Every key needs them, except that of a monitor.").replacing().growing(),
+		// The state of an earlier release lacks it, which must not revoke the key.
+		"monitor": flag("Whether it is the key of a [monitor](alarms.md), which only sends alarms. " +
+			"It needs `environments`, and has no `permissions` and no `key_prefixes`.").replacing().unreadable(),
 		"environments": environmentsAttribute.replacing(),
 		"key_prefixes": keyPrefixesAttribute.replacing(),
 		"networks":     networksAttribute.replacing(),
@@ -63,6 +67,9 @@ var apiKeyKind = kind[apiKey]{
 	read: func(o *operation, known apiKey) (apiKey, error) {
 		current := apiKey{Project: known.Project, Secret: known.Secret}
 		err := o.call(api.GetApiKey(known.Project, known.ID), &current)
+		if current.Monitor {
+			current.Permissions = nil
+		}
 		current.Status = current.statusAt(time.Now())
 		return current, err
 	},
@@ -95,6 +102,9 @@ func checkAPIKey(o *operation, change plannedChange[apiKey]) error {
 	wanted := change.wanted
 	if !change.isKnown {
 		return nil
+	}
+	if wanted.Monitor == (wanted.Permissions != nil) {
+		return errors.New("it needs either permissions or monitor = true, and cannot have both")
 	}
 	if !change.isNew {
 		return o.checkWrite(wanted.grant())

@@ -56,6 +56,11 @@ func (a attribute) unreadable() attribute {
 	return a
 }
 
+func (a attribute) added() attribute {
+	a.isAdded = true
+	return a
+}
+
 func (a attribute) local() attribute {
 	a.isLocal = true
 	return a

@@ -3,6 +3,7 @@ package provider
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
@@ -14,6 +15,7 @@ import (
 type policy struct {
 	Project       string   `tfsdk:"project"`
 	Environment   string   `tfsdk:"environment"`
+	After         []string `tfsdk:"after"`
 	Approvals     int64    `tfsdk:"approvals"`
 	Approvers     []string `tfsdk:"approvers"`
 	Automatic     *bool    `tfsdk:"automatic"`
@@ -26,6 +28,7 @@ type policy struct {
 }
 
 type policyBody struct {
+	After         []string        `json:"after,omitzero"`
 	Approvals     int64           `json:"approvals"`
 	Approvers     []string        `json:"approvers,omitzero"`
 	Automatic     *bool           `json:"automatic,omitzero"`
@@ -63,6 +66,8 @@ var policyKind = kind[policy]{
 		"environment": environmentAttribute,
 		"approvals":   {Attribute: schema.Int64Attribute{Required: true, Description: "How many users must approve a change."}},
 		"approvers":   optionalSet("The ids of the only users whose approvals count. Default: all who may approve.").limited(refuseEmail),
+		"after": optionalSet("The environments that finish the stages of a change before this one gets it, if the change " +
+			"reaches them too. Removing one loosens the policy. Default: none.").added(),
 		"automatic": {isAdded: true, Attribute: schema.BoolAttribute{
 			Optional: true,
 			Description: "Whether the policy is [automatic](protection.md#automatic-policies). Switching it on loosens the policy. " +
@@ -85,6 +90,10 @@ var policyKind = kind[policy]{
 
 	update: func(o *operation, change transition[policy]) error {
 		change.wanted.Freezes = change.current.Freezes
+		// Otherwise the server would keep the stored ones.
+		if change.wanted.After == nil && len(change.current.After) > 0 {
+			change.wanted.After = []string{}
+		}
 		return writePolicy(o, change.wanted, change.prior.Version)
 	},
 
@@ -96,6 +105,11 @@ var policyKind = kind[policy]{
 		if !change.isKnown {
 			return nil
 		}
+		// The server refuses an environment that only this plan creates.
+		change.wanted.After = slices.DeleteFunc(slices.Clone(change.wanted.After), func(name string) bool {
+			return o.claims.has(environmentType, o.project+"/"+name) &&
+				client.HasCode(o.call(api.GetEnvironment(o.project, name), nil), client.EnvironmentNotFound)
+		})
 		write, err := change.wanted.put()
 		if err != nil {
 			return err
@@ -126,12 +140,17 @@ func readPolicy(o *operation, known policy) (policy, error) {
 	current := policy{
 		Project:       known.Project,
 		Environment:   known.Environment,
+		After:         body.After,
 		Approvals:     body.Approvals,
 		Approvers:     body.Approvers,
 		Exceptions:    cmp.Or(string(body.Exceptions), "[]"),
 		WeeklyFreezes: cmp.Or(string(body.WeeklyFreezes), "[]"),
 		Version:       body.Version,
 		Freezes:       body.Freezes,
+	}
+	// The server does not tell an empty set from none.
+	if len(body.After) == 0 && len(known.After) == 0 {
+		current.After = known.After
 	}
 	// A resource that does not name the attribute leaves it to others.
 	if known.Automatic != nil {
@@ -159,6 +178,7 @@ func writePolicy(o *operation, wanted policy, version int64) error {
 
 func (p policy) put() (api.Request, error) {
 	body := policyBody{
+		After:         p.After,
 		Approvals:     p.Approvals,
 		Approvers:     p.Approvers,
 		Automatic:     p.Automatic,
