@@ -38,6 +38,34 @@ test('a platform API key is created, rotated and revoked', async ({ page, demo }
   expect(await statusWith(demo, second, '/cluster')).toBe(401);
 });
 
+test('a monitor gets a receiver that works, and its key shows the last alarm', async ({ page, demo }) => {
+  const { root } = await createProject(demo, 'monitored');
+  const dialog = page.getByRole('dialog');
+  await openAs(page, demo, ADMIN, `${root}/access?tab=api-keys`);
+  await button(page, 'Connect a monitor').click();
+  await field(dialog, 'Name').fill('alerts');
+  await button(dialog, 'Create API key').click();
+  await expect(dialog.getByRole('alert')).toContainText('Choose at least one environment.');
+  await field(dialog, 'prod').check();
+  await button(dialog, 'Create API key').click();
+
+  const receiver = await field(dialog, 'Receiver for Alertmanager').innerText();
+  await expectAccessible(page);
+  const secret = await takeSecret(page);
+  const url = `${demo.url}/api/v1${root}/environments/prod/alarms`;
+  expect(receiver).toContain(`- url: ${url}\n`);
+  expect(receiver).toContain(`authorization: {credentials: ${secret}}`);
+  const row = page.getByRole('row').filter({ hasText: 'alerts' });
+  await expect(row).toContainText('Only sends alarms. None has arrived yet.');
+  await expect(button(row, 'Grant to alerts')).toHaveCount(0);
+
+  const data = { alerts: [{ labels: { alertname: 'WrongPrices' } }] };
+  const headers = { Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json' };
+  expect((await fetch(url, { method: 'POST', headers, body: JSON.stringify(data) })).ok).toBe(true);
+  await page.reload();
+  await expect(row).toContainText('Last alarm:');
+});
+
 test('a tab that rotates its own API key stays signed in', async ({ page, demo }) => {
   const permissions = ['project:key:read', 'project:key:write'];
   const { id, key } = await demo.api('POST', '/api-keys', { name: 'own', permissions });

@@ -125,9 +125,9 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   await reviewItems(page, 20);
   await expect(page.getByRole('dialog')).toContainText('prod takes changes to documents only as rollouts.');
   await expect(field(page, 'Now')).toHaveCount(0);
-  await field(group(page, 'Stage 1'), 'Percent').fill('90');
+  await field(group(page, 'Stage 2'), 'Bake').fill('1m');
   await expect(page.getByRole('alert')).toContainText('Plan is looser than the policy');
-  await field(group(page, 'Stage 1'), 'Percent').fill('25');
+  await field(group(page, 'Stage 2'), 'Bake').fill('1h 1s');
   await confirm(page, 'Propose', 'Larger groups');
   await choose(page, 'Start rollout');
   await expect(rollout(page)).toContainText('Waiting for Advance in stage 1 of 2, at 1 of 4 instances');
@@ -255,4 +255,65 @@ test('a join token enrols a host, which is deregistered, and a trust rule is sav
   await button(page, 'Delete web hosts').click();
   await button(page.getByRole('dialog'), 'Delete').click();
   await expect(page.getByText('This project has no join tokens')).toBeVisible();
+});
+
+test('a change takes its environments in the order of their policies', async ({ page, demo, instances }) => {
+  const root = '/projects/ordered';
+  const dialog = page.getByRole('dialog');
+  await demo.api('POST', '/projects', { name: 'ordered' });
+  for (const name of ['dev', 'qa', 'staging', 'prod'])
+    await demo.api('POST', `${root}/environments`, { name, base: 'default', unprotected: true });
+  await demo.api('PUT', `${root}/environments/default/configs/limits?overwrite=true`, { content: { items: 10 } });
+  for (const name of ['qa', 'staging', 'prod']) await instances.start(demo, root, 1, name);
+  const policy = `${root}/environments/qa/policy`;
+  const min_plan = { stages: [{ percent: 50, bake_seconds: 60 }] };
+  await demo.api('PUT', policy, { approvals: 0, automatic: false, min_plan });
+
+  await openAs(page, demo, ADMIN, `${root}/policies`);
+  await button(page, 'Change the policy of qa').click();
+  await field(group(page, 'Only after these environments'), 'staging').check();
+  await button(page, 'Review').click();
+  await expect(page.locator('.diff .added')).toHaveText('+ after: staging');
+  await confirm(page, 'Save the policy', 'Staging comes first');
+  await expect(field(page, 'Table: Policies')).toContainText('only after staging');
+
+  const order = 'It goes to staging, then to qa, then to prod. Its stages take at least 6m.';
+  await page.goto(`${demo.url}/ui${root}/edit?env=default&key=limits`);
+  await reviewItems(page, 20);
+  await expect(dialog).toContainText(order);
+  await expect(dialog).toContainText('No instance reads the change in dev, so it is not tested there');
+  await confirm(page, 'Propose', 'Larger groups');
+  await expect(stages(page)).toHaveCount(6);
+  await expect(page.locator('main')).toContainText(order);
+  await expectFitsDarkPhone(page);
+
+  // An edit starts with the plan as it was given, and so gets the order anew.
+  await link(page, 'Edit').click();
+  await reviewItems(page, 30);
+  await expect(dialog).toContainText(order);
+  await expect(dialog.getByRole('group', { name: /^Stage \d/ })).toHaveCount(2);
+  await confirm(page, 'Propose', 'Larger groups');
+  await expect(link(page, '#1')).toBeVisible();
+  await choose(page, 'Start rollout');
+
+  // The name of an alarm is shown as it is.
+  const monitor = { name: 'alerts', monitor: true, environments: ['staging'] };
+  const { key } = await demo.api('POST', `${root}/api-keys`, monitor);
+  const alertname = '<b>Run</b> `guardian get`';
+  await fetch(`${demo.url}/api/v1${root}/environments/staging/alarms`, {
+    method: 'POST',
+    headers: { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' },
+    body: JSON.stringify({ labels: { alertname } }),
+  });
+  await expect(rollout(page).locator('header')).toContainText(`alarm "${alertname}" of the monitor "alerts"`);
+  await expect(rollout(page).getByRole('heading', { level: 2 })).toContainText('Stopped in stage 1 of 6');
+
+  await page.goto(`${demo.url}/ui${root}/policies`);
+  await button(page, 'Change the policy of qa').click();
+  await field(group(page, 'Only after these environments'), 'staging').uncheck();
+  await button(page, 'Review').click();
+  await expect(page.locator('.diff .removed')).toHaveText('- after: staging');
+  await confirm(page, 'Propose', 'Together again');
+  await choose(page, 'Apply');
+  expect((await demo.api('GET', policy)).after).toBeUndefined();
 });

@@ -18,12 +18,12 @@ export class Instances {
   private loops: Promise<void>[] = [];
   private isStopped = false;
 
-  /** Starts `web-1` and so on in the zones a and b. They read `limits` in `prod`, and refuse more than 100 items. */
-  async start(cluster: Cluster, root: string, count: number): Promise<void> {
+  /** Starts `web-1` and so on in the zones a and b. They read `limits`, and refuse more than 100 items. */
+  async start(cluster: Cluster, root: string, count: number, environment = 'prod'): Promise<void> {
     const permissions = ['config:document:read', 'fleet:instance:report'];
     const { key } = await cluster.api('POST', `${root}/api-keys`, { name: 'web', permissions });
     for (let number = 1; number <= count; number += 1) {
-      const step = this.player(`${cluster.url}/api/v1${root}/environments/prod`, key, number);
+      const step = this.player(`${cluster.url}/api/v1${root}/environments/${environment}`, key, number);
       await step();
       const loop = async () => {
         while (!this.isStopped) await step().then(() => setTimeout(PAUSE_MS));

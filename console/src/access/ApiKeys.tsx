@@ -13,6 +13,7 @@ import { useMayPropose } from './assistantKeys';
 import { createApiKey, showApiKey } from './createApiKey';
 import { scopeText } from './fields';
 import { Leftovers } from './Leftovers';
+import { connectMonitor } from './monitorKeys';
 import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
 import { KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 
@@ -98,6 +99,23 @@ function Expiry({ expires_at, previous_secret_expires_at: previous }: Schemas['A
   );
 }
 
+function Abilities({ assistant, monitor, last_alarm_at, permissions }: Schemas['ApiKey']): ReactElement {
+  if (assistant) return <small>Only reads and proposes</small>;
+  if (!monitor) return <PermissionList names={permissions} />;
+  return (
+    <small>
+      Only sends alarms.{' '}
+      {last_alarm_at ? (
+        <>
+          Last alarm: <When at={last_alarm_at} />
+        </>
+      ) : (
+        'None has arrived yet.'
+      )}
+    </small>
+  );
+}
+
 export function ApiKeys({ project }: { project?: string }): ReactElement {
   const refusals = useRefusals({ project });
   const refusal = refusals('project:key:write', 'change');
@@ -123,14 +141,21 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
             : 'The credentials of programs that work on the platform, or in all projects.'
       }
       actions={
-        <Button
-          tone="primary"
-          icon="plus"
-          refusal={!isOnlyForAssistant && refusal}
-          onClick={() => createApiKey(project, isOnlyForAssistant)}
-        >
-          New API key
-        </Button>
+        <>
+          {project && (
+            <Button refusal={refusal} onClick={() => connectMonitor(project)}>
+              Connect a monitor
+            </Button>
+          )}
+          <Button
+            tone="primary"
+            icon="plus"
+            refusal={!isOnlyForAssistant && refusal}
+            onClick={() => createApiKey(project, isOnlyForAssistant)}
+          >
+            New API key
+          </Button>
+        </>
       }
     >
       {hasNone ? (
@@ -153,9 +178,10 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
             )
           }
           columns={{
-            Name: ({ name, prefix, assistant }) => (
+            Name: ({ name, prefix, assistant, monitor }) => (
               <>
                 {name} {assistant && <Badge tone="accent">assistant</Badge>}
+                {monitor && <Badge tone="accent">monitor</Badge>}
                 {prefix && (
                   <small>
                     <code>{prefix}…</code>
@@ -166,14 +192,14 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
             Scope: (key) => (
               <>
                 {scopeText(key)}
-                {key.assistant ? <small>Only reads and proposes</small> : <PermissionList names={key.permissions} />}
+                <Abilities {...key} />
               </>
             ),
             'Last used': ({ last_used_at }) => (last_used_at ? <When at={last_used_at} /> : 'Not yet'),
             Expires: (key) => <Expiry {...key} />,
             Actions: (key) => (
               <>
-                {!key.assistant && (
+                {!key.assistant && !key.monitor && (
                   <Button
                     aria-label={`Grant to ${key.name}`}
                     refusal={refusal ?? (grantable(project, key).length === 0 && 'It has every permission.')}

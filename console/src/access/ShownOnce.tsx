@@ -12,6 +12,8 @@ interface Secret {
   text: string;
   /** Sentences above the text: what it does, and for how long. */
   about?: ReactNode;
+  /** A second text, which contains the first. Copying it saves the secret too. */
+  settings?: { label: string; text: string };
   /** What follows the text: how to use it. */
   below?: ReactNode;
   kind?: 'wide';
@@ -38,7 +40,7 @@ function showQuestion(footer: HTMLElement | null): void {
 
 /** `owner` is the caller who saw the secret, if the dialog has returned after something else closed it. */
 function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): ReactElement | null {
-  const { title, label, text, about, below, kind } = secret;
+  const { title, label, text, about, settings, below, kind } = secret;
   const actor = useActor();
   const isOwn = (owner ?? actor) === actor;
   const [isAsking, setAsking] = useState(owner !== undefined);
@@ -72,6 +74,7 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
       <div className="stack">
         <Notice tone="warn">Copy it now. It is shown only once. {about}</Notice>
         <Copyable label={label} text={text} isCopied={isCopied} onCopied={onCopied} />
+        {settings && <Copyable {...settings} onCopied={onCopied} />}
         {below}
         <footer className="row" ref={isQuestion ? showQuestion : undefined}>
           {isQuestion && <strong role="alert">You have not copied it, and cannot see it again.</strong>}

@@ -11,6 +11,7 @@ import { apiKeyCalls } from './apiKeyCalls';
 import { AssistantExpiry, AssistantLimits } from './assistantKeys';
 import { NetworksField, networksOf } from './fields';
 import { Leftovers } from './Leftovers';
+import { showMonitorKey } from './monitorKeys';
 import { PermissionChoice, PermissionFields, somePermissionsOf } from './PermissionFields';
 import { FOR_PIPELINES, FOR_SERVICES, KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 import { ScopeFields, scopeOf } from './ScopeFields';
@@ -27,7 +28,10 @@ const PRESETS = {
 
 type Preset = keyof typeof PRESETS;
 
-export function showApiKey(project: string | undefined, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
+export function showApiKey(project: string | undefined, created: Schemas['CreatedApiKey']): void {
+  if (project && created.monitor) return showMonitorKey(project, created);
+
+  const { key, ...apiKey } = created;
   showOnce({
     title: `The secret of ${apiKey.name}`,
     label: 'Secret',

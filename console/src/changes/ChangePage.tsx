@@ -12,6 +12,7 @@ import { Bindings, Diffs, Gaps, foldedCount } from '../review/Effects';
 import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
 import { Warnings } from '../review/Warnings';
+import { OrderNotice } from '../rollout/OrderNotice';
 import { duration } from '../rollout/plan';
 import { Rollout } from '../rollout/Rollout';
 import { SecretWarnings } from '../secrets/notices';
@@ -115,6 +116,7 @@ function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement 
       <Gaps gaps={gaps} />
       <Warnings of={impact} remedy={resumableKeys(effects).length > 0 && RESUMABLE} />
       {!change.rollout && <Readers readers={impact.readers} />}
+      {change.state === 'open' && <OrderNotice readers={impact.readers} />}
       {isLive && <SecretWarnings effects={effects} />}
       <Bindings effects={effects} />
       <Diffs effects={effects} onWhole={onWhole} />

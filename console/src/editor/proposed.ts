@@ -4,6 +4,7 @@ import type { Reply } from '../api/transport';
 import type { ConfigSource, WritableLayer } from '../config/source';
 import { sealedValues } from '../json/secret';
 import { compact, pretty, type Path } from '../json/text';
+import { givenPlan } from '../rollout/order';
 import type { Draft } from './configDraft';
 import { editMerged, fieldsOf, setMerged } from './layer';
 
@@ -42,7 +43,7 @@ export function proposedDraft(
   { project, environment, key }: ConfigPlace,
   { source, latest, base }: { source: ConfigSource; latest: WritableLayer; base?: string },
 ): Proposed {
-  const { id, plan, state, stale, targets, target_count, effects = [] } = reply.body;
+  const { id, state, stale, targets, target_count, effects = [] } = reply.body;
   const isTarget = targets.some((one) => one.kind === 'config' && one.name === key && one.environment === environment);
   const at = effects.findIndex(({ kind, name }) => kind === 'config' && name === `${project}/${environment}/${key}`);
   const action = effects[at]?.action;
@@ -65,7 +66,7 @@ export function proposedDraft(
     text,
     mode: latest.mode,
     seal: [...sealedValues(text).keys()],
-    from: { id, plan },
+    from: { id, plan: givenPlan(reply.body) },
   };
   return { draft, isCompared: isLive || before !== undefined || action === 'create' };
 }

@@ -7,6 +7,7 @@ import { CHANGE, pathOf, type ChangeRequest } from '../changes/change';
 import type { ConfigSource } from '../config/source';
 import { overlay } from '../json/merge';
 import { compact } from '../json/text';
+import { givenPlan } from '../rollout/order';
 import { rebasedEdits, type StepChange } from './rebase';
 import { planStep, readAt, sourceAfter, submitStep, type PlannedStep } from './scheduling';
 import { stepTitleOf } from './words';
@@ -63,7 +64,7 @@ async function renew(
   place: ConfigPlace,
   earlier?: ConfigSource,
 ): Promise<[Renewal, ConfigSource]> {
-  const { not_before: time = '', not_after, plan, waive, target_count } = listed;
+  const { not_before: time = '', not_after, waive, target_count } = listed;
   requireAhead(time);
   if (target_count > 1) throw new Error('It changes several configs.');
   const [present, below] = await Promise.all([readAt(place, time), readBelow(place)]);
@@ -73,6 +74,7 @@ async function renew(
   const { old, change } = await readStep(listed, place, source);
   // Only its author may replace a request.
   const replaces = old.actions?.includes('withdraw') ? old.id : undefined;
+  const plan = givenPlan(old);
   const terms = { replaces, not_after, plan: plan && JSON.stringify(plan), waive: waive?.join(',') };
   const { revision } = present;
   const step = await planStep(place, source, { time, terms, revision, below, edits: rebasedEdits(text, change) });

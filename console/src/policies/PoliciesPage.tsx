@@ -167,7 +167,12 @@ export default function PoliciesPage({ project }: { project: string }): ReactEle
                 !!policy?.approvals &&
                 (policy.approvers?.map((id) => actorName(`user:${id}`, policy.names)).join(', ') ??
                   'Any user who may approve'),
-              Rollout: (row) => <MinPlan {...row} />,
+              Rollout: (row) => (
+                <>
+                  <MinPlan {...row} />
+                  {!!row.policy?.after?.length && <small>only after {row.policy.after.join(', ')}</small>}
+                </>
+              ),
               Exceptions: (row) => <Exceptions project={project} {...row} />,
               Freezes: (row) => (
                 <>

@@ -1,6 +1,7 @@
 // The dialogs that set and remove a policy. All end in the review, because the old policy judges the change.
 import { diffArrays } from 'diff';
 import { useState, type ReactElement } from 'react';
+import { EnvironmentBoxes } from '../access/EnvironmentBoxes';
 import { subjectOf } from '../access/fields';
 import { useAll, useRefusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
@@ -126,6 +127,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
             ({ from, until, reason }) => `freeze: ${absolute(from)} to ${absolute(until)}: ${reason}`,
           ),
           ...(rules.weekly_freezes ?? []).map((freeze) => `weekly freeze: ${weeklyText(freeze)}: ${freeze.reason}`),
+          ...(rules.after ?? []).toSorted().map((name) => `after: ${name}`),
           ...(rules.automatic ? ['automatic'] : []),
           ...(rules.by_name ? ['only for what instances read'] : []),
           ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
@@ -170,6 +172,14 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         />
         <ApproverFields project={project} policy={policy} />
         <MinPlanFields policy={policy} />
+        <EnvironmentBoxes
+          project={project}
+          legend="Only after these environments"
+          name="after"
+          chosen={policy?.after}
+          except={environment}
+          hint={`They finish the stages of a change before ${environment} gets it, if the change reaches them too. Production always follows the other environments.`}
+        />
         <ExceptionFields exceptions={policy?.exceptions ?? []} />
         <FreezeFields freezes={policy?.freezes ?? []} />
         <WeeklyFields freezes={policy?.weekly_freezes ?? []} />
@@ -187,6 +197,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
         // Without these fields, the server would keep what was removed in the form.
         automatic: values.text('automatic') !== '',
+        after: values.all('after'),
         exceptions: values.all('exceptions').map((text) => JSON.parse(text) as Exception),
       };
       // The review would show these refusals too, but the form would be gone.

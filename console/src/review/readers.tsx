@@ -5,6 +5,8 @@ import { useRefusals } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import { Detection } from '../rollout/Detection';
+import { cohortsOf } from '../rollout/order';
+import { OrderNotice } from '../rollout/OrderNotice';
 import { PlanFields } from '../rollout/PlanFields';
 import { Untested, otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
@@ -57,6 +59,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
     placeholderData: keepPreviousData,
     gcTime: 0,
   });
+  const readers = dryRunQuery.data?.result.impact?.readers;
   const fields = (
     <fieldset className="panel planning" disabled={isLocked}>
       <legend className="unseen">Rollout</legend>
@@ -66,7 +69,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
             <strong>Roll out in stages</strong>{' '}
             <small>
               {demanding.length > 0
-                ? `The policy of ${demanding.join(' and ')} demands at least this care.`
+                ? `The policy of ${demanding.join(' and ')} demands at least this care. Guardian adds any of its stages that you leave out.`
                 : 'A bad change stops in its first cohort, and undoes itself.'}
             </small>
           </span>
@@ -79,23 +82,28 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
         <>
           <PlanFields
             value={plan}
-            cohorts={dryRunQuery.data?.result.impact?.readers?.stages ?? []}
+            cohorts={cohortsOf(plan, readers?.stages)}
             onChange={(next) => choose({ plan: next })}
           />
-          <Detection readers={dryRunQuery.data?.result.impact?.readers} />
+          <Detection readers={readers} />
           <Untested plan={plan} impact={dryRunQuery.data?.result.impact} />
           {dryRunQuery.error && <Failure error={dryRunQuery.error} />}
         </>
       )}
     </fieldset>
   );
-  if (!way.isAutomatic) return fields;
-
   return (
-    <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
-      <summary>The plan, and what it can detect</summary>
-      {fields}
-    </details>
+    <>
+      {plan && <OrderNotice readers={readers} />}
+      {way.isAutomatic ? (
+        <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
+          <summary>The plan, and what it can detect</summary>
+          {fields}
+        </details>
+      ) : (
+        fields
+      )}
+    </>
   );
 }
 

@@ -1,6 +1,7 @@
 // What a change keeps of the request from which it is derived. A replacement cannot give up its times, its plan
 // or its duration, because the server carries those over.
 import type { Schemas } from '../api/request';
+import { givenPlan } from '../rollout/order';
 import { duration } from '../rollout/plan';
 import { localTime, utcTime } from '../ui/format';
 import { FIRST_CHOICE, type Choice } from './choice';
@@ -11,8 +12,9 @@ export type Terms = Pick<
 >;
 
 /** A time that has passed is not kept: the change would be applied at once, or refused. */
-export function keptTerms(terms: Terms, now: number): Terms {
-  const { not_before, not_after, plan, waive, for_seconds } = terms;
+export function keptTerms(terms: Partial<Schemas['ChangeRequest']>, now: number): Terms {
+  const { not_before, not_after, waive, for_seconds } = terms;
+  const plan = givenPlan(terms);
   const ifAhead = (time?: string): string | undefined => (time && Date.parse(time) > now ? time : undefined);
   const starts_by_itself = terms.starts_by_itself && !not_before;
   return { not_before: ifAhead(not_before), not_after: ifAhead(not_after), plan, waive, for_seconds, starts_by_itself };

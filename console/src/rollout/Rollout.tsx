@@ -1,5 +1,6 @@
 // The rollout of a change request: its plan before the start, its progress, and how it ended.
 import { useEffect, type ReactElement } from 'react';
+import type { Schemas } from '../api/request';
 import { useActor } from '../api/session';
 import { isTakenBack, type ChangeRequest } from '../changes/change';
 import { Detail } from '../changes/Checks';
@@ -83,7 +84,20 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
   };
 }
 
-function Verdict({ text }: { text: string }): ReactElement {
+/** It follows the names of an alarm and of its monitor, in which nothing may be rewritten. */
+const ALARM_MARK = '" began at ';
+
+function Verdict({ rollout: { detail: text, reason_code } }: { rollout: Schemas['Rollout'] }): ReactElement {
+  if (reason_code === 'alarm') {
+    const at = text.includes(ALARM_MARK) ? text.lastIndexOf(ALARM_MARK) : text.length;
+    return (
+      <p className="verdict">
+        {visible(text.slice(0, at))}
+        <Detail text={text.slice(at)} />
+      </p>
+    );
+  }
+
   // Without the option that names it, a route cannot be told from the words around it, so none of them is rewritten.
   const end = splitAtRoute(text).length === 1 ? Math.max(0, text.lastIndexOf(ROUTE_MARK)) : 0;
   return (
@@ -111,7 +125,7 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
         <Icon name={icon} />
         <div className="grows">
           <h2 aria-live="polite">{title}</h2>
-          {rollout && <Verdict text={rollout.detail} />}
+          {rollout && <Verdict rollout={rollout} />}
           {text && <p className="muted">{text}</p>}
           {isTakenBack(change) && <Quote change={change} />}
         </div>

@@ -21,3 +21,12 @@ test.each<[Partial<Plan>, number, boolean, string]>([
   const readers = { instances } as Schemas['Readers'];
   expect(expectation({ ...PLAN, ...more }, { automatic, readers })).toContain(text);
 });
+
+test('the stages count once for each step of an order', () => {
+  const order = { environments: [['dev'], ['prod']], bake_seconds: 300, skipped: [] as string[] };
+  const readers = { instances: 2, order } as Schemas['Readers'];
+  expect(expectation(PLAN, { readers })).toContain('about 5m');
+
+  const stages = [{ bake_seconds: 60, environments: ['dev'] }, { bake_seconds: 60 }];
+  expect(expectation({ ...PLAN, stages }, { readers })).toContain('about 2m');
+});

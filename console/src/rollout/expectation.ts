@@ -16,6 +16,9 @@ export function expectation(plan: Plan, impact: Impact): string {
   if (impact.readers?.instances === 0 && untested !== 'allow') return 'It needs an instance that reads the change.';
   if (stages.some(({ manual }) => manual)) return 'A manual stage will wait for Advance.';
 
-  const seconds = stages.reduce((sum, { bake_seconds }) => sum + bake_seconds, 0);
+  // The server repeats the stages for each step of an order, unless they name environments already.
+  const isPlaced = stages.some(({ environments }) => environments?.length);
+  const rounds = (!isPlaced && impact.readers?.order?.environments.length) || 1;
+  const seconds = rounds * stages.reduce((sum, { bake_seconds }) => sum + bake_seconds, 0);
   return `It should take ${seconds > 0 ? `about ${duration(seconds)}` : 'a few seconds'}.`;
 }

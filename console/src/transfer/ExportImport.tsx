@@ -17,6 +17,7 @@ import { removalWarnings } from '../review/removal';
 import { Staging } from '../review/Staging';
 import { Warnings } from '../review/Warnings';
 import { Demands } from '../review/ways';
+import { OrderNotice } from '../rollout/OrderNotice';
 import { changeHref } from '../shell/links';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { announce } from '../ui/dialogs';
@@ -193,6 +194,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       )}
       {verdict && <Demands verdict={verdict} bypass={{ waive: [] }} />}
       {isAutomatic && <Staging impact={verdict.result.impact} />}
+      <OrderNotice readers={verdict?.result.impact?.readers} />
       {importing.error && !(hazardOf(importing.error) && hazardOf(dryRunQuery.error)) && (
         <>
           <Refusal error={importing.error} />
