@@ -1,18 +1,9 @@
 //! A node that was frozen finds reports in its sockets whose senders gave up long ago.
 
 use serde_json::{Value, json};
-use std::fs;
 use std::io::Write as _;
 use std::net::{Shutdown, TcpStream};
-use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
-
-/// Whether SIGSTOP has reached every thread.
-fn is_frozen(pid: u32) -> bool {
-    let mut threads = fs::read_dir(format!("/proc/{pid}/task")).expect("the node runs").flatten();
-    threads.all(|thread| {
-        fs::read_to_string(thread.path().join("status")).is_ok_and(|text| text.contains("State:\tT"))
-    })
-}
+use testkit::{Options, Project, TestCluster};
 
 #[tokio::test]
 async fn abandoned_reports_are_no_sign_of_life() {
@@ -22,7 +13,6 @@ async fn abandoned_reports_are_no_sign_of_life() {
     let path = project.path("/environments/default/instances");
     let body = json!({ "boot_id": "first", "applied_revision": 1, "sdk": "test/1" });
     cluster.pause(0);
-    until("the node is frozen", EVENTUALLY, async || is_frozen(node.pid().ok()?).then_some(())).await;
     for number in 0..50 {
         let request = format!(
             "PUT {path}/gone-{number} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {}\r\n\

@@ -12,7 +12,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, MutexGuard};
 
 /// Maximum number of attempts to create a cluster. An attempt fails when another process takes one of its
@@ -251,9 +251,16 @@ impl TestCluster {
         self.signal(at, Signal::TERM);
     }
 
-    /// Sends SIGSTOP: the node keeps its sockets and does not respond.
+    /// Sends SIGSTOP: the node keeps its sockets and does not respond. On a busy machine, some of its threads run on
+    /// for a while, so this waits until all have stopped.
     pub fn pause(&self, at: usize) {
         self.signal(at, Signal::STOP);
+        let pid = self.nodes[at].pid().expect("the node runs");
+        let began = Instant::now();
+        while !is_frozen(pid) {
+            assert!(began.elapsed() < EVENTUALLY, "the node does not stop");
+            std::thread::sleep(Duration::from_millis(1));
+        }
     }
 
     /// Sends SIGCONT.
@@ -365,4 +372,12 @@ impl Member {
 /// Writes a file that only its owner may read.
 fn write_secret(path: &Path, text: &str) -> io::Result<()> {
     OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?.write_all(text.as_bytes())
+}
+
+/// Whether SIGSTOP has reached every thread.
+fn is_frozen(pid: u32) -> bool {
+    let mut threads = std::fs::read_dir(format!("/proc/{pid}/task")).expect("the node runs").flatten();
+    threads.all(|thread| {
+        std::fs::read_to_string(thread.path().join("status")).is_ok_and(|text| text.contains("State:\tT"))
+    })
 }
