@@ -129,7 +129,9 @@ async fn groups_and_health_reasons_are_only_for_those_who_may_read_the_configs()
     };
     let (canary, _) = farm.pair().await;
     farm.join(&[&FarmHost { environment: "default", ..farm.host("base", "a") }]).await;
-    let request = farm.roll(&[put("default", "shared", 2)], zone_held()).await;
+    let mut together = zone_held();
+    together["stages"][0]["environments"] = json!(["default", "prod"]);
+    let request = farm.roll(&[put("default", "shared", 2)], together).await;
     let outsider = scoped(json!({ "environments": ["default"] })).await;
     let groups = |found: Value| each(&found["rollout"]["groups"], "environment");
     assert_eq!(groups(farm.desk.change(&request).await), json!(["default", "prod"]));

@@ -230,7 +230,9 @@ async fn a_deletion_a_new_key_and_a_layer_of_the_base_switch_together() {
     let sibling = FarmHost { environment: "dev", ..farm.host("sibling", "a") };
     farm.join(&[&sibling]).await;
     let operations = [deletion("prod", "own"), put("prod", "new", 2), put("default", "shared", 2)];
-    let request = farm.roll(&operations, zone_first()).await;
+    let mut together = zone_first();
+    together["stages"][0]["environments"] = json!(["dev", "prod"]);
+    let request = farm.roll(&operations, together).await;
     assert_eq!(request["rollout"]["stages"][0]["expected"], 2, "both environments count");
 
     let changed = json!({ "new": 2, "shared": 2 });

@@ -7,7 +7,7 @@ use super::client::{FleetClient, action, delete_contract, post, put_contract, un
 use super::instance::readers;
 use super::metrics::SERVER;
 use super::scene::{
-    BASE, CONSUMER, Flaw, HIGH, LOW, LayerEdits, LayerSlot, NARROW, RACED, ROLLED, RolloutIntent,
+    BASE, CONSUMER, Flaw, HIGH, LOW, LayerEdits, LayerSlot, NARROW, PROD, RACED, ROLLED, RolloutIntent,
     StageIntent, WEB, WIDE, document, path,
 };
 use crate::client::SimCaller;
@@ -247,6 +247,8 @@ impl FleetClient {
         });
         let mut plan =
             json!({ "stages": stages.collect::<Vec<_>>(), "timeout_seconds": intent.timeout_seconds });
+        // The model follows these stages. Guardian adds none to a plan that names its environments.
+        plan["stages"][0]["environments"] = json!([BASE, PROD]);
         if intent.flaw == Some(Flaw::Erring) || self.chance(20) {
             let check = json!({ "name": "errors", "server": SERVER, "query": label, "max": 0.5, "interval_seconds": 1 });
             plan["checks"] = json!([check]);
