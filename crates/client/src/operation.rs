@@ -40,8 +40,8 @@ pub(crate) fn is_change(method: &Method, path: &str) -> bool {
 }
 
 /// Whether the operation accepts an `Idempotency-Key`. Changes to the replicated state accept one, except imports.
-/// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook and the reports of an
-/// instance.
+/// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook, the reports of an
+/// instance and alarms.
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
     if path.starts_with("/api/v1/api-keys") {
         return is_change(method, path);
@@ -54,6 +54,7 @@ pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
             ["import" | "members", ..]
                 | ["webhooks", _, "test" | "redeliver"]
                 | ["environments", _, "instances", _]
+                | ["environments", _, "alarms"]
         )
 }
 
