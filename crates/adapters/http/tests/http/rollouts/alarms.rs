@@ -1,4 +1,5 @@
-//! The alarms of a monitor, judged by the documents that stay.
+//! The alarms of a monitor, judged by the documents that stay. Time is paused, so that a slow machine cannot miss the
+//! deadline of a delivery.
 
 use super::*;
 
@@ -56,6 +57,18 @@ impl MonitoredSite {
         number
     }
 
+    /// Starts a rollout that only the service `shop` reads, and returns its controller.
+    async fn roll_to_shop(&self) -> Box<dyn application::jobs::Job> {
+        let mut job = self.site.server.test.application.rollouts.job();
+        self.site.roll(&[put("prod/own", 2)], slow()).await;
+        let report = json!({ "labels": { "service": "shop" }, "changes": [{ "id": 1, "state": "applied" }] });
+        for _ in 0..20 {
+            self.site.report(report.clone()).await;
+            self.site.run(&mut *job, 4000).await;
+        }
+        job
+    }
+
     /// The values of `shared` and `own` in `prod`.
     async fn values(&self) -> Value {
         let shared = self.site.get("/environments/prod/configs/shared").await;
@@ -71,7 +84,7 @@ impl MonitoredSite {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_alarm_undoes_only_the_newest_guarded_change_however_often_it_comes() {
     let monitored = MonitoredSite::new().await;
     monitored.change("default/shared", 2, guarded()).await;
@@ -91,7 +104,7 @@ async fn an_alarm_undoes_only_the_newest_guarded_change_however_often_it_comes()
     assert_eq!(request["plan"]["guard_seconds"], 900);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_change_that_replaced_a_guarded_one_is_undone_at_once() {
     let monitored = MonitoredSite::new().await;
     monitored.change("prod/own", 2, guarded()).await;
@@ -100,7 +113,7 @@ async fn a_change_that_replaced_a_guarded_one_is_undone_at_once() {
     assert_eq!(monitored.values().await, json!([1, 2]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn after_an_abort_only_an_alarm_that_goes_on_undoes_the_guarded_change() {
     for (status, shared) in [("firing", 1), ("resolved", 2)] {
         let monitored = MonitoredSite::new().await;
@@ -117,7 +130,7 @@ async fn after_an_abort_only_an_alarm_that_goes_on_undoes_the_guarded_change() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_late_alarm_about_a_change_that_is_gone_undoes_no_other() {
     let monitored = MonitoredSite::new().await;
     monitored.change("default/shared", 2, guarded()).await;
@@ -127,7 +140,7 @@ async fn a_late_alarm_about_a_change_that_is_gone_undoes_no_other() {
     assert_eq!(monitored.values().await, json!([2, 1]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_alarm_never_stops_its_own_fix() {
     let monitored = MonitoredSite::new().await;
     let dated = monitored.alarm("WrongPrices");
@@ -149,20 +162,12 @@ async fn an_alarm_never_stops_its_own_fix() {
     assert_eq!(monitored.site.settle(2).await["rollout"]["reason_code"], "alarm");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_alarm_of_one_service_leaves_the_changes_of_another() {
     for (service, state) in [("shop", "aborted"), ("billing", "rolling")] {
         let monitored = MonitoredSite::new().await;
         let site = &monitored.site;
-        let mut job = site.server.test.application.rollouts.job();
-        site.roll(&[put("prod/own", 2)], slow()).await;
-        for _ in 0..20 {
-            site.report(
-                json!({ "labels": { "service": "shop" }, "changes": [{ "id": 1, "state": "applied" }] }),
-            )
-            .await;
-            site.run(&mut *job, 4000).await;
-        }
+        let mut job = monitored.roll_to_shop().await;
 
         let mut alarm = monitored.alarm("WrongPrices");
         alarm["labels"]["service"] = json!(service);
@@ -177,7 +182,7 @@ async fn an_alarm_of_one_service_leaves_the_changes_of_another() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_alarm_undoes_no_rollback() {
     let monitored = MonitoredSite::new().await;
     let site = &monitored.site;
@@ -191,7 +196,7 @@ async fn an_alarm_undoes_no_rollback() {
     assert_eq!(monitored.values().await, json!([1, 1]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn repeated_and_irrelevant_alarms_stay_out_of_the_log_and_a_flood_is_refused() {
     let monitored = MonitoredSite::new().await;
     let send = async |names: std::ops::Range<u32>| {
@@ -217,22 +222,31 @@ async fn repeated_and_irrelevant_alarms_stay_out_of_the_log_and_a_flood_is_refus
     assert_eq!(monitored.revision(), full);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn resolved_alarms_make_room_for_a_new_one() {
     let monitored = MonitoredSite::new().await;
-    monitored.change("prod/own", 2, slow()).await;
-    let began = monitored.alarm("any")["startsAt"].take();
+    let site = &monitored.site;
+    let mut job = monitored.roll_to_shop().await;
+    let mut other = monitored.alarm("any");
+    other["labels"]["service"] = json!("billing");
     for status in ["firing", "resolved"] {
-        let flapping = |name: u32| {
-            with(alert(&name.to_string(), began.as_str().expect("a time")), "status", json!(status))
+        let flapping = |pod: u32| {
+            let mut alarm = with(other.clone(), "status", json!(status));
+            alarm["labels"]["pod"] = json!(pod.to_string());
+            alarm
         };
         let alerts: Value = (0..100).map(flapping).collect();
         monitored.send("POST", ALARMS, json!({ "alerts": alerts }).to_string()).await.is(204);
     }
+    site.run(&mut *job, 1000).await;
+    assert_eq!(monitored.state(1).await, "rolling");
+
     monitored.deliver(&monitored.alarm("WrongPrices")).await;
+    assert_eq!(site.get("/changes/1").await["rollout"]["reason_code"], "alarm");
+    assert_eq!(monitored.state(1).await, "aborted");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_key_of_a_monitor_does_nothing_else_and_no_other_key_sends_alarms() {
     let monitored = MonitoredSite::new().await;
     let site = &monitored.site;
