@@ -19,6 +19,7 @@ func readAtStart[T any](c *Client, key string, defaultValue any) (T, error) {
 		setShortcut:  func(any) {},
 		defaultValue: defaultValue,
 	}
+	c.noteStartKey(key)
 	parsed, err := c.readStable(b)
 	if err != nil {
 		return zero, err
@@ -36,6 +37,16 @@ func readAtStart[T any](c *Client, key string, defaultValue any) (T, error) {
 		}
 	})
 	return *parsed.value.(*T), nil
+}
+
+// noteStartKey precedes the read, so that the report of a start that fails on this key names it too.
+func (c *Client) noteStartKey(key string) {
+	c.update(func() {
+		if isKey(key) && !c.usage.startKeys[key] {
+			c.usage.startKeys[key] = true
+			c.reports.wanted++
+		}
+	})
 }
 
 func (c *Client) readStable(b binding) (boundValue, error) {

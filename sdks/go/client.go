@@ -139,6 +139,7 @@ func newClient(options []Option) *Client {
 	c.faults = map[routine]error{}
 	c.nodeErrors = map[string]error{}
 	c.usage.atStart = map[string]document{}
+	c.usage.startKeys = map[string]bool{}
 	c.usedKeys = newUsedKeys()
 	c.reports.failedBinds = map[string]failedBind{}
 	return c

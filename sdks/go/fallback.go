@@ -16,6 +16,9 @@ const (
 
 var configKey = regexp.MustCompile(`^` + keySegment + `(/` + keySegment + `)*$`)
 
+// isKey says whether a report may name a key. A node refuses a whole report for an invalid one.
+func isKey(text string) bool { return len(text) <= maxKeyBytes && configKey.MatchString(text) }
+
 // A fallback is a cached version that takes the place of an invalid stable config.
 type fallback struct {
 	refused *config
@@ -79,8 +82,7 @@ type failedBind struct {
 
 // reportFailedBind waits for the report, because the process may end next. A repeated failure is not reported again.
 func (c *Client) reportFailedBind(failure *ConfigError) {
-	// A node refuses a whole report for one invalid key.
-	if c.instance == nil || len(failure.Key) > maxKeyBytes || !configKey.MatchString(failure.Key) {
+	if c.instance == nil || !isKey(failure.Key) {
 		return
 	}
 

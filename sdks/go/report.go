@@ -11,6 +11,7 @@ import (
 const (
 	maxReportItems = 16
 	maxUnusedKeys  = 100
+	maxStartKeys   = 100
 )
 
 type report struct {
@@ -32,6 +33,7 @@ type report struct {
 	HeldBackSince uint64    `json:"held_back_since,omitempty"`
 	Unused        []string  `json:"unused,omitempty"`
 	NeedsRestart  []string  `json:"needs_restart,omitempty"`
+	AtStart       []string  `json:"at_start,omitempty"`
 	Crash         string    `json:"crash,omitempty"`
 
 	Routes   *routesReport `json:"routes,omitempty"`
@@ -56,7 +58,7 @@ type candidateReport struct {
 }
 
 func (c *Client) reportLocked() *report {
-	unused := c.unusedKeysLocked()
+	unused, atStart := c.unusedKeysLocked(), c.keysOnlyForStartLocked()
 	r := &report{
 		BootID:    c.instance.bootID,
 		SDK:       sdkName,
@@ -71,6 +73,7 @@ func (c *Client) reportLocked() *report {
 		HeldBack:     firstItems(c.ledger.heldBack),
 		Unused:       unused[:min(len(unused), maxUnusedKeys)],
 		NeedsRestart: firstItems(c.keysNeedingRestartLocked()),
+		AtStart:      atStart[:min(len(atStart), maxStartKeys)],
 	}
 	if len(c.ledger.heldBack) > maxReportItems {
 		r.HeldBackSince = c.ledger.accepted.revision

@@ -22,7 +22,8 @@ type binding struct {
 	key          string
 	parse        func(document) (any, error)
 	setShortcut  func(value any)
-	defaultValue any // a *T, or nil if the config must exist
+	defaultValue any  // a *T, or nil if the config must exist
+	isLive       bool // false if it only validates the changes of a value for the start
 }
 
 type callback struct {

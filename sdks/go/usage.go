@@ -19,6 +19,7 @@ type usage struct {
 	// The client's lock guards these.
 	hasProvider bool
 	atStart     map[string]document // what AtStart has read first
+	startKeys   map[string]bool     // what AtStart was asked for, even in vain
 }
 
 type keyRead struct {
@@ -70,6 +71,16 @@ func (c *Client) isUsed(key string) bool {
 func (c *Client) unusedKeysLocked() []string {
 	keys := slices.Sorted(maps.Keys(c.ledger.overlay()))
 	return slices.DeleteFunc(keys, func(key string) bool { return c.usage.wasRead(key) || c.isBoundLocked(key) })
+}
+
+func (c *Client) keysOnlyForStartLocked() []string {
+	keys := maps.Clone(c.usage.startKeys)
+	for _, b := range c.bindings {
+		if b.isLive {
+			delete(keys, b.key)
+		}
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(keys)), c.usage.wasRead)
 }
 
 func (c *Client) keysNeedingRestartLocked() []string {

@@ -46,6 +46,7 @@ func bindValue[T any](c *Client, key string, defaultValue any) (*Value[T], error
 	index, err := c.bind(binding{
 		key:          key,
 		defaultValue: defaultValue,
+		isLive:       true,
 		parse:        func(d document) (any, error) { return decode[T](d) },
 		setShortcut: func(value any) {
 			typed, _ := value.(*T)
@@ -143,7 +144,7 @@ func (c *Client) register(b binding, source *config, parsed boundValue, found *f
 		}
 		_, hasFailed := c.reports.failedBinds[b.key]
 		_, hasCandidate := c.ledger.overlay()[b.key]
-		if hasFailed || hasCandidate {
+		if hasFailed || hasCandidate || (b.isLive && c.usage.startKeys[b.key]) {
 			delete(c.reports.failedBinds, b.key)
 			c.reports.wanted++
 		}

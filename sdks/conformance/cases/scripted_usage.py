@@ -64,6 +64,50 @@ def a_value_for_the_start_is_stable_and_needs_a_restart(t: Testbed) -> None:
 
 
 @case()
+def keys_that_are_read_only_at_the_start_are_listed(t: Testbed) -> None:
+    script = t.script({"a": limits(1), "b": limits(1), "live": limits(1), "invalid": limits(-1)})
+    app = t.open(script).bind("live")
+    app.at_start("live")
+    app.at_start("b")
+    script.hears_keys("at_start", "b")
+    app.call("at_start", key="missing", default=limits(3))
+    app.call("at_start", key="not a key", default=limits(3))
+    app.at_start("a")
+    script.hears_keys("at_start", "a", "b", "missing")
+    app.bind("b")
+    script.hears_keys("at_start", "a", "missing")
+    app.fails("at_start", key="invalid")
+    script.hears_keys("at_start", "a", "invalid", "missing")
+
+    script.report_after_ms = 200
+    app.call("at_start", key="no-flag", default=limits(3))
+    script.hears_keys("at_start", "a", "invalid", "missing", "no-flag")
+    variant(app, "no-flag")
+    script.hears_keys("at_start", "a", "invalid", "missing")
+    many = [f"k{number:03}" for number in range(99)]
+    for key in many:
+        app.call("at_start", key=key, default=limits(3))
+    script.hears_keys("at_start", "a", "invalid", *many[:98])
+
+
+@case()
+def a_crash_says_with_which_values_the_process_has_started(t: Testbed) -> None:
+    script = t.script({"a": limits(1), "b": limits(1)})
+    t.own_driver()
+    app = t.open(script)
+    app.at_start("a")
+    script.publish({"a": limits(2)})
+    script.hears()
+    app.at_start("b")
+    app.dies("no such host")
+    eventually("the crash", lambda: "crash" in script.report())
+    report = script.report()
+    equal("its lists", [report.get("at_start"), report.get("needs_restart")], [["a", "b"], ["a"]])
+    equal("its revision", report["applied_revision"], script.revision)
+    equal("its uptime", "uptime_ms" in report["measures"], True)
+
+
+@case()
 def a_value_for_the_start_validates_changes(t: Testbed) -> None:
     script = t.script()
     script.offer({7: {"a": limits(-1)}})

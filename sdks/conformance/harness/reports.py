@@ -5,12 +5,12 @@ from typing import Any
 
 from .source import reasons
 
-KEY_LISTS = {"held_back", "unused", "needs_restart", "used"}
+KEY_LISTS = {"held_back", "unused", "needs_restart", "at_start", "used"}
 FIELDS = KEY_LISTS | {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
                       "sdk", "pending", "health", "stopping", "signals", "measures", "held_back_since", "crash",
                       "routes", "uses_more"}
 LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "held_back": 16, "unused": 100,
-               "needs_restart": 16, "used": 200}
+               "needs_restart": 16, "at_start": 100, "used": 200}
 SIGNALS_MAX = 8
 WORK_COUNTERS = ("started", "finished", "failed", "client_errors", "throttled")
 DURATION_BUCKETS = 30

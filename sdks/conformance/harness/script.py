@@ -15,7 +15,7 @@ from .states import Configs, event_id, heartbeat, state
 from .wire import Listener, Request, requests
 
 Action = Callable[[Request], object]
-VERSION_HEADER = {"Guardian-Report-Version": 3}
+VERSION_HEADER = {"Guardian-Report-Version": 4}
 
 
 def no_leader(request: Request) -> None:

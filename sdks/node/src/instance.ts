@@ -111,6 +111,12 @@ export class Instance {
 
   /** It does not wait for a change that is under way, so that a callback may bind too. */
   async bind(key: string, schema: Schema<unknown>, ifMissing?: DefaultOption): Promise<Cell> {
+    const cell = await this.#addCell(key, schema, ifMissing);
+    if (this.usage.noteLiveKey(key)) this.listener.changed?.();
+    return cell;
+  }
+
+  async #addCell(key: string, schema: Schema<unknown>, ifMissing?: DefaultOption): Promise<Cell> {
     this.#noteRead(key);
     const current = () => this.bindings.configs.get(key)?.json;
     for (;;) {
@@ -141,6 +147,7 @@ export class Instance {
   /** The value of a stable config. A binding that nobody reads validates its later versions. */
   async atStart(key: string, schema: Schema<unknown>, ifMissing?: DefaultOption): Promise<unknown> {
     this.#noteRead(key);
+    if (this.usage.noteStartKey(key)) this.listener.changed?.();
     const json = this.#accepted.get(key)?.json;
     let value: unknown;
     try {
@@ -151,7 +158,7 @@ export class Instance {
       return this.atStart(key, schema, ifMissing);
     }
 
-    await this.bind(key, schema, ifMissing);
+    await this.#addCell(key, schema, ifMissing);
     this.usage.noteStartValue(key, json);
     if (json !== this.#state.stable.get(key)?.json) this.listener.changed?.();
     return value;

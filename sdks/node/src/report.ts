@@ -7,6 +7,7 @@ import { LOGS } from './signals.js';
 
 const ITEMS_MAX = 16;
 const UNUSED_KEYS_MAX = 100;
+const START_KEYS_MAX = 100;
 
 export type Report = ReturnType<typeof reportOf>;
 
@@ -46,6 +47,7 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
     held_back_since: heldBack.length > ITEMS_MAX ? instance.acceptedRevision : undefined,
     unused: listOf(instance.unusedKeys().sort(), UNUSED_KEYS_MAX),
     needs_restart: listOf(instance.keysNeedingRestart().sort()),
+    at_start: listOf(instance.usage.keysOnlyForStart().sort(), START_KEYS_MAX),
     routes: work || !instance.routes.isEmpty ? instance.routes.list(performance.now()) : undefined,
   };
 }

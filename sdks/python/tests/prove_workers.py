@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
@@ -92,9 +93,38 @@ while calls < 10 or body != "20":
     open("calls", "w").write(str(calls))
     time.sleep(0.02)
 """
+READS_SETTINGS = """
+from guardian_config import *
+from guardian_config.pydantic_settings import GuardianSettingsSource
+from pydantic_settings import BaseSettings
+
+guardian = open_guardian(service="workers")
+
+class Settings(BaseSettings):
+    max_items: int
+
+    @classmethod
+    def settings_customise_sources(cls, settings_cls, **sources):
+        return (GuardianSettingsSource(settings_cls, guardian, "k"),)
+
+def connect():
+    raise ConnectionError(f"no host has {Settings().max_items} items")
+"""
+FAILS_IN_LIFESPAN = """
+import contextlib, fastapi
+
+@contextlib.asynccontextmanager
+async def lifespan(app):
+    connect()
+    yield
+
+application = fastapi.FastAPI(lifespan=lifespan)
+"""
 #: At the pace of `eventually`, such a worker lives long enough to become an instance.
 REQUESTS_PER_WORKER = 40
 GUNICORN = "gunicorn --bind fd://{} --log-level warning --timeout 120 app"
+UVICORN = "uvicorn --fd {} --log-level warning app:application"
+UVICORN_WORKERS = f"{UVICORN} --workers 2 --timeout-worker-healthcheck 120"
 UWSGI = "uwsgi --http-socket fd://{} --module app --processes 2 --enable-threads --die-on-term --logto uwsgi.log"
 
 
@@ -108,7 +138,7 @@ class Workers(unittest.TestCase):
         self.node.report_after_ms = 500
         self.node.publish({"max_items": 10})
 
-    def start(self, command, program):
+    def start(self, command, program, **options):
         (self.folder / "app.py").write_text(program)
         variables = os.environ | {
             "GUARDIAN_SERVER": self.node.url,
@@ -123,7 +153,7 @@ class Workers(unittest.TestCase):
             self.url = f"http://127.0.0.1:{listener.getsockname()[1]}"
             words = command.format(listener.fileno()).split()
             self.server = subprocess.Popen(
-                words, pass_fds=[listener.fileno()], stdin=subprocess.DEVNULL, cwd=self.folder, env=variables
+                words, pass_fds=[listener.fileno()], stdin=subprocess.DEVNULL, cwd=self.folder, env=variables, **options
             )
         self.addCleanup(self.server.wait, PATIENCE_SECONDS)
         self.addCleanup(self.server.terminate)
@@ -275,3 +305,30 @@ class Workers(unittest.TestCase):
         self.start(GUNICORN, WEB)
         self.assertNotEqual(self.server.wait(PATIENCE_SECONDS), 0)
         self.assertEqual(self.reported("crash"), ["ConfigError: k: max_items: expected integer, got string"])
+
+    def check_failed_start(self, command, failure, reason="ConnectionError: no host has 10 items"):
+        self.start(command, READS_SETTINGS + failure, start_new_session=True)
+        # uvicorn ignores TERM while it waits for the health check of a worker that has died.
+        self.addCleanup(os.killpg, self.server.pid, signal.SIGKILL)
+        eventually(lambda: any(self.reported("crash")), True)
+        crash = next(report for report in list(self.node.fleet.values()) if "crash" in report)
+        self.assertIn(reason, crash["crash"])
+        self.assertEqual((crash["at_start"], crash.get("needs_restart")), (["k"], None))
+
+    def test_failed_import_under_uvicorn(self):
+        self.check_failed_start(UVICORN, "connect()")
+
+    def test_failed_import_under_uvicorn_with_workers(self):
+        self.check_failed_start(UVICORN_WORKERS, "connect()", "the import of app has raised")
+
+    def test_failed_import_under_gunicorn(self):
+        self.check_failed_start(GUNICORN, "connect()")
+
+    def test_failed_lifespan(self):
+        self.check_failed_start(UVICORN, FAILS_IN_LIFESPAN)
+
+    def test_failed_lifespan_with_workers(self):
+        self.check_failed_start(UVICORN_WORKERS, FAILS_IN_LIFESPAN)
+
+    def test_failed_lifespan_with_the_middleware(self):
+        self.check_failed_start(UVICORN, FAILS_IN_LIFESPAN + "application.add_middleware(ASGIMiddleware, guardian)")

@@ -113,8 +113,10 @@ class Client:
         app = partial(application, self._released, self._is_on)
         return serve(ASGIMiddleware(app, self._guardian, slow_after=slow_after_ms / 1000))
 
-    def at_start(self, key: str) -> object:
-        return self._guardian.at_start(key, Limits).shown()
+    def at_start(self, key: str, default: dict[str, Any] | None = None) -> object:
+        if default is None:
+            return self._guardian.at_start(key, Limits).shown()
+        return self._guardian.at_start(key, Limits, default=Limits(**default)).shown()
 
     def die(self, message: str) -> None:
         """Only answer. `main` raises the exception."""

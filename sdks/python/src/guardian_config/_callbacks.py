@@ -19,6 +19,8 @@ class BoundKey:
     key: str
     parse: Callable[[str], Any]
     default: Any = NO_DEFAULT
+    #: False if it only validates the changes of a value for the start.
+    is_live: bool = True
 
     @property
     def has_default(self) -> bool:

@@ -100,6 +100,8 @@ class Engine:
 
     def at_start(self, bound: BoundKey, model: object) -> Any:
         """Return the stable value. The key is bound once for each model, so that its changes are validated."""
+        bound = replace(bound, is_live=False)
+        self.usage.note_start_key(bound.key)
         with self.write_lock():
             values, failures = self._parse([bound], self.running.accepted.stable)
             if failures and self._fall_back(bound):
@@ -119,7 +121,7 @@ class Engine:
 
     def usage_report(self) -> dict[str, Any]:
         running = self.running
-        return self.usage.report(self.state.stable, _keys(running.candidates), {bound.key for bound in running.values})
+        return self.usage.report(self.state.stable, _keys(running.candidates), running.values)
 
     def cacheable_state(self) -> State:
         """Return the accepted configs with the newest flags, so that a restart in an outage keeps a kill switch."""

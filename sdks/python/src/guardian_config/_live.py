@@ -1,6 +1,7 @@
 """The source that follows the stream on threads, and decides which processes are instances after a fork."""
 
 import contextlib
+import logging
 import threading
 import time
 from collections.abc import Callable
@@ -9,7 +10,7 @@ from typing import Any
 
 from . import _gevent, _logged_errors, _process, _uwsgi
 from ._calls import spawn
-from ._crash import has_reached_loader, uncaught_error
+from ._crash import StartWatch, has_reached_loader, uncaught_error
 from ._errors import describe, log
 from ._health import HealthMonitor
 from ._http import NodeError
@@ -46,6 +47,7 @@ class LiveSource(ClusterSource):
 
     def start(self, health: Callable[[], object] | None) -> None:
         self._health = health
+        self._start_watch = StartWatch()
         self._is_helper = False
         self._repeats_lifespans = False
         self.signals.counts_logs = True
@@ -56,7 +58,7 @@ class LiveSource(ClusterSource):
             self._start_without_threads()
             return
         try:
-            _logged_errors.attach(self.signals.count_logged_error)
+            _logged_errors.attach(self._note_logged_error)
             self._join_fleet()
             self._spawn("stream", self._follow)
             first = self._first_state(self._await_first_state)
@@ -162,7 +164,7 @@ class LiveSource(ClusterSource):
         """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
         self._take(self._first_state(self._fetch_first))
         self.before_read = _uwsgi.WorkerStart(self._start_worker).check
-        _logged_errors.attach(self.signals.count_logged_error)
+        _logged_errors.attach(self._note_logged_error)
         _process.register(self)
 
     def _start_worker(self) -> threading.Event:
@@ -193,7 +195,13 @@ class LiveSource(ClusterSource):
             error = self.bind_error
         if not crash and error is not None:
             crash = describe(error)
+        if not crash and not self.work.started:
+            crash = self._start_watch.failure()
         return crash and self.engine.mask.reason(crash)
+
+    def _note_logged_error(self, record: logging.LogRecord) -> None:
+        self.signals.count_logged_error()
+        self._start_watch.note_error(record)
 
     def _spawn(self, name: str, run: Callable[[], None]) -> None:
         self._threads.append(spawn(name, lambda: self.engine.faults.keep_running(name, run, self._stopped)))
@@ -220,7 +228,7 @@ class LiveSource(ClusterSource):
         with self._lock:
             self._stop_following()
             self._release()
-            _logged_errors.detach(self.signals.count_logged_error)
+            _logged_errors.detach(self._note_logged_error)
             if self._reporter:
                 self._leave_fleet(self._reporter, crash)
 

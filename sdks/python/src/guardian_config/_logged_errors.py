@@ -1,4 +1,4 @@
-"""Counts the errors that the application logs, without keeping any part of a record.
+"""Tells its listeners of the errors that the application logs.
 
 It wraps the factory of records. A handler on the root logger would disable `lastResort` and `basicConfig`, would be
 removed by `dictConfig`, and would miss the loggers that do not propagate.
@@ -10,18 +10,20 @@ from typing import Any
 
 from ._errors import log
 
+type Listener = Callable[[logging.LogRecord], None]
+
 #: Each is called once for every logged error, and must not fail.
-_listeners: set[Callable[[], None]] = set()
+_listeners: set[Listener] = set()
 #: The only factory that counts. Earlier ones may remain within the application's own, and only pass records on.
 _active: CountingFactory | None = None
 
 
-def attach(listener: Callable[[], None]) -> None:
+def attach(listener: Listener) -> None:
     _listeners.add(listener)
     renew()
 
 
-def detach(listener: Callable[[], None]) -> None:
+def detach(listener: Listener) -> None:
     _listeners.discard(listener)
     if not _listeners and isinstance(factory := logging.getLogRecordFactory(), CountingFactory):
         logging.setLogRecordFactory(factory.inner)
@@ -47,7 +49,7 @@ class CountingFactory:
         # `makeLogRecord` creates a record without a level, to rebuild one that was logged elsewhere.
         if self is _active and (record.levelno or 0) >= logging.ERROR and record.name != log.name:
             for listener in _listeners.copy():
-                listener()
+                listener(record)
         return record
 
     def __mro_entries__(self, bases: object) -> tuple[object]:

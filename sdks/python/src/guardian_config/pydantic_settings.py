@@ -46,6 +46,8 @@ class GuardianSettingsSource(InitSettingsSource):
             with contextlib.suppress(Exception):
                 return self._validated(sources)
         engine.usage.read_at_start.add((self._key, self._document))
+        engine.usage.note_start_key(self._key)
+        self._guardian._source.reconsider()
         return self._fields(self._document.text)
 
     def __repr__(self) -> str:

@@ -104,7 +104,16 @@ final class Changes {
 
   /** Returns the index of the new binding. A candidate on which it fails is rejected. */
   int bind(Binding binding) {
-    return underBindLock(binding, () -> add(binding));
+    return underBindLock(
+        binding,
+        () -> {
+          int index = add(binding);
+          // A framework binds all its keys at once, so only its usages know which are live.
+          if (!binding.isForFramework()) {
+            startValues.noteLive(binding.keys());
+          }
+          return index;
+        });
   }
 
   /** Binds, and also requires that the stable configs parse while a candidate hides them. */
@@ -117,11 +126,9 @@ final class Changes {
     return underBindLock(
         binding,
         () -> {
+          binding.keys().forEach(startValues::expect);
           Object value = addStable(binding);
-          for (String key : binding.keys()) {
-            JsonNode read = stable(key);
-            startValues.add(key, document -> !read.equals(document));
-          }
+          binding.keys().forEach(key -> startValues.add(key, new StartValues.Read(stable(key))));
           return value;
         });
   }
@@ -156,6 +163,16 @@ final class Changes {
     ledger.checkDue.wake();
   }
 
+  void noteUsage(String key, Integration.Usage usage) {
+    bindings.changeLock.lock();
+    try {
+      startValues.add(key, usage);
+      ledger.list(keyLists());
+    } finally {
+      bindings.changeLock.unlock();
+    }
+  }
+
   /** Brings the application in line with the newest state, and with the rejections. */
   void settle() {
     bindings.changeLock.lock();
@@ -182,6 +199,7 @@ final class Changes {
     } catch (Refusal refusal) {
       failure = refusal;
       binding.keys().stream().filter(this::hasStable).forEach(usedKeys::noteRead);
+      ledger.list(keyLists());
     } finally {
       bindings.changeLock.unlock();
     }
@@ -355,8 +373,21 @@ final class Changes {
     unused.removeIf(
         key -> bound.contains(key) && startValues.hasTested(key, bindings.current().configs));
 
+    Set<String> atStart = startValues.onlyForStart(accepted.configs(), this::candidateDocument);
+    atStart.removeIf(flags::wasEvaluated);
+
     return new KeyLists(
-        heldBack, accepted.revision(), unused, startValues.needingRestart(state.configs()));
+        heldBack,
+        accepted.revision(),
+        unused,
+        startValues.needingRestart(state.configs()),
+        atStart);
+  }
+
+  private Optional<JsonNode> candidateDocument(String key) {
+    return hasCandidate(key)
+        ? Optional.of(State.content(bindings.current().configs, key))
+        : Optional.empty();
   }
 
   private boolean runs(State stable, String key) {

@@ -120,6 +120,14 @@ public final class Integration {
     changes.validate(binding(keys, parser));
   }
 
+  /**
+   * Records how the application uses a key while it still starts, so that the reports of a start
+   * that hangs or fails say with which documents it began.
+   */
+  public void noteUsage(String key, Usage usage) {
+    changes.noteUsage(key, usage);
+  }
+
   /** Records that the application runs, and how it uses these keys. */
   public void finishStart(Map<String, ? extends Usage> usages) {
     changes.finishStart(usages);
@@ -174,6 +182,13 @@ public final class Integration {
     /** Returns whether all that an accepted candidate changes was validated against a type. */
     default boolean hasTested(JsonNode candidate) {
       return true;
+    }
+
+    /**
+     * Returns whether only a start can test the running candidate, or any change if there is none.
+     */
+    default boolean isOnlyForStart(JsonNode stable, Optional<JsonNode> candidate) {
+      return false;
     }
   }
 }

@@ -46,9 +46,13 @@ final class ImportedConfigs {
   GuardianPropertySource load(String key, boolean isOptional) {
     return sources.computeIfAbsent(
         key,
-        absent ->
-            new GuardianPropertySource(
-                key, isOptional ? integration.optional(key) : integration.stable(key)));
+        absent -> {
+          var source =
+              new GuardianPropertySource(
+                  key, isOptional ? integration.optional(key) : integration.stable(key));
+          integration.noteUsage(key, source.usage);
+          return source;
+        });
   }
 
   Optional<GuardianPropertySource> named(String name) {

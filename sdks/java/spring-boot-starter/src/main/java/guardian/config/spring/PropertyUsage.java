@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Who reads which properties of one config: the start, a trial, or a live value. */
 final class PropertyUsage implements Integration.Usage {
   private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[-_\\]]");
+  private static final String LOGGING_LEVEL = "logging.level";
 
   private final Supplier<JsonNode> stable;
   private final Set<String> tested = new HashSet<>();
@@ -27,6 +30,10 @@ final class PropertyUsage implements Integration.Usage {
   /** Each heartbeat asks about the same document. These are its changes since earlier ones. */
   private final Map<JsonNode, List<String>> changesSince = new IdentityHashMap<>();
 
+  /** The document that was last searched for live properties, and the names that it has. */
+  private JsonNode searched;
+
+  private Set<String> searchedNames = Set.of();
   private JsonNode compared;
   private JsonNode initial;
   private Overrides overrides;
@@ -49,7 +56,7 @@ final class PropertyUsage implements Integration.Usage {
 
   void readFromEnvironment(JsonNode document, String name) {
     // Spring Boot reads the logging levels at the start, but they follow changes.
-    if (!hasStarted && !name.startsWith("logging.level")) {
+    if (!hasStarted && !name.startsWith(LOGGING_LEVEL)) {
       synchronized (this) {
         readAtStart.computeIfAbsent(document, absent -> new HashSet<>()).add(uniform(name));
       }
@@ -78,12 +85,41 @@ final class PropertyUsage implements Integration.Usage {
 
   @Override
   public synchronized boolean hasTested(JsonNode candidate) {
-    return changedNames(stable.get(), candidate)
-        .map(PropertyUsage::uniform)
-        .allMatch(tested::contains);
+    return !hasStarted
+        || changedNames(stable.get(), candidate)
+            .map(PropertyUsage::uniform)
+            .allMatch(tested::contains);
+  }
+
+  /** A config may have both kinds of properties, so a candidate is judged by those it changes. */
+  @Override
+  public synchronized boolean isOnlyForStart(JsonNode document, Optional<JsonNode> candidate) {
+    if (candidate.isEmpty()) {
+      return !hasLiveValue(document);
+    }
+    List<String> changed = changedNames(document, candidate.get()).toList();
+    return changed.stream().map(PropertyUsage::uniform).noneMatch(live::contains)
+        && changed.stream().anyMatch(this::isEffective);
+  }
+
+  /** A live value asks every import for its properties, also those that do not have them. */
+  private boolean hasLiveValue(JsonNode document) {
+    if (searched != document) {
+      searched = document;
+      searchedNames =
+          GuardianPropertySource.flatten(document).keySet().stream()
+              .map(PropertyUsage::uniform)
+              .filter(name -> !name.startsWith(LOGGING_LEVEL))
+              .collect(Collectors.toSet());
+    }
+    return live.stream().anyMatch(searchedNames::contains);
   }
 
   /** A restart would not apply a property that another source overrides. */
+  private boolean isEffective(String name) {
+    return !hasStarted || !overrides.has(name);
+  }
+
   private Stream<String> effectiveChanges(JsonNode before, JsonNode after) {
     if (compared != after) {
       compared = after;
@@ -92,7 +128,7 @@ final class PropertyUsage implements Integration.Usage {
     return changesSince
         .computeIfAbsent(before, absent -> changedNames(before, after).toList())
         .stream()
-        .filter(name -> !overrides.has(name))
+        .filter(this::isEffective)
         .map(PropertyUsage::uniform);
   }
 

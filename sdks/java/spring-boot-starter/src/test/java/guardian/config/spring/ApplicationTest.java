@@ -146,13 +146,32 @@ class ApplicationTest {
   }
 
   @Test
+  void aKeyIsListedIfOnlyAStartCanTestIt() throws Exception {
+    node.set("{'db.pool': 5, 'logging.level.shop': 'info'}");
+    try (var _ =
+        run(builder().token("t"), "--spring.config.import=guardian:web", "--mail.port=25")) {
+      node.await(report -> report.has("at_start"));
+      assertFalse(applied("{'db.pool': 6, 'logging.level.shop': 'warn'}").has("at_start"));
+
+      node.set("{'db.pool': 5, 'limits.max': 3}");
+      assertFalse(node.await(report -> true).has("at_start"));
+      assertContains(applied("{'db.pool': 6, 'limits.max': 3}").at("/at_start/0"), "web");
+      assertFalse(applied("{'db.pool': 6, 'limits.max': 4}").has("at_start"));
+      assertFalse(applied("{'db.pool': 5, 'limits.max': 3, 'mail.port': 26}").has("at_start"));
+    }
+  }
+
+  @Test
   void aFailedStartSaysWhyAndTheCacheStartsTheNextOnes() throws Exception {
     node.set("{'db.pool': 5}");
     start().close();
 
     node.set("{'shards': 0}");
     assertThrows(RuntimeException.class, this::start);
-    assertContains(node.await(report -> report.has("crash")).get("crash"), "/ by zero");
+    JsonNode crash = node.await(report -> report.has("crash"));
+    assertContains(crash.get("crash"), "/ by zero");
+    assertContains(crash.at("/at_start/0"), "web");
+    assertFalse(crash.has("needs_restart"));
     assertFalse(node.hasShutdown());
 
     for (String invalid : List.of("db.pool", "logging.level.shop", "limits.max")) {
