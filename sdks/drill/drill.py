@@ -16,7 +16,17 @@ import tempfile
 import time
 from pathlib import Path
 
-from drills import harmless, harms, outage_harmless, outage_harms, plain_changes, proxies, small_harmless, small_harms
+from drills import (
+    harmless,
+    harms,
+    outage_harmless,
+    outage_harms,
+    plain_changes,
+    proxies,
+    small_harmless,
+    small_harms,
+    start_values,
+)
 from harness.checks import Failure
 from rig.case import Attempt, Case, latest_attempts
 from rig.server import DevServer, Operator
@@ -24,7 +34,7 @@ from rig.service import Service
 
 # The longest come first.
 CASES = (outage_harmless.CASES + small_harmless.CASES + outage_harms.CASES + proxies.CASES + small_harms.CASES
-         + harmless.CASES + harms.CASES + plain_changes.CASES)
+         + harmless.CASES + harms.CASES + plain_changes.CASES + start_values.CASES)
 OUT = Path("target/drill").resolve()
 RESULTS = OUT / "results.jsonl"
 

@@ -33,6 +33,7 @@ AXUM = Framework("axum", "rust")
 FRAMEWORKS = [GO, AXUM, CELERY, FLASK, FASTAPI, EXPRESS, SPRING]
 
 SHORT_LIVED_FLASK = Framework("flask", "python", f"{GUNICORN} --max-requests 60", recycles_workers=True)
+FASTAPI_SETTINGS = Framework("fastapi", "python", "-m uvicorn fastapi_settings:app --port {port} --no-access-log")
 SCRIPT = Framework("script", "python", "-m script_app")
 SHORT_JOB = Framework("job", "python", "-m short_job")
 

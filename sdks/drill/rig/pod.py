@@ -38,6 +38,8 @@ class Pod:
         self.is_removed = False
         self.restarts = True
         self.starts = 0
+        # How often the process has ended with an error of its own, and not by a signal.
+        self.crashes = 0
         self.probe_timeout_s = PROBE_TIMEOUT_S
         self.probe_kills = 0
 
@@ -56,7 +58,8 @@ class Pod:
             async with running(self.framework.command(self.port), self.variables, self.log) as self._process:
                 probing = asyncio.create_task(self._probe())
                 try:
-                    await self._process.wait()
+                    if await self._process.wait() in range(1, 128):
+                        self.crashes += 1
                 finally:
                     probing.cancel()
             if not self.restarts:
