@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 const ITEMS_MAX: usize = 16;
 const UNUSED_MAX: usize = 100;
+const AT_START_MAX: usize = 100;
 const REASON_BYTES_MAX: usize = 500;
 /// The part of a long reason that is kept from its start, which says what failed. The end says why.
 const REASON_START_BYTES: usize = 140;
@@ -52,6 +53,7 @@ pub(super) fn add_usage(
     body.held_back = held_back.into_iter().take(ITEMS_MAX).cloned().collect();
     body.unused = usage.unused.iter().take(UNUSED_MAX).cloned().collect();
     body.needs_restart = usage.needs_restart.iter().take(ITEMS_MAX).cloned().collect();
+    body.at_start = usage.at_start.iter().take(AT_START_MAX).cloned().collect();
 }
 
 /// A reason in the form that a report allows. A long one loses its middle.

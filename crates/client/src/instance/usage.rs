@@ -16,6 +16,8 @@ pub(super) struct KeyUsage {
     pub(super) unused: BTreeSet<String>,
     /// Keys that were read for the start, and have changed since.
     pub(super) needs_restart: BTreeSet<String>,
+    /// Keys that were read for the start, and have no live binding.
+    pub(super) at_start: BTreeSet<String>,
 }
 
 /// What flag providers have done. Evaluations cause no report, so this is read when one is sent.
@@ -64,6 +66,7 @@ impl FlagUse {
             usage.held_back.retain(|key| !usage.provided.contains(key));
             let evaluated = self.evaluated.read();
             usage.unused.retain(|key| !evaluated.contains_key(key));
+            usage.at_start.retain(|key| !evaluated.contains_key(key));
         }
         usage
     }

@@ -2,6 +2,7 @@
 //! failure is blamed on its cause.
 
 use super::document::{LiveDocument, LiveDocuments, is_flag_change};
+use super::is_key;
 use super::start::StartValues;
 use super::values::{AnyValue, BoundType, BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
 use crate::flag::FLAG_SCHEMA;
@@ -25,6 +26,8 @@ pub(super) struct RunningConfigs {
     /// The cached documents that may stand in for stable ones that fail their first read.
     pub(super) fallbacks: LiveDocuments,
     starts: StartValues,
+    /// The keys that the application has asked for as values for the start, even in vain.
+    start_keys: BTreeSet<String>,
     pub(super) newest: DocumentSet,
     candidates: BTreeMap<u64, CandidateDocuments>,
 }
@@ -38,6 +41,7 @@ impl RunningConfigs {
             refused: ReasonsByKey::new(),
             fallbacks: BTreeMap::new(),
             starts: StartValues::default(),
+            start_keys: BTreeSet::new(),
             newest: first,
             candidates: BTreeMap::new(),
         }
@@ -140,6 +144,10 @@ impl RunningConfigs {
 
     /// Parses the newest stable config, or else the cached one, and checks later documents of the key from now on.
     pub(super) fn read_for_start(&mut self, bound: &BoundType) -> Result<AnyValue, String> {
+        if self.values.is_selected(&bound.key) && is_key(&bound.key) {
+            self.start_keys.insert(bound.key.clone());
+        }
+
         let document = self.newest.documents.get(&bound.key);
         match self.values.try_parse(bound, document) {
             Ok(value) => {
@@ -171,6 +179,7 @@ impl RunningConfigs {
         let mut usage = KeyUsage {
             unused: offered.filter(|key| !used.contains(key.as_str())).cloned().collect(),
             needs_restart: self.starts.outdated(&self.newest).collect(),
+            at_start: self.start_keys.iter().filter(|key| !self.is_bound(key)).cloned().collect(),
             ..KeyUsage::default()
         };
 
