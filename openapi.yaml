@@ -1713,8 +1713,12 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - name: state
         in: query
-        description: Only requests in this state; `open` includes `rolling`, and `closed` is every other state.
-        schema: {type: string, pattern: '^(open|rolling|closed|applied|aborted|rejected|withdrawn|expired)$'}
+        description: |-
+          Only requests in this state; `open` includes `rolling`, and `closed` is every other state. `awaiting_restart`
+          selects the applied requests whose guard is `waiting`.
+        schema:
+          type: string
+          pattern: ^(open|rolling|awaiting_restart|closed|applied|aborted|rejected|withdrawn|expired)$
         example: open
       - name: environment
         in: query
@@ -5380,6 +5384,13 @@ components:
         head: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         intact: true
         records: 318
+    AwaitedService:
+      type: object
+      description: A service that tests a change only when one of its processes starts.
+      required: [environment]
+      properties:
+        environment: {type: string, description: The environment that it reads.}
+        service: {type: string, description: 'Its label `service`. Absent for the instances without one.'}
     BaseAccess:
       type: object
       description: A permission that reaches the values that an environment has from a base.
@@ -6888,24 +6899,30 @@ components:
       description: The time after the last stage in which a failure undoes the change.
       required: [state, ends_at]
       properties:
+        awaited:
+          type: array
+          items: {$ref: '#/components/schemas/AwaitedService'}
+          description: |-
+            The services that read the change at their start, and have not tested it yet, as far as the caller may read
+            their environments.
         ended_early:
           type: boolean
           description: True if the state is `passed` only because something, such as a later change, ended the guard before its time.
         ends_at:
           type: string
           format: date-time
-          description: The earliest time at which it passes; after its end, the time of the end.
+          description: The earliest time at which it passes; while it waits, the end of that wait; after its end, the time of the end.
         reason: {type: string, description: 'Why it undid the change, failed, ended early, or is untested.'}
         state:
           type: string
           description: |-
-            `watching`, `passed`, `undone`, `failed` if the undo was refused, or, under automatic policies, `untested`. Later
-            releases may add states.
+            `watching`, `waiting` for a process to start with the change, `passed`, `undone`, `failed` if the undo was refused,
+            or, under automatic policies, `untested`. Later releases may add states.
         undone_revision: {type: integer, format: int64, description: The revision that undid the change., minimum: 0}
         untested:
           type: boolean
           description: |-
-            Whether it has ended without an instance or without work. Unless the policies are automatic, its state is still
+            Whether it has ended without an instance, without work or without a restart. Unless the policies are automatic, its state is still
             `passed`.
     Harm:
       type: object
@@ -7314,8 +7331,8 @@ components:
 
         Send `health`, `pending`, `reloads_by_restart`, `restart_for`, `sdk`, `signals`, `stopping` and a change's
         `proven_ms` only to a server that has responded with `Guardian-Report-After-Ms`. `crash`, `held_back`,
-        `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`, and `routes`, `used` and `uses_more`
-        need 3.
+        `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`. `routes`, `used` and `uses_more`
+        need 3, and `at_start` needs 4.
       required: [boot_id, applied_revision]
       properties:
         applied_revision:
@@ -7324,6 +7341,14 @@ components:
           description: The instance has processed all changes up to this revision, and runs those that it does not list as rejected.
           maximum: 9223372036854775807
           minimum: 0
+        at_start:
+          type: array
+          items:
+            type: string
+            maxLength: 255
+            pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+          description: The first 100 keys that the application reads only at its start, so that it cannot test a change to them.
+          maxItems: 100
         boot_id: {type: string, description: Differs at each start of the process., maxLength: 64, minLength: 1}
         changes:
           type: array
@@ -10104,6 +10129,10 @@ components:
       description: The readers that a change reaches.
       required: [instances, silent_watchers]
       properties:
+        at_start:
+          type: array
+          items: {$ref: '#/components/schemas/UntestedKey'}
+          description: The first 100 changed configs that some instances read only at their start. The guard waits for their restart.
         contracts:
           type: array
           items: {$ref: '#/components/schemas/ContractVerdict'}
@@ -10117,6 +10146,9 @@ components:
           items: {type: string}
           description: The drop-in endpoints through which these environments are read. Their clients get a change all at once.
         instances: {type: integer, format: int32, description: The live instances that read a changed key., minimum: 0}
+        only_at_start:
+          type: boolean
+          description: Whether all readers read the change only at their start. Automatic policies then skip the bakes.
         order: {$ref: '#/components/schemas/Order', description: Absent if all environments get the change together.}
         silent_watchers:
           type: integer
@@ -10316,6 +10348,10 @@ components:
       description: The progress of a rollout.
       required: [started_at, started_by, revision, stage, phase, detail, stages, counts, instances, checks]
       properties:
+        at_start:
+          type: array
+          items: {$ref: '#/components/schemas/UntestedKey'}
+          description: The first 100 changed configs that some instances read only at their start. They test them only after a restart.
         bake_ends_at: {type: string, format: date-time, description: When the bake of the stage ends.}
         checks:
           type: array
@@ -10366,8 +10402,8 @@ components:
         skipped_bakes:
           type: boolean
           description: |-
-            Whether no instance read the change, so that it was applied without bakes and without a guard. Nothing has
-            tested it. That happens only under automatic policies.
+            Whether no instance read the change, so that it was applied without bakes. Nothing has tested it, and it has a guard
+            only if clients without reports read it. That happens only under automatic policies.
         stage: {type: integer, format: int32, description: 'The present or last stage, from 1.', minimum: 0}
         stages: {type: array, items: {$ref: '#/components/schemas/StageProgress'}, description: All stages of the plan.}
         started_at: {type: string, format: date-time, description: When it started.}
@@ -12663,7 +12699,7 @@ components:
       description: When to report again, in milliseconds.
     Guardian-Report-Version:
       schema: {type: [integer, 'null'], format: int32, minimum: 0}
-      description: 'The newest form of a report that the node accepts: 3.'
+      description: 'The newest form of a report that the node accepts: 4.'
     Guardian-Restart: {schema: {type: string}, description: 'For `restart_for`: `now`, or `wait` while others restart.'}
     Guardian-Revision: {schema: {type: integer}, description: The revision of the state in the response}
     Guardian-Routes:

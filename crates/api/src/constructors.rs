@@ -211,6 +211,7 @@ impl InstanceReportBody {
             held_back: Vec::new(),
             held_back_since: None,
             unused: Vec::new(),
+            at_start: Vec::new(),
             needs_restart: Vec::new(),
             crash: None,
             routes: None,

@@ -17,6 +17,8 @@ pub const REPORT_AFTER_HEADER: &str = "guardian-report-after-ms";
 pub const REPORT_VERSION_HEADER: &str = "guardian-report-version";
 /// The form of a report that has measures. [`InstanceReportBody`] lists the members that need it.
 pub const REPORT_VERSION: u32 = 2;
+/// The newest form of a report, which has `at_start`.
+pub const NEWEST_REPORT_VERSION: u32 = 4;
 /// The signals of the job timer and of flag providers. Version 2 of a report may have them beside 8 others.
 pub const BUILT_IN_SIGNALS: [&str; 2] = ["job", "flags"];
 /// The response header that answers `restart_for` with `now` or `wait`.
@@ -26,8 +28,8 @@ pub const RESTART_HEADER: &str = "guardian-restart";
 ///
 /// Send `health`, `pending`, `reloads_by_restart`, `restart_for`, `sdk`, `signals`, `stopping` and a change's
 /// `proven_ms` only to a server that has responded with `Guardian-Report-After-Ms`. `crash`, `held_back`,
-/// `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`, and `routes`, `used` and `uses_more`
-/// need 3.
+/// `held_back_since`, `measures`, `needs_restart` and `unused` need `Guardian-Report-Version: 2`. `routes`, `used` and `uses_more`
+/// need 3, and `at_start` needs 4.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"labels": {"zone": "a"}, "boot_id": "7f3a9c", "applied_revision": 1042})))]
 #[non_exhaustive]
@@ -103,6 +105,10 @@ pub struct InstanceReportBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(max_items = 100, max_length = 255, pattern = "config key"))]
     pub unused: Vec<String>,
+    /// The first 100 keys that the application reads only at its start, so that it cannot test a change to them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100, max_length = 255, pattern = "config key"))]
+    pub at_start: Vec<String>,
     /// The first 16 keys that the application read at its start, and that have changed since.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(max_items = 16, max_length = 255, pattern = "config key"))]

@@ -123,9 +123,9 @@ pub use history::{HistoryItem, HistoryVersion};
 pub use instance::{
     BUILT_IN_SIGNALS, CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, HealthStateBody,
     INSTANCE_HEADER, InstanceBody, InstanceCountsBody, InstanceHealthBody, InstanceListBody,
-    InstanceReportBody, InstancesByKeyBody, KeyReadersBody, KeyRejectionBody, PrefixReadersBody,
-    REPORT_AFTER_HEADER, REPORT_VERSION, REPORT_VERSION_HEADER, RESTART_HEADER, RejectedKeyBody,
-    RunningVersionBody, SignalCountsBody, SilentReaderBody,
+    InstanceReportBody, InstancesByKeyBody, KeyReadersBody, KeyRejectionBody, NEWEST_REPORT_VERSION,
+    PrefixReadersBody, REPORT_AFTER_HEADER, REPORT_VERSION, REPORT_VERSION_HEADER, RESTART_HEADER,
+    RejectedKeyBody, RunningVersionBody, SignalCountsBody, SilentReaderBody,
 };
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 pub use join_token::{
@@ -171,7 +171,8 @@ pub use rollout::{
     ResetCandidates, RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
 };
 pub use rollout_evidence::{
-    CohortGroupBody, ComparisonBody, GuardBody, MeasurementBody, SignalBody, SwitchBackBody, UntestedKeyBody,
+    AwaitedServiceBody, CohortGroupBody, ComparisonBody, GuardBody, MeasurementBody, SignalBody,
+    SwitchBackBody, UntestedKeyBody,
 };
 pub use route::{
     ALL_ROUTES_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION, RouteBody, RouteCountsBody, RoutePastBody,

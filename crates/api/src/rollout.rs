@@ -167,14 +167,17 @@ pub struct RolloutBody {
     /// The first 100 changed configs that no instance reads or has used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub untested: Vec<UntestedKeyBody>,
+    /// The first 100 changed configs that some instances read only at their start. They test them only after a restart.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub at_start: Vec<UntestedKeyBody>,
     /// After an abort or an undo: the first 200 instances that still run the change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub still_running: Vec<CohortInstanceBody>,
     /// After an abort or an undo: the first 200 instances that are back on the stable configs, but still fail or hang.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_recovered: Vec<CohortInstanceBody>,
-    /// Whether no instance read the change, so that it was applied without bakes and without a guard. Nothing has
-    /// tested it. That happens only under automatic policies.
+    /// Whether no instance read the change, so that it was applied without bakes. Nothing has tested it, and it has a guard
+    /// only if clients without reports read it. That happens only under automatic policies.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skipped_bakes: bool,
 }
@@ -272,6 +275,12 @@ pub struct ReadersBody {
     /// The first 100 changed configs that no instance reads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub untested: Vec<UntestedKeyBody>,
+    /// The first 100 changed configs that some instances read only at their start. The guard waits for their restart.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub at_start: Vec<UntestedKeyBody>,
+    /// Whether all readers read the change only at their start. Automatic policies then skip the bakes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_at_start: bool,
     /// The drop-in endpoints through which these environments are read. Their clients get a change all at once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dialects: Vec<String>,

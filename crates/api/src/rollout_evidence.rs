@@ -122,13 +122,13 @@ pub struct UntestedKeyBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct GuardBody {
-    /// `watching`, `passed`, `undone`, `failed` if the undo was refused, or, under automatic policies, `untested`. Later
-    /// releases may add states.
+    /// `watching`, `waiting` for a process to start with the change, `passed`, `undone`, `failed` if the undo was refused,
+    /// or, under automatic policies, `untested`. Later releases may add states.
     pub state: String,
     /// Why it undid the change, failed, ended early, or is untested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// The earliest time at which it passes; after its end, the time of the end.
+    /// The earliest time at which it passes; while it waits, the end of that wait; after its end, the time of the end.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub ends_at: String,
     /// The revision that undid the change.
@@ -137,8 +137,23 @@ pub struct GuardBody {
     /// True if the state is `passed` only because something, such as a later change, ended the guard before its time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_early: Option<bool>,
-    /// Whether it has ended without an instance or without work. Unless the policies are automatic, its state is still
+    /// Whether it has ended without an instance, without work or without a restart. Unless the policies are automatic, its state is still
     /// `passed`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub untested: bool,
+    /// The services that read the change at their start, and have not tested it yet, as far as the caller may read
+    /// their environments.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub awaited: Vec<AwaitedServiceBody>,
+}
+
+/// A service that tests a change only when one of its processes starts.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct AwaitedServiceBody {
+    /// The environment that it reads.
+    pub environment: String,
+    /// Its label `service`. Absent for the instances without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service: Option<String>,
 }

@@ -115,9 +115,10 @@ pub use entities::rollout::commands::{RolloutAction, RolloutCommand};
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
 pub use entities::rollout::findings::{
     CallComparison, CohortCounts, CohortMember, CohortStatus, GroupFindings, MetricResult, MetricVerdict,
-    SignalResult, SignalVerdict, StageFindings, TimedValue, UntestedGuard,
+    SignalResult, SignalVerdict, StageFindings, StartReaders, TimedValue, UntestedGuard,
 };
 
+pub use entities::rollout::first_start::{AwaitedService, StartStep, StartWait, StartWatch};
 pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
 pub use entities::rollout::order::EnvironmentOrder;
 pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};

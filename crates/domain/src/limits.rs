@@ -239,6 +239,14 @@ pub const CHECK_QUERY_BYTES_MAX: usize = 2000;
 pub const CHECK_INTERVAL_SECONDS_MAX: u32 = 3600;
 /// Maximum number of rollouts in progress that reach one environment.
 pub const ROLLOUTS_PER_ENVIRONMENT_MAX: usize = 8;
+/// For how long after a change its guard waits for a process that starts with it, in milliseconds.
+pub const START_WAIT_MS: i64 = 7 * 24 * 60 * 60 * 1000;
+/// Maximum number of guards of one project that wait for a start. Beyond it, the oldest ends untested.
+pub const WAITING_GUARDS_PER_PROJECT_MAX: usize = 100;
+/// Maximum number of services for whose start one guard waits.
+pub const AWAITED_SERVICES_MAX: usize = 100;
+/// A direct write gets no guard while so many guards of its project watch.
+pub const GUARDED_WRITES_PER_PROJECT_MAX: usize = 32;
 /// Maximum number of instances in one switch back.
 pub const SWITCHED_INSTANCES_MAX: usize = 20;
 /// Maximum number of switch backs that a rollout remembers. The oldest one that has ended makes room.

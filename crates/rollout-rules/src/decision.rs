@@ -3,15 +3,15 @@
 use crate::choosing::NextStep;
 use crate::invariant_checks::{check_observations, check_step};
 use crate::judging::{
-    BakeSkip, CheckMemory, StageEvidence, StageTimes, judge_stage, orphaned_switch_back,
-    refused_untested_keys, skipped_bakes,
+    BakeSkip, CheckMemory, StageEvidence, StageTimes, earlier_value_works, judge_stage, orphaned_switch_back,
+    refused_untested_keys, skipped_bakes, step_of_waiting_guard,
 };
 use crate::memory::RolloutMemory;
-use crate::observations::{CheckQuery, Observations};
+use crate::observations::{CheckQuery, Observations, RolloutMoment};
 use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
-use domain::{SwitchStep, UntestedGuard};
+use domain::{StartStep, SwitchStep, UntestedGuard};
 
 #[derive(Debug)]
 pub struct RolloutDecision {
@@ -40,6 +40,15 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
         return RolloutDecision::without_evidence(HoldReason::BrokenInvariant(invariant), memory);
     }
 
+    if moment.request.awaits_start() {
+        // The next watch judges afresh, so nothing is remembered.
+        let survey = FleetSurvey::for_display(environments, &moment);
+        let step = step_of_waiting_guard(&survey, &moment).filter(|_| leader.has_read_peers);
+        let untested_guard = (step == Some(NextStep::PassGuard)).then_some(UntestedGuard::WITHOUT_START);
+        let waiting = RolloutDecision::without_evidence(HoldReason::AwaitingStart, RolloutMemory::default());
+        return RolloutDecision { step, untested_guard, survey, ..waiting };
+    }
+
     // Classify the instances.
     let moment = &memory.with_known_start(moment);
     let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
@@ -47,7 +56,9 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     memory.instances.long_lived.extend(long_lived.map(ClassifiedInstance::tag));
     let crashed = survey.instances().filter(|instance| instance.membership.has_crashed_before);
     memory.instances.crashed_before.extend(crashed.map(ClassifiedInstance::tag));
+    memory.instances.outage_ends.clone_from(&survey.outage_ends);
     memory.activity.observe(&survey);
+    memory.starts.observe(&survey, moment);
     memory.forget_before_stop(&survey, moment);
 
     // Judge each service group, then the stage.
@@ -79,13 +90,26 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     if let Some(NextStep::Admit(wave)) = &step {
         memory.record_wave(wave, &survey, moment.now);
     }
-    let untested_guard = if step == Some(NextStep::PassGuard) {
-        memory.activity.untested_guard(&survey, moment)
-    } else {
-        None
+    let (step, untested_guard) = match step {
+        Some(NextStep::PassGuard) => end_of_watch(&survey, moment, &memory),
+        other => (other, None),
     };
 
     RolloutDecision { verdict, step, switch, untested_guard, queries, memory, times: stage.times, survey }
+}
+
+/// A guard that has found no failure in its time ends, unless a service has yet to start with the change.
+fn end_of_watch(
+    survey: &FleetSurvey,
+    moment: &RolloutMoment<'_>,
+    memory: &RolloutMemory,
+) -> (Option<NextStep>, Option<UntestedGuard>) {
+    let awaited = memory.starts.untested(survey, moment);
+    if awaited.is_empty() {
+        (Some(NextStep::PassGuard), memory.activity.untested_guard(survey, moment))
+    } else {
+        (Some(NextStep::AwaitStart(StartStep::Wait(awaited))), None)
+    }
 }
 
 /// Metric checks run from the moment at which there is something to measure.
@@ -149,6 +173,11 @@ impl RolloutDecision {
     pub fn suspects_failure(&self) -> bool {
         matches!(self.verdict, StageVerdict::Abort(_) | StageVerdict::Hold(HoldReason::NewerGuard))
             || self.times.earliest_abort.is_some()
+    }
+
+    /// Whether an undo may restore a secret that the change has replaced, because processes still work with it.
+    pub fn may_restore_secrets(&self) -> bool {
+        earlier_value_works(&self.survey)
     }
 
     fn without_evidence(reason: HoldReason, memory: RolloutMemory) -> Self {

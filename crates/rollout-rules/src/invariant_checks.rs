@@ -24,7 +24,7 @@ pub(crate) fn check_step(step: &NextStep, evidence: &StageEvidence<'_>) -> Resul
 
     let ends_stage = match step {
         NextStep::Admit(wave) => wave.stage > moment.stage_index(),
-        NextStep::Apply | NextStep::PassGuard => true,
+        NextStep::Apply | NextStep::AwaitStart(_) | NextStep::PassGuard => true,
         NextStep::SkipBakes => {
             let is_unread = moment.is_before_first_stage() && evidence.survey.read_environments.is_empty();
             return require(is_unread, Invariant::NoSkipWithReaders);

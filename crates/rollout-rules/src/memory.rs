@@ -2,7 +2,8 @@
 
 use crate::choosing::StepMemory;
 use crate::judging::{
-    ActivityMemory, CheckMemory, CrashMemory, GroupJudgement, GroupMemory, GuardOrderMemory, WaitMemory,
+    ActivityMemory, CheckMemory, CrashMemory, GroupJudgement, GroupMemory, GuardOrderMemory, StartMemory,
+    WaitMemory,
 };
 use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
 use crate::survey::{FleetSurvey, InstanceMemory};
@@ -23,6 +24,7 @@ pub struct RolloutMemory {
     pub(crate) waits: WaitMemory,
     pub(crate) stage: StageMemory,
     pub(crate) activity: ActivityMemory,
+    pub(crate) starts: StartMemory,
     /// The last stop of another change, since which the guard judges afresh.
     last_stop: Option<Revision>,
 }

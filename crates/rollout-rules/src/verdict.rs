@@ -120,6 +120,8 @@ pub enum HoldReason {
     GuardingBesideRollout,
     /// This instance has crashed once. See the rule `single_crash`.
     GuardingAfterCrash(InstanceName),
+    /// See the rule `waiting_guard`.
+    AwaitingStart,
     /// The guard has found a failure. See the rule `newest_guard_first`.
     NewerGuard,
     /// A manual stage is healthy, and somebody must advance it.
@@ -330,6 +332,7 @@ impl HoldReason {
             | Self::GuardingAfresh
             | Self::GuardingAfterCrash(_)
             | Self::GuardingBesideRollout => "guarding",
+            Self::AwaitingStart => "awaiting_restart",
             Self::NewerGuard => "newer_guard",
             Self::Manual => "manual",
             Self::NextStepNeedsNode => "unheard_node",

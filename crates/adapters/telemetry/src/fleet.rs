@@ -16,6 +16,7 @@ pub struct FleetGauges {
     /// The reports since the start of the process that were changed, repeated and refused.
     pub reports: [u64; 3],
     pub rollouts: u64,
+    pub waiting_guards: u64,
     /// The contracts that are in force and suspended.
     pub contracts: [u64; 2],
 }
@@ -26,6 +27,7 @@ pub(crate) struct FleetMetrics {
     /// Locked during an update, so that two concurrent scrapes do not count the same reports twice.
     reports: Mutex<IntCounterVec>,
     rollouts: IntGauge,
+    waiting_guards: IntGauge,
     contracts: IntGaugeVec,
 }
 
@@ -45,6 +47,11 @@ impl FleetMetrics {
                 &[("result", REPORT_RESULTS)],
             )?),
             rollouts: gauge(registry, "guardian_rollouts", "Rollouts in progress.")?,
+            waiting_guards: gauge(
+                registry,
+                "guardian_waiting_guards",
+                "Applied changes whose guard waits for a restart.",
+            )?,
             contracts: gauges(
                 registry,
                 "guardian_contracts",
@@ -64,6 +71,7 @@ impl FleetMetrics {
             set(&self.contracts.with_label_values(&[state]), count);
         }
         set(&self.rollouts, now.rollouts);
+        set(&self.waiting_guards, now.waiting_guards);
         let reports = self.reports.lock();
         for (result, total) in REPORT_RESULTS.iter().zip(now.reports) {
             let counter = reports.with_label_values(&[result]);

@@ -15,7 +15,11 @@ const RETAINED_MAX: usize = 10;
 /// How the instances and groups stand, without signals and checks. Failed instances come first. All are counted, but a
 /// group lists only the first [`LISTED_MAX`] of each standing, because no reader gets further.
 pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> StageFindings {
-    let mut findings = StageFindings { untested: survey.untested.clone(), ..StageFindings::default() };
+    let mut findings = StageFindings {
+        untested: survey.untested.clone(),
+        at_start: survey.at_start.clone(),
+        ..StageFindings::default()
+    };
     for group in &survey.groups {
         let mut counts = CohortCounts::default();
         let mut listed = BTreeMap::<CohortStatus, usize>::new();

@@ -34,6 +34,7 @@ impl RolloutPhase {
             HoldReason::Waiting(_)
             | HoldReason::NewLeader
             | HoldReason::AwaitingReaders
+            | HoldReason::AwaitingStart
             | HoldReason::NewerGuard
             | HoldReason::Admitting
             | HoldReason::NextStepNeedsNode => Self::Waiting,

@@ -84,6 +84,7 @@ impl Cohorts {
         progress.findings.groups.retain(|group| may_read(&group.environment));
         progress.untested.retain(|id| may_read(&id.environment));
         progress.findings.untested.retain(|id| may_read(&id.environment));
+        progress.findings.at_start.configs.retain(|id| may_read(&id.environment));
         Ok(Some(Box::new(progress)))
     }
 
@@ -96,6 +97,7 @@ impl Cohorts {
         let Some(moment) = RolloutMoment::new(request, self.fleet.now(), self.clock.now()) else {
             return Ok(None);
         };
+        let moment = moment.with_state(&view.state);
         let RolloutMoment { plan, rollout, .. } = moment;
         let mut progress = RolloutProgress {
             phase: RolloutPhase::Ended,
@@ -146,6 +148,11 @@ impl Cohorts {
             .and_then(|text| serde_json::from_str::<StageNote>(&text).ok());
 
         progress.phase = RolloutPhase::Waiting;
+        if moment.request.awaits_start() {
+            progress.detail = sentences::hold(&HoldReason::AwaitingStart, moment);
+            progress.reason_code = Some(HoldReason::AwaitingStart.code().to_owned());
+            return;
+        }
         if moment.rollout.is_paused {
             progress.phase = RolloutPhase::Paused;
             progress.detail = sentences::hold(&HoldReason::Paused, moment);

@@ -110,19 +110,21 @@ impl Cohorts {
         let now = self.clock.now();
         let environments = self.reports(&view.state, project, affected, view.state.revision());
         let plan = request.and_then(|request| request.plan.as_deref());
-        let RolloutForecast { readers, cohort_sizes, mut untested, mut detection } =
+        let RolloutForecast { readers, cohort_sizes, mut untested, mut at_start, mut detection } =
             RolloutForecast::new(&environments, plan);
 
         let may_read =
             |id: &ConfigId| ctx.require(view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
         untested.retain(may_read);
+        at_start.configs.retain(may_read);
         for EnvironmentReports { id, changed_keys, .. } in &environments {
             if !detection.is_empty() && !changed_keys.iter().all(|key| may_read(&id.config(key))) {
                 detection.retain(|group| group.environment != id.name);
             }
         }
 
-        let mut result = Readers { instances: readers, stages: cohort_sizes, untested, ..Readers::default() };
+        let mut result =
+            Readers { instances: readers, stages: cohort_sizes, untested, at_start, ..Readers::default() };
         if let Some(request) = request {
             result.detection =
                 detection.into_iter().filter_map(|group| detection_for(request, group)).collect();

@@ -12,6 +12,8 @@ pub(crate) struct ReturnProgress {
     pub(super) still_running: Vec<CohortMember>,
     /// How many of them must restart, and wait for room in the pace.
     pub(super) waiting: usize,
+    /// The instances that have read the change at their start, and keep it until the next one.
+    pub(super) needs_restart: BTreeSet<InstanceName>,
     /// The instances that ran the change when they were last heard, and are lost now or have crashed.
     pub(super) silent: BTreeSet<InstanceName>,
     /// The instances that had the change and no longer run it, but are starting or fail their health check.
@@ -47,7 +49,9 @@ impl ReturnProgress {
 
             for instance in instances.iter().filter(|instance| !instance.latest.has_left) {
                 let report = instance.report();
-                if change.is_run_by(report) {
+                if instance.is_present() && has_started_with(instance, request, cohorts) {
+                    progress.needs_restart.insert(report.identity.name.clone());
+                } else if change.is_run_by(report) {
                     progress.add_running(instance, name);
                     progress.waiting += usize::from(pace.waiting.contains(&instance.tag));
                 } else if instance.is_harmed_by(request.id.number) {
@@ -71,6 +75,18 @@ impl ReturnProgress {
         let standing = if is_lost { CohortStatus::Lost } else { CohortStatus::Applied };
         self.still_running.push(member(instance, environment, standing));
     }
+}
+
+/// Whether its process began while the undone change was stable, and has read it then.
+fn has_started_with(instance: &InstanceHistory, request: &ChangeRequest, cohorts: &Cohorts) -> bool {
+    let (Some(applied), Some(guard)) = (&request.end, request.guard()) else { return false };
+    let vitals = &instance.report().vitals;
+    let age_ms = vitals.measures.as_ref().map_or(0, |measures| measures.uptime_ms);
+    let age_ms = u128::from(age_ms) + instance.latest.silent.as_millis();
+    let started = cohorts.clock.now().0.saturating_sub(i64::try_from(age_ms).unwrap_or(i64::MAX));
+
+    (applied.at.0..=guard.ends_at.0).contains(&started)
+        && request.changed_layers().any(|layer| vitals.needs_restart.contains(&layer.key))
 }
 
 fn member(instance: &InstanceHistory, environment: &EnvironmentName, standing: CohortStatus) -> CohortMember {

@@ -352,6 +352,7 @@ impl FleetReader<'_> {
 
         report.vitals.held_back.retain(has_key);
         report.vitals.unused.retain(has_key);
+        report.vitals.at_start.retain(has_key);
         report.vitals.needs_restart.retain(has_key);
         report.rejected.retain(|(key, _)| has_key(key));
         report.changes.retain(|number, _| {

@@ -48,7 +48,8 @@ impl FleetTable {
 
         let guards = state
             .guards_of(&environment.project)
-            .filter(|request| request.environments.contains(&environment.name));
+            .filter(|request| request.environments.contains(&environment.name))
+            .filter(|request| request.is_watched() || has_just_started(report));
         let reads_change =
             |request: &&ChangeRequest| request.changed_layers().any(|layer| report.reads.covers(&layer.key));
         let judging: Vec<_> = state.rollouts_in(environment).chain(guards).filter(reads_change).collect();
@@ -108,6 +109,11 @@ impl FleetTable {
         });
         !known.waiting.contains(&tag)
     }
+}
+
+/// A guard that waits for a start is about to judge such a process, and must not lose its first seconds.
+fn has_just_started(report: &InstanceReport) -> bool {
+    report.vitals.measures.as_ref().is_some_and(|measures| measures.uptime_ms < USUAL_MS.unsigned_abs())
 }
 
 /// The pause that one rollout or guard asks for. Only the leader knows the end of a bake, so a member reports at the

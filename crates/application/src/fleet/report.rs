@@ -36,6 +36,7 @@ fn differs_only_in_counters(vitals: &InstanceVitals, other: &InstanceVitals) -> 
         held_back,
         held_back_since,
         unused,
+        at_start,
         needs_restart,
         crash,
     } = vitals;
@@ -53,6 +54,7 @@ fn differs_only_in_counters(vitals: &InstanceVitals, other: &InstanceVitals) -> 
         && *held_back == other.held_back
         && *held_back_since == other.held_back_since
         && *unused == other.unused
+        && *at_start == other.at_start
         && *needs_restart == other.needs_restart
         && *crash == other.crash
 }
@@ -70,7 +72,7 @@ pub(super) fn is_harmless(report: &InstanceReport) -> bool {
 /// An estimate of the memory that its texts need, in bytes. Measures and the signal of flag providers have a fixed size
 /// and do not count, so that no fleet reaches a quota by upgrading its SDKs.
 pub(super) fn report_bytes(report: &InstanceReport) -> usize {
-    let InstanceVitals { held_back, unused, needs_restart, signals, routes, .. } = &report.vitals;
+    let InstanceVitals { held_back, unused, at_start, needs_restart, signals, routes, .. } = &report.vitals;
     let signals = signals.keys().filter(|name| name.as_str() != "flags");
     let routes = routes.iter().flat_map(|routes| &routes.items).flat_map(|item| {
         let variant =
@@ -98,7 +100,7 @@ pub(super) fn report_bytes(report: &InstanceReport) -> usize {
         .chain(routes)
         .chain(failure)
         .chain(report.vitals.crash.as_deref())
-        .chain(held_back.iter().chain(unused).chain(needs_restart).map(ConfigKey::as_str))
+        .chain(held_back.iter().chain(unused).chain(at_start).chain(needs_restart).map(ConfigKey::as_str))
         .chain(report.vitals.start_failure.as_deref())
         .chain(report.vitals.sdk.as_deref())
         // A node keeps earlier readings of each signal too.

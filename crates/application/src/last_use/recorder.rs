@@ -215,6 +215,26 @@ impl ConfigUses {
         known.inspect_err(|error| tracing::debug!(%error, "last uses of configs cannot be read")).ok()
     }
 
+    /// Whether a program has read one of these keys today or yesterday. If the database does not answer, one may have.
+    pub(crate) async fn were_read_lately(
+        &self,
+        ctx: &RequestContext,
+        state: &State,
+        project: &ProjectName,
+        keys: &crate::candidates::AffectedKeys,
+    ) -> bool {
+        let all = || keys.values().flatten();
+        let Some((first, last)) = all().min().zip(all().max()).filter(|_| self.is_recording()) else {
+            return false;
+        };
+        let Some(known) = self.known(ctx, project, first, last).await else { return true };
+
+        keys.iter().any(|(name, keys)| {
+            let environment = EnvironmentId { project: project.clone(), name: name.clone() };
+            keys.iter().any(|key| known.was_read_lately(state, &environment.config(key)))
+        })
+    }
+
     fn note_filter(
         &self,
         state: &State,

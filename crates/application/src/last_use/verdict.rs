@@ -83,22 +83,19 @@ impl KnownUses {
         }
     }
 
+    /// Whether a program may have read the config today or yesterday, by its name or with others.
+    pub(super) fn was_read_lately(&self, state: &State, id: &ConfigId) -> bool {
+        let (day, bulk) = self.last_reads(state, id);
+        day.max(bulk).is_some_and(|day| self.today.0 - day.0 <= 1)
+    }
+
     /// The last use of a config in its own environment; `None` if the config does not exist.
     pub(crate) fn of(&self, state: &State, id: &ConfigId) -> Option<LastUse> {
         let born = UseDay::of(state.environment(&id.environment_id())?.created_at);
         let oldest_layer = state.stack(id).layers.iter().map(|layer| layer.created_at).min()?;
         let created = born.max(UseDay::of(oldest_layer));
 
-        // Earlier days belong to another environment of this name, which may have been another tenant's.
-        let last = |kind, name: &str| {
-            let day = self.days.get(&id.environment)?.get(&kind)?.get(name).copied();
-            day.filter(|day| *day >= born)
-        };
-        let key = id.key.as_str();
-        let day = last(ConfigUseKind::Used, key);
-        let prefixes = (0..=key.len()).filter_map(|end| last(ConfigUseKind::Prefix, key.get(..end)?));
-        let bulk = prefixes.chain(last(ConfigUseKind::Followed, key)).chain(self.cut_at).max();
-
+        let (day, bulk) = self.last_reads(state, id);
         let is_recent = |day: UseDay| self.today.0 - day.0 <= IN_USE_DAYS;
         let state = if day.is_some_and(is_recent) {
             UseState::Used
@@ -114,5 +111,21 @@ impl KnownUses {
             UseState::Unknown(UnknownUse::NewRecord)
         };
         Some(LastUse { state, day })
+    }
+
+    /// The last day on which a program used the config, and the last on which one read it without saying whether it uses it.
+    fn last_reads(&self, state: &State, id: &ConfigId) -> (Option<UseDay>, Option<UseDay>) {
+        // Earlier days belong to another environment of this name, which may have been another tenant's.
+        let born =
+            state.environment(&id.environment_id()).map(|environment| UseDay::of(environment.created_at));
+        let last = |kind, name: &str| {
+            let day = self.days.get(&id.environment)?.get(&kind)?.get(name).copied();
+            day.filter(|day| Some(*day) >= born)
+        };
+
+        let key = id.key.as_str();
+        let prefixes = (0..=key.len()).filter_map(|end| last(ConfigUseKind::Prefix, key.get(..end)?));
+        let bulk = prefixes.chain(last(ConfigUseKind::Followed, key)).chain(self.cut_at).max();
+        (last(ConfigUseKind::Used, key), bulk)
     }
 }

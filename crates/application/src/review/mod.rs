@@ -62,6 +62,8 @@ pub enum ChangeStates {
     /// Also those that are rolling.
     Open,
     Rolling,
+    /// Applied, with a guard that waits for a process to start with the change.
+    AwaitingRestart,
     Closed,
     Only(Ending),
 }
@@ -80,6 +82,7 @@ impl ChangeFilter {
             ChangeStates::All => true,
             ChangeStates::Open => ending.is_none(),
             ChangeStates::Rolling => request.is_rolling(),
+            ChangeStates::AwaitingRestart => request.awaits_start(),
             ChangeStates::Closed => ending.is_some(),
             ChangeStates::Only(wanted) => ending == Some(wanted),
         };

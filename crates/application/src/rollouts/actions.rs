@@ -1,9 +1,11 @@
 //! Turns a decision into a command, and commits it.
 
 use super::service::Rollouts;
+use crate::candidates::keys_above;
 use crate::cohorts::sentences::{abort_reason, as_message, compared};
 use crate::cohorts::{Comparisons, findings_of, retained};
 use crate::error::Error;
+use crate::ports::Freshness;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
 use domain::{
@@ -15,6 +17,8 @@ use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
 pub(super) enum ControllerAction {
     /// Aborts the rollout, or undoes the change during its guard.
     Stop(Message, StageFindings),
+    /// Undoes the change, even if that restores a secret which it has replaced.
+    UndoWithSecrets(Message, StageFindings),
     Step(RolloutAction),
     Alert(AlertCommand),
     PassGuard(StageFindings),
@@ -46,7 +50,8 @@ impl ControllerAction {
                     group.failed_route = Some(failed.route.name.clone());
                 }
             }
-            return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings)));
+            let stop = if decision.may_restore_secrets() { Self::UndoWithSecrets } else { Self::Stop };
+            return Some(stop(as_message(&abort_reason(reason, moment)), retained(findings)));
         }
 
         // The change has done no harm, so its findings get no code.
@@ -69,6 +74,9 @@ impl ControllerAction {
                 let findings = StageFindings { skipped_bakes: true, ..found() };
                 Self::Apply(moment.rollout.stepped, Box::new(retained(findings)))
             }
+            NextStep::AwaitStart(step) => {
+                Self::Step(RolloutAction::AwaitStart { after: moment.rollout.stepped, step })
+            }
             NextStep::PassGuard => {
                 let findings = StageFindings { untested_guard: decision.untested_guard, ..found() };
                 Self::PassGuard(retained(findings))
@@ -79,14 +87,14 @@ impl ControllerAction {
     /// Aborts come first, and the validation before an apply holds up nothing else.
     pub(super) fn order(&self) -> u8 {
         match self {
-            Self::Stop(..) => 0,
+            Self::Stop(..) | Self::UndoWithSecrets(..) => 0,
             Self::Step(_) | Self::Alert(_) | Self::PassGuard(_) => 1,
             Self::Apply(..) => 2,
         }
     }
 
     pub(super) fn is_stop(&self) -> bool {
-        matches!(self, Self::Stop(..))
+        matches!(self, Self::Stop(..) | Self::UndoWithSecrets(..))
     }
 
     pub(super) fn begins_switch_back(&self) -> bool {
@@ -109,6 +117,9 @@ impl Rollouts {
             ControllerAction::Stop(reason, findings) if request.is_guarded() => {
                 Box::pin(self.undo_guarded(id, reason, findings)).await
             }
+            ControllerAction::UndoWithSecrets(reason, findings) => {
+                Box::pin(self.undo_or_fail(id, reason, findings, true)).await
+            }
             ControllerAction::Stop(reason, findings) => {
                 self.commit_step(id, RolloutAction::Abort { reason, findings }).await
             }
@@ -117,8 +128,20 @@ impl Rollouts {
                 self.committer.commit(&self.replica.system_context(), Command::Alert(command)).await.map(drop)
             }
             ControllerAction::PassGuard(findings) => self.pass_guard(id, findings).await,
-            ControllerAction::Apply(after, findings) => self.apply_or_abort(id, after, findings).await,
+            ControllerAction::Apply(after, mut findings) => {
+                findings.has_other_readers =
+                    findings.skipped_bakes && self.has_other_readers(request).await?;
+                self.apply_or_abort(id, after, findings).await
+            }
         }
+    }
+
+    async fn has_other_readers(&self, request: &ChangeRequest) -> Result<bool, Error> {
+        let state = self.replica.view(Freshness::STALE).await?.state;
+        let changed = keys_above(&state, request.changed_layers());
+        let (uses, ctx) = (&self.requests.writer.uses, self.replica.system_context());
+        Ok(state.has_edits()
+            && Box::pin(uses.were_read_lately(&ctx, &state, &request.id.project, &changed)).await)
     }
 
     /// The change is checked once more, like any write.

@@ -22,6 +22,8 @@ const INTERVAL: Duration = Duration::from_millis(250);
 /// The pause between two runs while there are rollouts. Each thousand instances add [`PAUSE_PER_THOUSAND`].
 const PAUSE: Duration = Duration::from_millis(100);
 const PAUSE_PER_THOUSAND: Duration = Duration::from_millis(40);
+/// The pause between two looks at a guard that waits for a start. The instances of its project's waiting guards add to it.
+const WAITING_PAUSE: Duration = Duration::from_secs(1);
 
 struct RolloutJob {
     rollouts: Rollouts,
@@ -66,10 +68,14 @@ impl Job for RolloutJob {
         self.track_leadership(time);
 
         let state = self.rollouts.replica.view(Freshness::STALE).await.ok()?.state;
-        let is_busy = state.has_rollouts() || state.guards().next().is_some() || !self.watched.is_empty();
+        let (waiting, judging): (Vec<_>, Vec<_>) =
+            self.watched.values().partition(|watched| watched.is_waiting);
+        let is_judging =
+            state.has_rollouts() || state.guards().any(ChangeRequest::is_watched) || !judging.is_empty();
+        let is_busy = is_judging || state.guards().next().is_some() || !waiting.is_empty();
 
-        let instances = count(self.watched.values().map(|watched| watched.instances).sum());
-        let pause = PAUSE + PAUSE_PER_THOUSAND * (instances / 1000);
+        let instances = judging.iter().map(|watched| watched.instances).sum();
+        let pause = if is_judging { pause_for(PAUSE, instances) } else { WAITING_PAUSE / 2 };
         is_busy.then(|| pause.saturating_sub(time.rested))
     }
 
@@ -84,7 +90,7 @@ impl Job for RolloutJob {
             self.forget_outdated(&view.state, time);
 
             // The newest guard is decided first, because the older ones depend on its verdict.
-            let mut guards: Vec<_> = view.state.guards().collect();
+            let mut guards = self.due_guards(&view.state, time);
             guards.sort_by_key(|request| Reverse(applied_at(request)));
 
             // A failure of one rollout does not hold up the others.
@@ -130,6 +136,22 @@ impl RolloutJob {
         time.uptime.saturating_sub(start.uptime)
     }
 
+    /// A guard can wait for a week, so it gets a look only now and then.
+    fn due_guards<'a>(&self, state: &'a State, time: JobTime) -> Vec<&'a ChangeRequest> {
+        let mut instances: BTreeMap<_, usize> = BTreeMap::new();
+        for ((id, _), watched) in self.watched.iter().filter(|(_, watched)| watched.is_waiting) {
+            *instances.entry(&id.project).or_default() += watched.instances;
+        }
+
+        let is_due = |request: &&ChangeRequest| {
+            let watched = self.watched.get(&(request.id.clone(), request.revision));
+            watched.filter(|watched| watched.is_waiting && request.awaits_start()).is_none_or(|watched| {
+                time.uptime >= watched.decided_at + pause_for(WAITING_PAUSE, instances[&request.id.project])
+            })
+        };
+        state.guards().filter(is_due).collect()
+    }
+
     fn forget_outdated(&mut self, state: &State, time: JobTime) {
         if self.term != time.term {
             self.term = time.term;
@@ -153,9 +175,10 @@ impl RolloutJob {
     ) -> Result<Option<ControllerAction>, Error> {
         let cohorts = &self.rollouts.cohorts;
         let affected = cohorts.affected(&self.rollouts.replica.system_context(), view, request).await?;
-        let Some(mut moment) = RolloutMoment::new(request, cohorts.fleet.now(), cohorts.clock.now()) else {
+        let Some(moment) = RolloutMoment::new(request, cohorts.fleet.now(), cohorts.clock.now()) else {
             return Ok(None);
         };
+        let mut moment = moment.with_state(&view.state);
         moment.is_automatic = request.is_rolling() && view.state.is_automatic(request, moment.wall_time);
         let ignored_routes = routes_ignored_near(request, &view.state, moment.wall_time);
         moment.routes_ignored_nearby = &ignored_routes;
@@ -163,6 +186,7 @@ impl RolloutJob {
         let has_led_for = self.track_leadership(time);
         moment.newer_guards = self.newer_guards(&view.state, request);
         let watched = self.watched.entry((request.id.clone(), request.revision)).or_default();
+        watched.decided_at = time.uptime;
         moment.may_switch_back = view.state.has_edits() && !watched.lacks_inverse;
         // Only a suspicion needs them, and finding them takes a look at every config.
         let unstaged =
@@ -180,8 +204,9 @@ impl RolloutJob {
 
     fn newer_guards(&self, state: &State, request: &ChangeRequest) -> NewerGuards {
         let newer = state.guards_of(&request.id.project).filter(|other| {
-            request.is_guarded()
-                && applied_at(other) > applied_at(request)
+            request.is_watched()
+                && other.is_watched()
+                && other.is_used_after(request)
                 && !other.environments.is_disjoint(&request.environments)
         });
 
@@ -235,6 +260,10 @@ impl RolloutJob {
             watched.refused_step = Some(RefusedStep { at: self.rollouts.cohorts.fleet.now(), cause });
         }
     }
+}
+
+fn pause_for(least: Duration, instances: usize) -> Duration {
+    least + PAUSE_PER_THOUSAND * (count(instances) / 1000)
 }
 
 fn routes_ignored_near(request: &ChangeRequest, state: &State, now: Timestamp) -> Vec<IgnoredRoutes> {

@@ -88,11 +88,22 @@ impl Rollouts {
         reason: Message,
         findings: StageFindings,
     ) -> Result<(), Error> {
+        self.undo_or_fail(id, reason, findings, false).await
+    }
+
+    pub(super) async fn undo_or_fail(
+        &self,
+        id: &ChangeRequestId,
+        reason: Message,
+        findings: StageFindings,
+        restores_secrets: bool,
+    ) -> Result<(), Error> {
         let undo = GuardUndo { id: id.clone(), reason: reason.clone(), findings: findings.clone() };
         let ctx =
             RequestContext { route: ChangeRoute::Undo(Box::new(undo)), ..self.replica.system_context() };
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        let cause = if view.state.change(id).map_or(Ok(false), |request| replaces_secret(&view, request))? {
+        let request = view.state.change(id).filter(|_| !restores_secrets);
+        let cause = if request.map_or(Ok(false), |request| replaces_secret(&view, request))? {
             // No process uses the earlier secret any more, so nothing shows that it is still valid.
             "it would restore a secret that may have been revoked"
         } else {

@@ -22,6 +22,10 @@ pub(super) struct WatchedRollout {
     pub(super) refused_step: Option<RefusedStep>,
     /// The number of instances in the last decision.
     pub(super) instances: usize,
+    /// The uptime of the node at the last decision.
+    pub(super) decided_at: Duration,
+    /// Whether its guard waited for a start then.
+    pub(super) is_waiting: bool,
     /// Whether the last decision has found a failure, or something that can become one.
     pub(super) suspects_failure: bool,
     /// Whether its guard could not undo it, and so cannot switch instances back either.
@@ -85,6 +89,7 @@ impl WatchedRollout {
             .or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();
+        self.is_waiting = moment.request.awaits_start();
         self.suspects_failure = decision.suspects_failure();
         self.memory = decision.memory;
         action

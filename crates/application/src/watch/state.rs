@@ -276,7 +276,7 @@ impl StateWatch {
             || view
                 .state
                 .guards_of(&environment.project)
-                .any(|guard| guard.environments.contains(&environment.name));
+                .any(|guard| guard.is_watched() && guard.environments.contains(&environment.name));
 
         // Documents that were unreadable have not changed, so only a full state brings them once they are readable.
         let now = watches.replica.now();

@@ -108,6 +108,7 @@ impl WebhookMessage {
             "undo" => "undid".to_owned(),
             "guard" => match data.guard.as_deref() {
                 Some("watching") => "began to guard",
+                Some("waiting") => "waits for a restart to test",
                 Some("failed") => "failed to undo",
                 _ => "ended the guard of",
             }

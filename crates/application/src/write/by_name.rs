@@ -3,13 +3,14 @@
 
 use super::writer::Writer;
 use crate::candidates::{AffectedKeys, differing_keys, keys_above};
-use crate::commit::apply_to_copy;
+use crate::commit::{ChangeResult, ChangeWarning, WarningCode, apply_to_copy};
 use crate::error::{Error, Hazard};
 use crate::ports::Freshness;
 use crate::request::{ChangeRoute, RequestContext, yield_now};
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{
-    ChangeRequest, Command, ConfigId, ConfigKey, EnvironmentId, Impact, KeyFilter, Outcome, Policy, State,
+    ChangeDirection, ChangeRequest, Command, ConfigId, ConfigKey, EnvironmentId, Impact, KeyFilter, Outcome,
+    Policy, ProjectName, Receipt, State,
 };
 use rollout_rules::KnownInstance;
 use std::ops::Bound;
@@ -42,6 +43,46 @@ impl Writer {
         } else {
             Ok(())
         }
+    }
+
+    /// Whether a direct change that [`Self::require_stages`] has let pass gets a guard, because clients without reports read
+    /// it. Only an alarm can use that guard. So a plain write over HTTP, which may come often, asks the database only where
+    /// a monitor is connected.
+    pub(super) async fn needs_guard(&self, ctx: &RequestContext, command: &Command) -> Result<bool, Error> {
+        let is_concerned = ctx.route == ChangeRoute::Direct
+            && ctx.direction == ChangeDirection::Forward
+            && !self.is_planning
+            && command.writes_documents();
+        let Some(project) = command.properties().project.filter(|_| is_concerned) else { return Ok(false) };
+        let state = self.replica.view(Freshness::STALE).await?.state;
+        if !state.has_edits() || !state.policies(project).any(|policy| policy.is_by_name) {
+            return Ok(false);
+        }
+
+        let has_turn = ctx.write_options().turn.is_some();
+        let mut written = keys_above(&state, command.layers());
+        written.retain(|name, _| {
+            let id = EnvironmentId { project: project.clone(), name: name.clone() };
+            state.chain(&id).iter().any(|below| state.is_protected_by_name(below))
+                && (has_turn || state.is_monitored(&id, self.replica.now()))
+        });
+        Ok(Box::pin(self.uses.were_read_lately(ctx, &state, project, &written)).await)
+    }
+
+    /// Says that a change which [`Self::needs_guard`] is untested, and names its guard. `None` if it has changed nothing.
+    pub(super) async fn untested_warning(
+        &self,
+        project: &ProjectName,
+        changed: &ChangeResult<Receipt>,
+    ) -> Option<ChangeWarning> {
+        let state = changed.state_after(&self.replica).await.ok()?;
+        let guard = state.guards_of(project).find(|request| request.revision == changed.revision)?;
+        let message = format!(
+            "only clients without reports read this change, so nothing has tested it; an alarm can undo it during the guard \
+             of change request {}",
+            guard.id.number
+        );
+        Some(ChangeWarning::new(WarningCode::Untested, message))
     }
 
     /// Refuses the command unless it is a retry, or leaves the documents of the readers as they are.

@@ -8,6 +8,7 @@ use crate::edits::{
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, QueueManner, RequestContext, yield_now};
+use domain::limits::WAITING_GUARDS_PER_PROJECT_MAX;
 use domain::{
     Actor, ChangeDirection, ChangeRequest, ChangeRequestId, Command, Commit, ConfigId, EarlierStep,
     EditTerms, ExemptionKind, FORMAT_VERSION_MAX, Operation, OvertakeKind, OvertakingChange, State,
@@ -257,7 +258,8 @@ impl Writer {
         let guards = near.first().into_iter().flat_map(|id| view.state.guards_of(&id.project));
         let is_near =
             |guard: &&ChangeRequest| guard.has_edits() && guard.changed_layers().any(|id| near.contains(id));
-        let guards: Vec<_> = guards.filter(is_near).take(COMPARED_REQUESTS_MAX).collect();
+        let guards: Vec<_> =
+            guards.filter(is_near).take(COMPARED_REQUESTS_MAX + WAITING_GUARDS_PER_PROJECT_MAX).collect();
         if guards.is_empty() {
             return Ok(Vec::new());
         }

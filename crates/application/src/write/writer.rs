@@ -144,7 +144,7 @@ impl Writer {
             let ctx = proposing.as_deref().unwrap_or(ctx);
             let examined = self.examine_write(ctx, &command).await?;
             about_intent.extend(examined.warnings);
-            let consequences = examined.consequences;
+            let mut consequences = examined.consequences;
             if ctx.dry_run {
                 if consequences.is_some_and(|consequences| consequences.takes_turn) {
                     self.require_turn(&command).await?;
@@ -173,6 +173,14 @@ impl Writer {
             if exemption.is_none() {
                 self.require_stages(ctx, &command).await?;
             }
+            let is_stop =
+                exemption.is_some() || consequences.as_ref().is_some_and(|known| known.stop.is_some());
+            let guarded = if !is_stop && self.needs_guard(ctx, &command).await? {
+                consequences.get_or_insert_default().is_guarded = true;
+                command.properties().project.cloned()
+            } else {
+                None
+            };
 
             let aborts = AbortScope::of(ctx, &command, exemption);
             let mut command = self.routed(ctx, command, exemption);
@@ -202,6 +210,9 @@ impl Writer {
             // A replayed change met an earlier state.
             if matches!(changed.mode, CommitMode::Committed) {
                 changed.warnings.extend(about_documents);
+                if let Some(project) = guarded {
+                    about_intent.extend(Box::pin(self.untested_warning(&project, &changed)).await);
+                }
                 if let Some(scope) = aborts {
                     about_intent.extend(Box::pin(scope.warnings(&self.replica, &changed)).await);
                 }

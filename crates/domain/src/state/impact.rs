@@ -105,6 +105,7 @@ pub struct Readers {
     pub contracts: Vec<ContractResult>,
     /// The changed configs that no instance reads.
     pub untested: Vec<crate::ConfigId>,
+    pub at_start: crate::StartReaders,
     /// The drop-in endpoints through which the environments are read.
     pub dialects: std::collections::BTreeSet<String>,
     /// The instances, as `ENVIRONMENT/ID`, that read a changed config with secret values and may not reveal them.

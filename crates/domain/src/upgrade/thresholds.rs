@@ -35,7 +35,7 @@ impl CohortPlacement {
             return Err(ReviewRefusal::StageHeld);
         }
         if stage > 0 && stage == rollout.stages.len() {
-            request.require_stage_ended(after, at)?;
+            request.require_stage_ended(after, at, false)?;
         }
 
         let threshold = if plan.stages[stage].percent == 100 { u64::MAX } else { threshold };

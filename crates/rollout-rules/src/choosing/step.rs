@@ -6,7 +6,7 @@ use crate::observations::{RefusedStep, RolloutMoment};
 use crate::thresholds::stages::RETRY_PAUSE;
 use crate::time::SteadyTime;
 use crate::verdict::Blocker;
-use domain::CohortWave;
+use domain::{CohortWave, StartStep};
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum NextStep {
@@ -14,8 +14,10 @@ pub enum NextStep {
     Admit(Box<CohortWave>),
     /// Makes the change the stable config, after the last stage.
     Apply,
-    /// The same before the first stage, and without a guard.
+    /// The same before the first stage.
     SkipBakes,
+    /// Lets the guard wait for a process that starts with the change, or watch one.
+    AwaitStart(StartStep),
     PassGuard,
 }
 
@@ -50,7 +52,9 @@ impl StepMemory {
             return (has_passed && guard.ends_at <= wall_time).then_some(NextStep::PassGuard);
         }
 
-        let has_ended = has_passed && request.require_stage_ended(rollout.stepped, wall_time).is_ok();
+        let skips_bake = evidence.skips_bake();
+        let has_ended =
+            has_passed && request.require_stage_ended(rollout.stepped, wall_time, skips_bake).is_ok();
         let is_last = rollout.stages.len() == plan.stages.len();
         let next_stage = (has_ended && !is_last).then_some(rollout.stages.len());
 
@@ -60,6 +64,6 @@ impl StepMemory {
         }
 
         let wave = next_wave(evidence, next_stage.unwrap_or(moment.stage_index()), self.last_wave)?;
-        Some(NextStep::Admit(Box::new(wave)))
+        Some(NextStep::Admit(Box::new(CohortWave { skips_bake: skips_bake && next_stage.is_some(), ..wave })))
     }
 }

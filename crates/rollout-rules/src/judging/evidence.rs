@@ -22,6 +22,12 @@ impl StageEvidence<'_> {
         self.verdicts().any(|verdict| verdict == wanted)
     }
 
+    /// Whether every service group of the stage reads the change only at its start.
+    pub(crate) fn skips_bake(&self) -> bool {
+        let mut tested = self.groups.iter().filter(|group| group.verdict != GroupVerdict::Untested);
+        self.survey.at_start.are_all && !self.is_untested() && tested.all(|group| group.skips_bake)
+    }
+
     /// Whether no instance tests the change in this stage.
     pub(crate) fn is_untested(&self) -> bool {
         self.verdicts().all(|verdict| *verdict == GroupVerdict::Untested)

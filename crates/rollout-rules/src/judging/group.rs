@@ -186,6 +186,7 @@ impl GroupMemory {
             verdict: found.verdict,
             baseline: self.baseline.clone(),
             bake_end: self.bake.end(),
+            skips_bake: facts.skips_bake,
             has_unusual_ends: self.bake.has_unusual_ends(),
             admissions_max: found.admissions_max,
             idle: self.idle.leaving(&facts),
@@ -198,6 +199,11 @@ impl GroupMemory {
     }
 
     fn update_baseline(&mut self, group: &ServiceGroup, moment: &RolloutMoment<'_>) {
+        // The stages may have been days ago, and the processes with the earlier value show what is usual now.
+        if moment.concerns_only_starts() {
+            return;
+        }
+
         if let Some(replicated) = moment.cohort().and_then(|cohort| cohort.groups.get(&group.tag)) {
             // The first instance of a late service group has baked. If the stage goes on, its whole share must too.
             if replicated.has_baked && !self.baseline.has_baked {

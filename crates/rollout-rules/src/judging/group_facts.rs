@@ -22,6 +22,7 @@ pub(crate) struct GroupFacts<'a> {
     pub(super) unusual: UnusualEnds<'a>,
     pub(super) failures: GroupFailures<'a>,
     pub(super) bake_time: Duration,
+    pub(super) skips_bake: bool,
     /// For how long one process must run the candidate to have had a whole bake.
     pub(super) whole_run: Duration,
     /// Whether the stage selects an instance. One that is gone still counts if the change may have ended it.
@@ -41,17 +42,30 @@ impl<'a> GroupFacts<'a> {
 
         // A late service group makes up for the first stage.
         let missed_bake = if places.is_late { moment.plan.stages[0].bake_seconds } else { 0 };
-        let bake_time = seconds(moment.stage().bake_seconds.max(missed_bake));
+        let testers = group.with_role(CohortRole::Tester);
+        let skips_bake = skips_bake(&testers, moment);
+        let bake_time = seconds(if skips_bake { 0 } else { moment.stage().bake_seconds.max(missed_bake) });
         let whole_run = usual_lifetime(baseline.churn)
             .map_or(bake_time, |lifetime| bake_time.min(lifetime * LIFETIME_PERCENT / 100));
 
         let unusual = UnusualEnds::find(group, baseline.churn, bake_time, moment);
         let failures = GroupFailures::of(group, &unusual.crashes, moment.rules);
-        let testers = group.with_role(CohortRole::Tester);
         let is_in_stage = group
             .selected_by(moment.stage())
             .any(|instance| !instance.is_gone || instance.is_in_cohort() || had_unusual_ends);
-        Self { moment, group, pace, places, testers, unusual, failures, bake_time, whole_run, is_in_stage }
+        Self {
+            moment,
+            group,
+            pace,
+            places,
+            testers,
+            unusual,
+            failures,
+            bake_time,
+            skips_bake,
+            whole_run,
+            is_in_stage,
+        }
     }
 
     /// Whether the stage takes fewer than all the instances that it selects.
@@ -100,6 +114,15 @@ impl<'a> GroupFacts<'a> {
         let takes_no_change = group.is_all_unhealthy && self.places.is_complete();
         is_gone || has_no_cohort_yet || takes_no_change
     }
+}
+
+/// Rule `start_values_need_no_bake`: a cohort that reads the change only at its start has shown all that it can once it has
+/// accepted the candidate.
+fn skips_bake(testers: &[&ClassifiedInstance], moment: &RolloutMoment<'_>) -> bool {
+    let mut holders = testers.iter().filter(|tester| tester.is_ready_with_change()).peekable();
+    moment.may_skip_bake()
+        && holders.peek().is_some()
+        && holders.all(|holder| holder.reads_only_at_start(moment))
 }
 
 fn usual_lifetime(earlier: ChurnCounts) -> Option<Duration> {

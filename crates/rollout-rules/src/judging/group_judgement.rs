@@ -15,6 +15,7 @@ pub(crate) struct GroupJudgement<'a> {
     pub(crate) baseline: GroupBaseline,
     /// `None` until its bake has begun.
     pub(crate) bake_end: Option<SteadyTime>,
+    pub(super) skips_bake: bool,
     /// Whether its cohort has more crashes or shutdowns than is usual.
     pub(crate) has_unusual_ends: bool,
     /// The most instances that the next wave of this stage may admit.

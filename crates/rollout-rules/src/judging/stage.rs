@@ -168,7 +168,8 @@ fn bake_end(evidence: &StageEvidence<'_>, watched_since: SteadyTime) -> Option<S
         return Some(moment.guard_end());
     }
 
-    let earliest = watched_since + seconds(moment.stage().bake_seconds);
+    let earliest =
+        watched_since + seconds(if evidence.skips_bake() { 0 } else { moment.stage().bake_seconds });
     let mut tested = evidence.groups.iter().filter(|group| group.verdict != GroupVerdict::Untested);
     tested.try_fold(earliest, |latest, group| Some(latest.max(group.bake_end?)))
 }

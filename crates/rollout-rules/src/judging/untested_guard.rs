@@ -1,7 +1,7 @@
 //! A guard that found no failure only because there was nothing to watch.
 
 use crate::observations::RolloutMoment;
-use crate::survey::{ClassifiedInstance, FleetSurvey};
+use crate::survey::{ClassifiedInstance, FleetSurvey, StartRole};
 use crate::thresholds::guards::{BUSY_EVENTS_PER_SECOND, IDLE_AFTER};
 use crate::time::SteadyTime;
 use domain::{Measure, UntestedGuard};
@@ -14,7 +14,9 @@ pub(crate) struct ActivityMemory {
 
 impl ActivityMemory {
     pub(crate) fn observe(&mut self, survey: &FleetSurvey) {
-        let working = survey.instances().filter(|instance| instance.history.has_work());
+        let working = survey.instances().filter(|instance| {
+            instance.history.has_work() && instance.start_role() != Some(StartRole::Earlier)
+        });
         self.last_work = self.last_work.max(working.map(|instance| instance.process().last_report).max());
     }
 
@@ -26,7 +28,8 @@ impl ActivityMemory {
         moment: &RolloutMoment<'_>,
     ) -> Option<UntestedGuard> {
         let was_busy = earlier_work_per_second(survey, moment) >= BUSY_EVENTS_PER_SECOND
-            && !moment.plan.ignores(Measure::Traffic);
+            && !moment.plan.ignores(Measure::Traffic)
+            && !moment.concerns_only_starts();
         let is_tested_by_checks = !moment.plan.checks.is_empty() && !was_busy;
         if is_tested_by_checks {
             return None;
@@ -37,7 +40,11 @@ impl ActivityMemory {
         let lacks_work = survey.instances().any(counts_work) && self.last_work < Some(needs_work_since);
 
         let has_instances = survey.instances().any(|instance| instance.history.is_present());
-        (!has_instances || lacks_work).then_some(UntestedGuard { has_instances, was_busy })
+        (!has_instances || lacks_work).then_some(UntestedGuard {
+            has_instances,
+            was_busy,
+            lacks_start: false,
+        })
     }
 }
 

@@ -103,6 +103,11 @@ impl InstanceHistory {
         self.work.as_ref().is_some_and(|work| work.latest().work.finished > 0)
     }
 
+    /// Whether most of the work in its latest reports has failed.
+    pub(crate) fn fails_most_work(&self) -> bool {
+        self.work.as_ref().is_some_and(|work| 2 * work.latest().work.failed > work.latest().work.finished)
+    }
+
     pub fn reads_any(&self, keys: &BTreeSet<ConfigKey>) -> bool {
         keys.iter().any(|key| self.report().reads.covers(key))
     }

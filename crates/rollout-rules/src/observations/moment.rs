@@ -7,11 +7,14 @@ use crate::rule_set::RuleSet;
 use crate::thresholds::stages::CLOCK_TOLERANCE;
 use crate::time::{SteadyTime, seconds};
 use domain::{
-    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, Timestamp,
+    AwaitedService, ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan,
+    State, Timestamp,
 };
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct RolloutMoment<'a> {
     pub request: &'a ChangeRequest,
     pub plan: &'a RolloutPlan,
@@ -26,6 +29,12 @@ pub struct RolloutMoment<'a> {
     pub newer_guards: NewerGuards,
     /// In a guard: those since it began, the oldest first.
     pub unstaged_changes: &'a [UnstagedChange],
+    /// Whether all members know guards that wait for a start. [`Self::with_state`] sets it, and the next two.
+    pub may_await_start: bool,
+    /// In a guard: whether one of its configs has changed again.
+    pub is_changed_since: bool,
+    /// In a guard: whether an older change to one of its configs has not had its restart yet.
+    pub follows_waiting_change: bool,
     pub now: SteadyTime,
     /// `now` on the wall clock, on which the replicated state has its times.
     pub wall_time: Timestamp,
@@ -39,8 +48,8 @@ impl<'a> RolloutMoment<'a> {
         let plan = request.plan.as_deref()?;
         let rollout = request.rollout.as_deref()?;
 
-        let guard_began = request.end.as_ref().map(|end| end.at);
-        let began = guard_began.or(rollout.stages.last().map(|stage| stage.at)).unwrap_or(wall_time);
+        let began =
+            request.watch_began().or(rollout.stages.last().map(|stage| stage.at)).unwrap_or(wall_time);
         let rules = RuleSet::of(request);
         Some(Self {
             request,
@@ -52,10 +61,46 @@ impl<'a> RolloutMoment<'a> {
             may_switch_back: false,
             newer_guards: NewerGuards::Absent,
             unstaged_changes: &[],
+            may_await_start: false,
+            is_changed_since: false,
+            follows_waiting_change: false,
             now,
             wall_time,
             stage_began: now - elapsed(began, wall_time),
         })
+    }
+
+    /// Adds what the other changes mean for values that are read at the start.
+    #[must_use]
+    pub fn with_state(mut self, state: &State) -> Self {
+        self.may_await_start = state.has_edits();
+        let Some(applied) = &self.request.end else { return self };
+
+        let near = state.layers_near(self.request.changed_layers());
+        self.is_changed_since = near.iter().any(|layer| state.layer_changed(layer) > Some(applied.revision));
+        self.follows_waiting_change = state.guards_of(&self.request.id.project).any(|other| {
+            other.start_wait().is_some()
+                && other.end.as_ref().is_some_and(|end| end.revision < applied.revision)
+                && other.changed_layers().any(|layer| near.contains(layer))
+        });
+        self
+    }
+
+    /// In a guard: the services that test the change only when they start.
+    pub(crate) fn awaited_services(&self) -> Option<&'a BTreeSet<AwaitedService>> {
+        let of_stages = || self.rollout.findings.as_ref().map(|findings| &findings.at_start.services);
+        let awaited = self.request.start_wait().map(|starts| &starts.awaited).or_else(of_stages);
+        awaited.filter(|services| self.is_guard() && !services.is_empty())
+    }
+
+    /// Whether the guard has had its time with the running processes, and now concerns only those that start.
+    pub(crate) fn concerns_only_starts(&self) -> bool {
+        self.request.start_wait().is_some()
+    }
+
+    /// Whether a cohort that reads the change only at its start needs no bake. Metric checks may know more.
+    pub(crate) fn may_skip_bake(&self) -> bool {
+        self.is_automatic && self.may_await_start && self.plan.checks.is_empty()
     }
 
     /// Whether Guardian has given this stage its environments, to take them in order.
@@ -88,7 +133,9 @@ impl<'a> RolloutMoment<'a> {
 
     /// Rule `ignored_measure`: a plan can ignore measures, and an undo or a rollback ignores all but errors and hangs.
     pub(crate) fn judges(&self, measure: Measure) -> bool {
-        self.rules.judges(measure) && !self.plan.ignores(measure)
+        // A process that has just started warms up, and may not get its share of the work yet.
+        let is_start_up = self.concerns_only_starts() && matches!(measure, Measure::Cpu | Measure::Traffic);
+        self.rules.judges(measure) && !self.plan.ignores(measure) && !is_start_up
     }
 
     pub(crate) fn compares(&self, subject: &CallSubject, kind: CallKind) -> bool {
@@ -107,7 +154,7 @@ impl<'a> RolloutMoment<'a> {
     }
 
     pub(crate) fn is_before_first_stage(&self) -> bool {
-        self.rollout.stages.is_empty()
+        self.rollout.stages.is_empty() && !self.is_guard()
     }
 
     /// The number of the change request, by which reports name its candidate.
@@ -148,7 +195,10 @@ impl<'a> RolloutMoment<'a> {
     }
 
     pub(crate) fn guard_end(&self) -> SteadyTime {
-        self.stage_began + seconds(self.plan.guard_seconds.unwrap_or(0))
+        match self.request.guard().zip(self.request.watch_began()).filter(|_| self.concerns_only_starts()) {
+            Some((guard, began)) => self.stage_began + elapsed(began, guard.ends_at),
+            None => self.stage_began + seconds(self.plan.guard_seconds.unwrap_or(0)),
+        }
     }
 
     pub(crate) fn timeout(&self) -> Duration {

@@ -75,7 +75,10 @@ pub struct InstanceVitals {
     /// The keys of its candidates that the application has neither bound nor read.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub unused: BTreeSet<ConfigKey>,
-    /// The keys that it has read only at its start, and that have changed since.
+    /// The keys that it reads only at its start.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub at_start: BTreeSet<ConfigKey>,
+    /// The keys that it has read at its start, and that have changed since.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub needs_restart: BTreeSet<ConfigKey>,
     /// The error that ends the process.
@@ -139,6 +142,12 @@ impl InstanceReport {
 
     pub fn is_failing(&self) -> bool {
         matches!(self.vitals.health, Some(InstanceHealth::Failing(_)))
+    }
+
+    /// Whether it reads none of these keys while it runs.
+    pub(crate) fn reads_only_at_start<'a>(&self, mut keys: impl Iterator<Item = &'a ConfigKey>) -> bool {
+        let at_start = &self.vitals.at_start;
+        !at_start.is_empty() && keys.all(|key| at_start.contains(key) || !self.reads.covers(key))
     }
 
     /// The change requests whose candidates it has or takes.

@@ -1,6 +1,9 @@
 //! The changes whose harm a guard must not take for that of its own change.
 
+use super::moment::RolloutMoment;
+use crate::time::SteadyTime;
 use domain::{ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
+use std::ops::Range;
 
 /// A change whose rollout was aborted, or whose guard has failed it or was ended by another change, such as a kill.
 #[derive(Clone, Copy, Debug)]
@@ -29,6 +32,14 @@ impl<'a> StoppedChange<'a> {
                 change.revision > revision && change.request.environments.contains(&environment.name)
             })
             .collect()
+    }
+
+    /// The time in which a process that started has read its values; `None` unless it was applied, and a start has used it.
+    pub(crate) fn start_values(&self, moment: &RolloutMoment<'_>) -> Option<Range<SteadyTime>> {
+        let applied = self.request.end.as_ref().filter(|_| self.request.start_wait().is_some())?;
+        // An undo that was refused has left the change in force.
+        let end = if self.request.is_undone() { moment.steady(self.at) } else { SteadyTime::NEVER };
+        Some(moment.steady(applied.at)..end)
     }
 
     pub(crate) fn of(request: &'a ChangeRequest) -> Option<Self> {

@@ -24,6 +24,14 @@ impl CandidateRun {
         membership: &CohortMembership,
         moment: &RolloutMoment<'_>,
     ) -> Option<Self> {
+        // A process that reads the change at its start has only checked the candidate.
+        if membership.start_role.is_some() {
+            let began = process.began.max(moment.stage_began);
+            let has_change =
+                membership.admitted.is_some_and(|first| process.began >= first || process.end.is_none());
+            return has_change.then_some(Self { began, healthy_for: None, is_uncertain: false });
+        }
+
         if let Some(attempt) = process.attempts.get(&moment.candidate())
             && (attempt.is_held || moment.is_guard())
         {

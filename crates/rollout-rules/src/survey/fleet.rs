@@ -9,10 +9,12 @@ use super::other_changes::{ChangeStop, OtherChanges};
 use super::pace::{EnvironmentPace, PaceRoom};
 use super::readership::Readership;
 use super::service_group::ServiceGroup;
+use super::starts::{outage_ends, service_of, start_readers, start_roles};
 use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
-use domain::{ConfigId, ConfigKey, EnvironmentName, InstanceName, RolloutPlan};
-use std::collections::BTreeSet;
+use crate::time::SteadyTime;
+use domain::{AwaitedService, ConfigId, ConfigKey, EnvironmentName, InstanceName, RolloutPlan, StartReaders};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 #[derive(Debug, Default)]
@@ -20,8 +22,11 @@ pub struct FleetSurvey {
     pub groups: Vec<ServiceGroup>,
     /// The changed configs that no instance reads or uses.
     pub untested: Vec<ConfigId>,
-    /// Those of them that instances have, but do not use.
+    /// The changed configs that instances have, but do not use while they run.
     pub(crate) unused: Vec<ConfigId>,
+    pub at_start: StartReaders,
+    /// By service. See the rule `start_in_outage`.
+    pub(crate) outage_ends: BTreeMap<AwaitedService, SteadyTime>,
     /// The room in each service of each environment.
     pub(crate) pace: Vec<PaceRoom>,
     /// The environments whose effective documents change.
@@ -46,14 +51,18 @@ impl FleetSurvey {
         has_led_for: Duration,
     ) -> Self {
         let changed = moment.request.changed_layers().map(|layer| &layer.key).collect();
-        let mut survey = Self::default();
+        let mut survey = Self { outage_ends: memory.outage_ends.clone(), ..Self::default() };
         let mut coverage = Vec::new();
 
         let mut classified = Vec::new();
         for mut environment in environments {
             let readers = survey.classify_readers(&mut environment, moment, memory, has_led_for);
             survey.readership = survey.readership.max(Readership::of(&readers, moment.now));
-            let jobs = job_instances(&readers, memory, moment);
+            // A process that fails at its start is as short-lived as a job.
+            let mut jobs = job_instances(&readers, memory, moment);
+            for reader in readers.iter().filter(|reader| reader.start_role().is_some()) {
+                jobs.remove(&reader.tag());
+            }
             classified.push((environment, readers, jobs));
         }
         // If only jobs read the change, they must test it.
@@ -76,10 +85,14 @@ impl FleetSurvey {
 
         survey.untested = untested_keys(&coverage);
         survey.unused = unused_keys(&survey.groups, &changed, moment);
-        survey.untested.extend(survey.unused.iter().cloned());
+        survey.at_start = survey.start_readers(&changed, moment);
+        survey
+            .untested
+            .extend(survey.unused.iter().filter(|id| !survey.at_start.configs.contains(id)).cloned());
         if let Some(findings) = moment.rollout.findings.as_ref().filter(|_| moment.is_guard()) {
             // Instances name unused keys only while they have a candidate.
             survey.untested.clone_from(&findings.untested);
+            survey.at_start.clone_from(&findings.at_start);
         }
         survey.untested.truncate(UNTESTED_MAX);
         survey
@@ -107,6 +120,20 @@ impl FleetSurvey {
         sizes
     }
 
+    /// Only an instance with the candidate knows whether it could use the values that change.
+    fn start_readers(&self, changed: &BTreeSet<&ConfigKey>, moment: &RolloutMoment<'_>) -> StartReaders {
+        if !moment.may_await_start {
+            return StartReaders::default();
+        }
+        let holders = self.groups.iter().flat_map(|group| {
+            let reports =
+                group.instances.iter().filter(|instance| !instance.is_gone).map(ClassifiedInstance::report);
+            let holders = reports.filter(|report| report.changes.contains_key(&moment.candidate()));
+            holders.map(|report| (&group.environment, report))
+        });
+        start_readers(&moment.request.id.project, changed, holders)
+    }
+
     /// Takes the instances out of the environment, adds the pace of its services, and returns the readers of the change.
     fn classify_readers(
         &mut self,
@@ -129,14 +156,32 @@ impl FleetSurvey {
         self.pace.extend(pace.services);
 
         let catch_up_time = catch_up_time(&environment.instances, moment);
+        let roles = start_roles(environment, moment);
+        self.outage_ends.extend(outage_ends(environment, &roles, moment.now));
+
         let mut readers = Vec::with_capacity(environment.instances.len());
-        for (instance, mut own_pace) in environment.instances.drain(..).zip(pace.instances) {
-            if instance.reads_any(environment.changed_keys) {
+        let instances = environment.instances.drain(..).zip(roles);
+        for ((instance, role), mut own_pace) in instances.zip(pace.instances) {
+            if instance.reads_any(environment.changed_keys)
+                && (role.is_some() || !moment.concerns_only_starts())
+            {
                 own_pace.service += first_service;
                 let missing_change = environment.missing_changes.get(&instance.tag).copied();
-                let membership =
-                    CohortMembership::of(&instance, own_pace, missing_change, catch_up_time, moment, memory);
-                let other_changes = OtherChanges::of(&instance, &environment.stopped, moment);
+                let membership = match role {
+                    Some(role) => CohortMembership::by_start(&instance, role, moment.now),
+                    None => CohortMembership::of(
+                        &instance,
+                        own_pace,
+                        missing_change,
+                        catch_up_time,
+                        moment,
+                        memory,
+                    ),
+                };
+                let outage_end = role
+                    .and_then(|_| self.outage_ends.get(&service_of(&environment.id.name, instance.report())));
+                let other_changes = OtherChanges::of(&instance, &environment.stopped, moment)
+                    .with_outage(outage_end.copied(), moment.now);
                 self.last_stop = self.last_stop.max(other_changes.last_stop);
                 readers.push(ClassifiedInstance::classify(
                     instance,

@@ -3,10 +3,11 @@
 use super::detection::GroupDetection;
 use super::grouping::service_groups;
 use super::service_group::{count, share_of};
+use super::starts::start_readers;
 use super::untested::{KeyCoverage, untested_keys};
 use crate::observations::{EnvironmentReports, InstanceHistory};
 use crate::rule_set::RuleSet;
-use domain::{ConfigId, EnvironmentName, RolloutPlan};
+use domain::{ConfigId, EnvironmentName, RolloutPlan, StartReaders};
 
 #[derive(Debug)]
 pub struct RolloutForecast {
@@ -15,6 +16,7 @@ pub struct RolloutForecast {
     /// The size of the cohort in each stage; empty without a plan.
     pub cohort_sizes: Vec<u32>,
     pub untested: Vec<ConfigId>,
+    pub at_start: StartReaders,
     /// For each service group; empty without a plan that judges signals.
     pub detection: Vec<GroupDetection>,
 }
@@ -51,7 +53,23 @@ impl RolloutForecast {
                 );
             }
         }
-        Self { readers: count(reader_count), cohort_sizes, untested: untested_keys(&coverage), detection }
+
+        let present = environments.iter().flat_map(|environment| {
+            let readers = environment
+                .instances
+                .iter()
+                .filter(|instance| instance.is_present() && instance.reads_any(environment.changed_keys));
+            readers.map(|reader| (&environment.id.name, reader.report()))
+        });
+        let at_start =
+            environments.first().map_or_default(|first| start_readers(&first.id.project, &changed, present));
+        Self {
+            readers: count(reader_count),
+            cohort_sizes,
+            untested: untested_keys(&coverage),
+            at_start,
+            detection,
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use super::candidate_run::{CandidateRun, healthy_until, rejection};
 use super::membership::CohortMembership;
 use super::other_changes::OtherChanges;
 use super::pace::InstancePace;
+use super::starts::StartRole;
 use crate::observations::{
     CandidateAttempt, CandidateVerdict, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment,
 };
@@ -82,7 +83,12 @@ impl ClassifiedInstance {
             may_turn_up: latest.silent < UNHEARD_NODE_WAIT.min(moment.timeout() / 2),
             is_judged: is_healthy || !is_in_cohort || was_chosen_and_recovered,
             is_switched_back: moment.rollout.is_switched_back(history.tag),
-            attempt: history.process().attempts.get(&moment.candidate()).copied(),
+            attempt: history
+                .process()
+                .attempts
+                .get(&moment.candidate())
+                .copied()
+                .filter(|_| membership.start_role.is_none()),
             healthy_until,
             rejection: rejection(&history, &membership, moment).map(str::to_owned),
             runs: history.processes.iter().map(run_of).collect(),
@@ -117,6 +123,16 @@ impl ClassifiedInstance {
         } else {
             CohortRole::Excused
         }
+    }
+
+    pub(crate) fn start_role(&self) -> Option<StartRole> {
+        self.membership.start_role
+    }
+
+    /// Whether it has the candidate, and reads all its changed keys only at its start.
+    pub(crate) fn reads_only_at_start(&self, moment: &RolloutMoment<'_>) -> bool {
+        let keys = moment.request.changed_layers().map(|layer| &layer.key);
+        self.report().changes.contains_key(&moment.candidate()) && self.report().reads_only_at_start(keys)
     }
 
     pub(crate) fn tag(&self) -> CohortTag {

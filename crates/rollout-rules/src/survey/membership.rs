@@ -3,11 +3,12 @@
 use super::earlier_crashes::has_crashed_before;
 use super::health::symptom;
 use super::pace::InstancePace;
+use super::starts::{StartRole, was_crashing_before};
 use crate::observations::{InstanceHistory, RolloutMoment};
 use crate::thresholds::instances::{CATCH_UP_TIME, PROMPT_INSTANCES_MAX, REPORT_WAIT_MAX, ROUND_TRIP_TIME};
 use crate::thresholds::stages::REMOVAL_MEMORY;
 use crate::time::SteadyTime;
-use domain::{CohortTag, Revision, Sickness, Timestamp};
+use domain::{AwaitedService, CohortTag, Revision, Sickness, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -23,6 +24,8 @@ pub(crate) struct CohortMembership {
     pub(crate) is_catching_up: bool,
     /// Whether it has crashed lately without the candidate. See the rule `own_crashes`.
     pub(crate) has_crashed_before: bool,
+    /// `None` unless it reads the guarded change at its start.
+    pub(crate) start_role: Option<StartRole>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -41,6 +44,8 @@ pub(crate) struct InstanceMemory {
     pub(crate) long_lived: BTreeSet<CohortTag>,
     /// The nodes keep only the last few processes, so further crashes would hide the one without the candidate.
     pub(crate) crashed_before: BTreeSet<CohortTag>,
+    /// By service. See the rule `start_in_outage`.
+    pub(crate) outage_ends: BTreeMap<AwaitedService, SteadyTime>,
 }
 
 impl CohortMembership {
@@ -83,6 +88,25 @@ impl CohortMembership {
             is_catching_up: (is_behind || pace.is_returning) && unhealthy.is_none(),
             has_crashed_before: memory.crashed_before.contains(&instance.tag)
                 || has_crashed_before(instance, admitted, moment),
+            start_role: None,
+        }
+    }
+
+    /// Its start admits it, whatever its place was in the stages.
+    pub(super) fn by_start(instance: &InstanceHistory, role: StartRole, now: SteadyTime) -> Self {
+        let (admitted, unhealthy) = match role {
+            StartRole::Earlier => (None, symptom(instance, now)),
+            StartRole::Started(at) => {
+                (Some(at), was_crashing_before(instance, at).then_some(Sickness::Restarting))
+            }
+        };
+        Self {
+            admitted,
+            former: None,
+            unhealthy,
+            is_catching_up: false,
+            has_crashed_before: false,
+            start_role: Some(role),
         }
     }
 }

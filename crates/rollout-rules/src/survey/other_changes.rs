@@ -1,4 +1,4 @@
-//! What a guard leaves to the other changes that reach its instances, and what a switch back explains.
+//! What a guard leaves to the other changes that reach its instances, and what a switch back or an outage explains.
 
 use super::candidate_run::is_left_to_newer_rollout;
 use crate::observations::{InstanceHistory, RecalledChange, RolloutMoment, StoppedChange};
@@ -15,6 +15,8 @@ pub(crate) struct OtherChanges {
     pub(crate) last_stop: Option<ChangeStop>,
     /// The time in which its last switch back may have ended a process.
     switch_back: Option<(SteadyTime, SteadyTime)>,
+    /// Until when an outage explains what happens to a process that has started with the change.
+    outage_end: Option<SteadyTime>,
 }
 
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -68,12 +70,22 @@ impl OtherChanges {
             .iter()
             .any(|(key, _)| moment.request.changed_layers().any(|layer| &layer.key == key));
 
-        Self { explain_present: (is_recovering || runs_other) && !blames_guarded, last_stop, switch_back }
+        Self {
+            explain_present: (is_recovering || runs_other) && !blames_guarded,
+            last_stop,
+            switch_back,
+            outage_end: None,
+        }
+    }
+
+    pub(super) fn with_outage(self, outage_end: Option<SteadyTime>, now: SteadyTime) -> Self {
+        Self { explain_present: self.explain_present || outage_end > Some(now), outage_end, ..self }
     }
 
     /// Whether the end of a process at this time is theirs.
     pub(crate) fn explain_end(self, at: SteadyTime) -> bool {
         self.last_stop.is_some_and(|stop| at < stop.recovered_at)
+            || self.outage_end > Some(at)
             || self.switch_back.is_some_and(|(began, end)| (began..end).contains(&at))
     }
 }

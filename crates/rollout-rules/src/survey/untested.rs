@@ -59,7 +59,7 @@ pub(super) fn untested_keys(environments: &[KeyCoverage<'_>]) -> Vec<ConfigId> {
 }
 
 /// Rule `unused_keys`: a key is untested too if, in every service group that reads it, all instances with the candidate
-/// say that their application has never used it. Minimal clients do not say so.
+/// say that their application has never used it, or reads it only at its start. Minimal clients do not say so.
 pub(super) fn unused_keys(
     groups: &[ServiceGroup],
     changed: &BTreeSet<&ConfigKey>,
@@ -73,14 +73,18 @@ pub(super) fn unused_keys(
         if holders.peek().is_none() {
             return readers.any(|reader| !reader.is_gone);
         }
-        holders.any(|holder| !holder.report().vitals.unused.contains(key))
+        holders
+            .map(|holder| &holder.report().vitals)
+            .any(|vitals| !vitals.unused.contains(key) && !vitals.at_start.contains(key))
     };
 
     let mut named = BTreeSet::new();
     for group in groups {
         let holders = group.instances.iter().filter(|instance| !instance.is_gone).filter(has_candidate);
-        let keys =
-            holders.flat_map(|holder| &holder.report().vitals.unused).filter(|key| changed.contains(key));
+        let keys = holders
+            .map(|holder| &holder.report().vitals)
+            .flat_map(|vitals| vitals.unused.iter().chain(&vitals.at_start))
+            .filter(|key| changed.contains(key));
         named.extend(keys.map(|key| (&group.environment, key)));
     }
 

@@ -14,3 +14,8 @@ pub(crate) const NEWER_GUARD_WAIT: Duration = Duration::from_secs(10);
 pub(crate) const BUSY_EVENTS_PER_SECOND: f64 = 1.0;
 /// Busy readers have no work any more if none has reported any for this long.
 pub(crate) const IDLE_AFTER: Duration = Duration::from_secs(30);
+
+/// A guard that watches again judges what has happened since the first start, but at most this far back.
+pub(crate) const START_LOOKBACK: Duration = Duration::from_mins(2);
+/// A process has tested a value for the start once it has run for this long, or for half of a shorter guard.
+pub(crate) const TESTED_RUN: Duration = Duration::from_mins(1);

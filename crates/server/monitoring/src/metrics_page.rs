@@ -126,6 +126,7 @@ impl MetricsPage {
             instances: InstanceState::ALL.map(|state| instances.of(state)),
             reports: [reports.changed, reports.repeated, reports.refused],
             rollouts: state.rollouts().count() as u64,
+            waiting_guards: state.guards().filter(|request| request.awaits_start()).count() as u64,
             contracts: state.contract_counts().into(),
         });
         for (kind, count) in state.open_alert_counts() {

@@ -76,6 +76,8 @@ fn add_readers(total: &mut Option<ReadersBody>, mut next: ReadersBody) {
     if let Some(earlier) = total.take() {
         next.contracts.splice(..0, earlier.contracts);
         next.untested.splice(..0, earlier.untested);
+        next.at_start.splice(..0, earlier.at_start);
+        next.only_at_start &= earlier.only_at_start;
         for (all, more) in [
             (&mut next.dialects, earlier.dialects),
             (&mut next.without_secret_permission, earlier.without_secret_permission),

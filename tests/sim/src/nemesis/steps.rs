@@ -102,6 +102,7 @@ fn kill_at(entry: &LogEntry) -> Option<(&'static str, f64)> {
             | RolloutAction::Release
             | RolloutAction::PassGuard { .. }
             | RolloutAction::FailGuard { .. }
+            | RolloutAction::AwaitStart { .. }
             | RolloutAction::Switch { .. }
             | RolloutAction::ReportPause => None,
         },

@@ -72,10 +72,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
             .map(rollout_plan_body),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
-        guard: summary
-            .request
-            .guard()
-            .map(|guard| super::rollout::guard_body(guard, summary.request.untested_guard())),
+        guard: summary.request.guard().map(|guard| super::rollout::guard_body(guard, summary)),
         rollout: rollout_body(summary),
         applied_revision: end.filter(|end| end.ending == Ending::Applied).map(|end| end.revision.0),
         replaces: request.replaces,

@@ -181,6 +181,7 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         counts: counts_body(progress.findings.counts),
         groups: progress.findings.groups.iter().map(|group| group_body(group, rollout)).collect(),
         untested: progress.untested.iter().map(untested_body).collect(),
+        at_start: progress.findings.at_start.configs.iter().map(untested_body).collect(),
         still_running: progress.still_running.iter().map(member).collect(),
         not_recovered: progress.not_recovered.iter().map(member).collect(),
         instances: progress.findings.members.iter().map(member).collect(),
@@ -189,15 +190,26 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
     }))
 }
 
-pub(super) fn guard_body(guard: &RolloutGuard, untested: Option<domain::UntestedGuard>) -> GuardBody {
+pub(super) fn guard_body(guard: &RolloutGuard, summary: &ChangeSummary) -> GuardBody {
+    let request = &summary.request;
+    let untested = request.untested_guard();
+    let is_open = request.is_guarded() || untested.is_some_and(|untested| untested.lacks_start);
+    let awaited = guard.starts.iter().filter(|_| is_open).flat_map(|starts| &starts.awaited);
+    let awaited = awaited.filter(|service| summary.impact.environments.contains(&service.environment));
+    let service = |service: &domain::AwaitedService| guardian_api::AwaitedServiceBody {
+        environment: service.environment.to_string(),
+        service: service.label.as_ref().map(ToString::to_string),
+    };
+
     let reason = untested.map_or(guard.reason.as_str(), |untested| untested.reason());
     GuardBody {
-        state: guard.state.name().to_owned(),
+        state: if request.awaits_start() { "waiting" } else { guard.state.name() }.to_owned(),
         reason: (!reason.is_empty()).then(|| reason.to_owned()),
         ends_at: guard.ends_at.to_string(),
         undone_revision: (guard.state == GuardState::Undone).then_some(guard.revision.0),
         ended_early: guard.has_ended_early().then_some(true),
         untested: untested.is_some(),
+        awaited: awaited.map(service).collect(),
     }
 }
 
@@ -300,6 +312,8 @@ pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
         stages: readers.stages.clone(),
         without_secret_permission: readers.without_secret_permission.clone(),
         untested: readers.untested.iter().map(untested_body).collect(),
+        at_start: readers.at_start.configs.iter().map(untested_body).collect(),
+        only_at_start: readers.at_start.are_all,
         dialects: readers.dialects.iter().cloned().collect(),
         contracts: readers.contracts.iter().map(contract).collect(),
         detection: readers.detection.iter().map(detection_body).collect(),

@@ -60,8 +60,9 @@ fn id(field: &'static str, text: &str) -> Result<u64, Problem> {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct ChangeListQuery {
-    /// Only requests in this state; `open` includes `rolling`, and `closed` is every other state.
-    #[param(value_type = Option<String>, pattern = "^(open|rolling|closed|applied|aborted|rejected|withdrawn|expired)$", example = "open")]
+    /// Only requests in this state; `open` includes `rolling`, and `closed` is every other state. `awaiting_restart`
+    /// selects the applied requests whose guard is `waiting`.
+    #[param(value_type = Option<String>, pattern = "^(open|rolling|awaiting_restart|closed|applied|aborted|rejected|withdrawn|expired)$", example = "open")]
     #[serde(deserialize_with = "change_states")]
     state: ChangeStates,
     /// Only requests that reach this environment.
@@ -189,6 +190,7 @@ fn change_states<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ChangeSta
             &[
                 ("open", ChangeStates::Open),
                 ("rolling", ChangeStates::Rolling),
+                ("awaiting_restart", ChangeStates::AwaitingRestart),
                 ("closed", ChangeStates::Closed),
             ],
             &ended[..],

@@ -12,7 +12,7 @@ const EMPTY_MEANS_ABSENT: [(&str, &str); 18] = [
     ("ConfigPut", "secrets unseal"),
     (
         "InstanceReport",
-        "changes consumers held_back keys labels needs_restart pending prefixes rejected signals unused used",
+        "at_start changes consumers held_back keys labels needs_restart pending prefixes rejected signals unused used",
     ),
     ("NewApiKey", "permissions"),
     ("NewChangeRequest", "waive"),

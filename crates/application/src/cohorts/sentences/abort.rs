@@ -9,6 +9,16 @@ use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMom
 
 /// A clause that can follow a colon.
 pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
+    let failure = failure(reason, moment);
+    if moment.request.start_wait().is_none() {
+        return failure;
+    }
+    format!(
+        "at the first start with the change, {failure}; if new code came with that start, either may be the cause"
+    )
+}
+
+fn failure(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
     match reason {
         AbortReason::FailedInstances(failed) => failed_instances(failed),
         AbortReason::WorseCalls(calls) => {

@@ -15,8 +15,13 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
         );
     }
 
-    if request.has_skipped_bakes() {
+    if request.has_skipped_bakes() && request.guard().is_none() {
         return "No instance reads the change, so it was applied at once, and nothing has tested it."
+            .to_owned();
+    }
+    if request.has_skipped_bakes() && request.untested_guard().is_some() {
+        return "The change is applied. Only clients without reports read it, and no alarm has stopped it. Nothing else has \
+                tested it."
             .to_owned();
     }
     if let Some(untested) = request.untested_guard() {
@@ -118,6 +123,15 @@ fn remaining_trouble(request: &ChangeRequest, returning: &ReturnProgress) -> Vec
         ));
     }
 
+    if !returning.needs_restart.is_empty() {
+        let names = NameSample::of(returning.needs_restart.iter().collect());
+        let started = counted(
+            names.count,
+            "has started with the change, and keeps",
+            "have started with the change, and keep",
+        );
+        sentences.push(format!("{started} it until the next start; restart {}.", listed(&names)));
+    }
     if !returning.silent.is_empty() {
         let names = NameSample::of(returning.silent.iter().collect());
         let silent = counted(names.count, "has", "have");

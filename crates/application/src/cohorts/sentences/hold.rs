@@ -57,6 +57,19 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
         HoldReason::ConfirmingBake => {
             "The bake is over, and it waits for the cohort to show that it is still healthy.".to_owned()
         }
+        HoldReason::AwaitingStart => format!(
+            "The change is applied, but only a restart tests it. The guard waits for the first process that starts with it, \
+             and undoes it if that one fails; {} does so now.",
+            command("change undo")
+        ),
+        HoldReason::Guarding if moment.request.start_wait().is_some() => format!(
+            "A process has started with the change, and the guard undoes it if such processes fail; {} does so now.",
+            command("change undo")
+        ),
+        HoldReason::Guarding if moment.request.has_skipped_bakes() => format!(
+            "The change is applied. Only clients without reports read it, so nothing but an alarm can undo it; {} does so now.",
+            command("change undo")
+        ),
         HoldReason::Guarding => format!(
             "The change is applied, and the guard undoes it if instances fail; {} does so now.",
             command("change undo")

@@ -53,7 +53,7 @@ impl Decision<'_> {
 
 impl State {
     /// Whether a monitor can send alarms for the environment.
-    pub(crate) fn is_monitored(&self, environment: &EnvironmentId, at: Timestamp) -> bool {
+    pub fn is_monitored(&self, environment: &EnvironmentId, at: Timestamp) -> bool {
         self.api_keys(Some(&environment.project))
             .any(|key| key.monitors(environment) && key.expires_at.is_none_or(|expiry| at < expiry))
     }

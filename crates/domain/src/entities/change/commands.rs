@@ -103,10 +103,10 @@ pub enum ChangeCommand {
 
 /// How the leader ends a rollout.
 #[derive(Clone, Copy)]
-struct RolloutFinish {
+struct RolloutFinish<'a> {
     /// The revision of the last step.
     after: crate::Revision,
-    skips_bakes: bool,
+    findings: &'a crate::StageFindings,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -165,8 +165,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Comment { id, text } => decision.comment(id, text),
             ChangeCommand::Apply { id, command } => decision.apply_change(id, command, None),
             ChangeCommand::Finish { id, after, command, findings } => {
-                let skips_bakes = findings.as_ref().is_some_and(|findings| findings.skipped_bakes);
-                let finish = RolloutFinish { after: *after, skips_bakes };
+                let nothing = crate::StageFindings::default();
+                let finish =
+                    RolloutFinish { after: *after, findings: findings.as_deref().unwrap_or(&nothing) };
                 let mut events = decision.apply_change(id, command, Some(finish))?;
                 let request = state.visible_change(who, id, at)?;
                 if let Some(findings) = findings.as_deref().cloned() {
@@ -228,7 +229,7 @@ impl Decision<'_> {
         &self,
         id: &ChangeRequestId,
         command: &Command,
-        finish: Option<RolloutFinish>,
+        finish: Option<RolloutFinish<'_>>,
     ) -> Result<Vec<Event>, Rejection> {
         let who = self.proposal.principal();
         let at = self.proposal.at;
@@ -240,12 +241,12 @@ impl Decision<'_> {
         }
 
         // Once a rollout has started, only the system can apply the request, and only if no stage is left to test it.
-        if let Some(RolloutFinish { after, skips_bakes: true }) = finish {
+        if let Some(RolloutFinish { after, .. }) = finish.filter(|finish| finish.findings.skipped_bakes) {
             self.require_system()?;
             self.state.require_skippable(request, after, at)?;
-        } else if let Some(RolloutFinish { after, .. }) = finish {
+        } else if let Some(RolloutFinish { after, findings }) = finish {
             self.require_system()?;
-            request.require_stage_ended(after, at)?;
+            request.require_stage_ended(after, at, findings.at_start.are_all)?;
             let has_more_stages = request
                 .require_rolling(at)
                 .is_ok_and(|(plan, rollout)| rollout.stages.len() < plan.stages.len());
@@ -281,8 +282,8 @@ impl Decision<'_> {
             self.abort_for_exemption(kind, &id.project, &mut events);
         }
 
-        if finish.is_some_and(|finish| !finish.skips_bakes) {
-            events.extend(request.guard_started(at));
+        if let Some(finish) = finish {
+            events.extend(self.start_guard(request, finish.findings));
         }
 
         // The review outcome comes last, where the gate looks for it.

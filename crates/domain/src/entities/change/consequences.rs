@@ -34,6 +34,9 @@ pub struct WriteConsequences {
     /// The requests whose guards go on, because it changes only other values of their configs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub kept_guards: Vec<u64>,
+    /// Whether this direct write gets a guard, because clients without reports read it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_guarded: bool,
 }
 
 impl Command {
@@ -100,6 +103,8 @@ impl Decision<'_> {
         added.extend(self.state.release_events(&consequences.released, &layers));
         if let Some(end) = &consequences.end {
             added.extend(self.temporary_end(end, &layers, own)?);
+        } else if consequences.is_guarded {
+            added.extend(self.guard_of_write(command, &events).into_iter().flatten());
         }
         if !consequences.files.is_empty() {
             // A request or a guard has been allowed before. Marks alone pass no gate, because they change no document.

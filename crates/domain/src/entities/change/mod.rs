@@ -8,6 +8,7 @@ mod corrected;
 pub(crate) mod edit;
 mod events;
 pub(crate) mod exemption;
+mod guarded_write;
 mod intent;
 mod missed;
 pub(crate) mod outcome;

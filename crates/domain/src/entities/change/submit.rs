@@ -261,7 +261,13 @@ impl Decision<'_> {
         };
         // The proposals of assistants go first, so that a loop of them does not displace what people may want to undo.
         let of_people = ended().filter(|request| !request.needs_confirmation());
-        let mut ended = ended().filter(|request| request.needs_confirmation()).chain(of_people);
+        // A guard that waits for a start must not keep a new request out.
+        let waiting = self
+            .state
+            .guards_of(project)
+            .filter(|request| request.awaits_start() && Some(&request.id) != kept);
+        let mut ended =
+            ended().filter(|request| request.needs_confirmation()).chain(of_people).chain(waiting);
 
         let mut removed = Vec::new();
         while count > CHANGES_PER_PROJECT_MAX || used + bytes > CHANGE_BYTES_PER_PROJECT_MAX {
@@ -272,6 +278,9 @@ impl Decision<'_> {
             };
             count -= 1;
             used -= oldest.bytes();
+            if oldest.awaits_start() {
+                removed.extend(self.stop_waiting(oldest));
+            }
             removed.push(oldest.removed());
         }
         Ok(removed)

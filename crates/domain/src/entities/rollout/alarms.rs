@@ -28,8 +28,9 @@ impl State {
             let is_suspect = |request: &&ChangeRequest| request.precedes(alarm) && concerns(request, alarm);
             let mut stopped: Vec<_> = self.rollouts_of(project).filter(is_suspect).collect();
             if stopped.is_empty() {
+                let guards = self.guards_of(project).filter(is_suspect);
                 let newest =
-                    self.guards_of(project).filter(is_suspect).max_by_key(|request| request.ended_revision());
+                    guards.reduce(|newest, other| if other.is_used_after(newest) { other } else { newest });
                 stopped
                     .extend(newest.filter(|suspect| !self.has_other_cause(suspect, alarm, now, &concerns)));
             }
@@ -76,8 +77,20 @@ impl ChangeRequest {
             && self.began_in(&alarm.environment).is_some_and(|began| began < alarm.began_at)
     }
 
-    /// The start of its first stage in the environment.
+    /// The start of its first stage in the environment, or of the first process that its guard has waited for.
     fn began_in(&self, environment: &EnvironmentName) -> Option<Timestamp> {
+        if let Some(starts) = self.start_wait() {
+            let watch = starts.watch.as_ref()?;
+            return watch
+                .services
+                .iter()
+                .any(|service| service.environment == *environment)
+                .then_some(watch.began_at);
+        }
+        if self.has_skipped_bakes() && self.guard().is_some() {
+            return self.watch_began().filter(|_| self.environments.contains(environment));
+        }
+
         let mut stages = self.rollout.as_ref()?.stages.iter().zip(&self.plan.as_ref()?.stages);
         let first = stages.find(|(_, stage)| stage.reaches(environment));
         first.filter(|_| self.environments.contains(environment)).map(|(start, _)| start.at)
@@ -94,7 +107,7 @@ impl ChangeRequest {
         (is_undo || is_overwritten).then_some((guard.ends_at, is_undo))
     }
 
-    fn ended_revision(&self) -> Option<crate::Revision> {
+    pub(super) fn ended_revision(&self) -> Option<crate::Revision> {
         self.end.as_ref().map(|end| end.revision)
     }
 }

@@ -59,7 +59,12 @@ impl State {
     /// The events that resolve the alerts of the rollouts and guards that these events end.
     pub(crate) fn ended_rollout_alerts<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Vec<Event> {
         let ended = events.filter_map(|event| match event {
-            Event::Rollout(event) if matches!(event.step, RolloutStep::GuardEnded { .. }) => {
+            Event::Rollout(event)
+                if matches!(
+                    event.step,
+                    RolloutStep::GuardEnded { .. } | RolloutStep::StartAwaited { .. }
+                ) =>
+            {
                 Some(&event.label.id)
             }
             Event::Change(ChangeEvent::Closed { label, .. } | ChangeEvent::Passed { label, .. }) => {

@@ -86,6 +86,9 @@ pub struct CohortWave {
     pub environments: BTreeSet<EnvironmentName>,
     /// Whether newcomers get the candidate from now on. Only the last stage may open.
     pub opens: bool,
+    /// Whether the stage before needs no bake, because its cohort reads the change only at its start. From format version 7.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skips_bake: bool,
 }
 
 impl CohortTag {

@@ -59,6 +59,11 @@ pub enum RolloutAction {
         after: Revision,
         step: SwitchStep,
     },
+    /// Lets a guard wait for a start, or watch one. `after` is the revision of the step before. System actor only.
+    AwaitStart {
+        after: Revision,
+        step: crate::StartStep,
+    },
 }
 
 impl<'a> EntityCommand<'a> for &'a RolloutCommand {
@@ -75,11 +80,12 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::PassGuard { .. }
             | RolloutAction::FailGuard { .. }
             | RolloutAction::ReportPause
+            | RolloutAction::AwaitStart { .. }
             | RolloutAction::Switch { .. } => CommandWeight::Upkeep,
         };
 
         let properties = CommandProperties::new(Some(&self.id.project), weight);
-        if matches!(self.action, RolloutAction::Switch { .. }) {
+        if matches!(self.action, RolloutAction::Switch { .. } | RolloutAction::AwaitStart { .. }) {
             return CommandProperties { format_version: Era::EDITS_VERSION, ..properties };
         }
         properties
@@ -97,6 +103,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::PassGuard { .. }
             | RolloutAction::FailGuard { .. }
             | RolloutAction::ReportPause
+            | RolloutAction::AwaitStart { .. }
             | RolloutAction::Switch { .. } => decision.require_system()?,
             RolloutAction::Resume => state.may_resume(who, request, at)?,
             RolloutAction::Release => state.may_advance(who, request, at)?,
@@ -123,6 +130,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             RolloutAction::FailGuard { reason, findings } => {
                 return decision.fail_guard(request, reason, findings);
             }
+            RolloutAction::AwaitStart { after, step } => return decision.await_start(request, *after, step),
             RolloutAction::ReportPause => return decision.report_pause(request),
             RolloutAction::AbortAtOnce { .. } if is_stopped => RolloutStep::Recalled,
             RolloutAction::Abort { reason, findings } | RolloutAction::AbortAtOnce { reason, findings } => {
@@ -172,7 +180,7 @@ fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result
         return Err(ReviewRefusal::StageHeld);
     }
     if begins && wave.stage > 0 {
-        request.require_stage_ended(wave.after, at)?;
+        request.require_stage_ended(wave.after, at, wave.skips_bake)?;
     }
 
     Ok(RolloutStep::Admitted { wave: Box::new(wave.clone()), begins, at })
@@ -192,13 +200,20 @@ impl ChangeRequest {
         self.require_rolling(at).is_ok_and(waits)
     }
 
-    /// Checks what the state knows about the end of the present stage. The leader judges the instances and the metrics.
-    pub fn require_stage_ended(&self, after: Revision, at: Timestamp) -> Result<(), ReviewRefusal> {
+    /// Checks what the state knows about the end of the present stage. The leader judges the instances and the metrics,
+    /// and only it knows whether the stage needs no bake.
+    pub fn require_stage_ended(
+        &self,
+        after: Revision,
+        at: Timestamp,
+        skips_bake: bool,
+    ) -> Result<(), ReviewRefusal> {
         let (plan, rollout) = self.require_rolling(at)?;
         if after != rollout.stepped {
             return Err(ReviewRefusal::StepOutdated);
         }
-        let is_held = (baked(plan, rollout, at)?.manual && !rollout.is_released)
+        let judged_at = if skips_bake && plan.checks.is_empty() { Timestamp(i64::MAX) } else { at };
+        let is_held = (baked(plan, rollout, judged_at)?.manual && !rollout.is_released)
             || rollout.is_paused
             || self.has_open_switch_back();
         if is_held { Err(ReviewRefusal::StageHeld) } else { Ok(()) }

@@ -3,9 +3,9 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    ChangeAction, ChangeLabel, CohortWave, Commit, EffectAction, Event, EventEffect, GuardState, Message,
-    Permission, Receipt, Resource, ResourceKind, Rollout, RolloutGuard, RolloutPause, SchemaName,
-    StageFindings, StageStart, State, SwitchStep, Timestamp, WaveCounts,
+    ChangeAction, ChangeLabel, Cohort, CohortWave, Commit, EffectAction, Event, EventEffect, GuardState,
+    Message, Permission, Receipt, Resource, ResourceKind, Rollout, RolloutGuard, RolloutPause, SchemaName,
+    StageFindings, StageStart, StartStep, State, SwitchStep, Timestamp, WaveCounts,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -57,6 +57,11 @@ pub enum RolloutStep {
         /// By the leader's clock.
         at: Timestamp,
     },
+    /// A guard waits for a process to start with the change, or watches one.
+    StartAwaited {
+        step: StartStep,
+        ends_at: Timestamp,
+    },
 }
 
 impl RolloutEvent {
@@ -83,8 +88,8 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             state.mark_rollout(&self.label.id, committed.revision);
         }
 
-        let guard = |state, reason, ends_at| {
-            Some(RolloutGuard { state, reason, ends_at, revision: committed.revision })
+        let guard = |state, reason, ends_at, starts| {
+            Some(RolloutGuard { state, reason, ends_at, revision: committed.revision, starts })
         };
         state.edit_change(&self.label.id, |request| {
             let records_pauses = request.era().records_pauses();
@@ -144,10 +149,24 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                 RolloutStep::Released => rollout.is_released = true,
                 RolloutStep::Found(findings) => rollout.findings = Some(findings.clone()),
                 RolloutStep::GuardStarted { ends_at } => {
-                    rollout.guard = guard(GuardState::Watching, Message::default(), *ends_at);
+                    rollout.guard = guard(GuardState::Watching, Message::default(), *ends_at, None);
+                    if rollout.stages.is_empty() {
+                        // It has skipped its bakes, so any instance that turns up has the change.
+                        let environments = self.label.environments.clone();
+                        let cohort =
+                            Cohort { environments, opened_at: Some(committed.at), ..Cohort::default() };
+                        rollout.cohort = Some(Arc::new(cohort));
+                    }
+                }
+                RolloutStep::StartAwaited { step, ends_at } => {
+                    if let Some(guard) = &mut rollout.guard {
+                        guard.take(step, *ends_at, committed.at);
+                        guard.revision = committed.revision;
+                    }
                 }
                 RolloutStep::GuardEnded { state, reason } => {
-                    rollout.guard = guard(*state, reason.clone(), committed.at);
+                    let starts = rollout.guard.take().and_then(|guard| guard.starts);
+                    rollout.guard = guard(*state, reason.clone(), committed.at, starts);
                 }
                 RolloutStep::Recalled => rollout.returns_at_once = true,
                 RolloutStep::Switched { step, at } => rollout.switch(step, *at),
@@ -186,7 +205,10 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             RolloutStep::Paused => event.label.audited(ChangeAction::RolloutPause),
             RolloutStep::Resumed => event.label.audited(ChangeAction::RolloutResume),
             RolloutStep::Released => event.label.audited(ChangeAction::RolloutRelease),
-            RolloutStep::GuardStarted { .. } => AuditChange {
+            RolloutStep::StartAwaited { step: StartStep::Wait(_), .. } => {
+                AuditChange { kind: Some("waiting"), ..event.label.audited(ChangeAction::RolloutGuard) }
+            }
+            RolloutStep::GuardStarted { .. } | RolloutStep::StartAwaited { .. } => AuditChange {
                 kind: Some(GuardState::Watching.name()),
                 ..event.label.audited(ChangeAction::RolloutGuard)
             },

@@ -21,25 +21,51 @@ pub struct StageFindings {
     /// The changed configs that no instance has used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub untested: Vec<ConfigId>,
-    /// Whether no instance reads the change, so that it is applied without stages and without a guard.
+    /// Whether no instance reads the change, so that it is applied without stages.
     #[serde(default, skip_serializing_if = "is_default")]
     pub skipped_bakes: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub untested_guard: Option<UntestedGuard>,
+    /// Whether it has skipped its bakes, but gets a guard for the clients that read it without reports. This and the next
+    /// member are from format version 7.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_other_readers: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub at_start: StartReaders,
 }
 
-/// A guard has ended without an instance, or without work.
+/// The instances that read a change only at their start.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct StartReaders {
+    pub configs: Vec<ConfigId>,
+    pub services: std::collections::BTreeSet<crate::AwaitedService>,
+    /// Whether the change has no other readers, so that no bake can test it.
+    pub are_all: bool,
+}
+
+/// A guard has ended without an instance, without work, or without a start.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct UntestedGuard {
     /// Whether instances were running, so that only their work was missing.
     pub has_instances: bool,
     /// Whether the readers had so much work before the change that its end opens an alert.
     pub was_busy: bool,
+    /// Whether it still waited for a process to start with the change. From format version 7.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub lacks_start: bool,
 }
 
 impl UntestedGuard {
+    pub const WITHOUT_START: Self = Self { has_instances: false, was_busy: false, lacks_start: true };
+
     pub fn reason(self) -> &'static str {
-        if self.has_instances { "its instances had no work" } else { "no instance was running at its end" }
+        if self.lacks_start {
+            "a service that reads the change at its start has not restarted"
+        } else if self.has_instances {
+            "its instances had no work"
+        } else {
+            "no instance was running at its end"
+        }
     }
 }
 
@@ -234,6 +260,7 @@ impl StageFindings {
         let comparisons = self.groups.iter().filter_map(|group| group.comparison.as_ref());
         let comparisons = comparisons.map(|calls| calls.sentence.len() + 64 * calls.history.len());
         members.chain(checks).chain(signals).chain(measures).chain(comparisons).sum::<usize>()
-            + 512 * (self.groups.len() + self.untested.len())
+            + 512 * (self.groups.len() + self.untested.len() + self.at_start.configs.len())
+            + 256 * self.at_start.services.len()
     }
 }

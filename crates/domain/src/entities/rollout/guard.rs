@@ -12,9 +12,13 @@ use crate::{
 impl ChangeRequest {
     /// The event that starts the guard, if the plan has one.
     pub(crate) fn guard_started(&self, at: Timestamp) -> Option<Event> {
+        Some(self.stepped(RolloutStep::GuardStarted { ends_at: self.guard_end(at)? }))
+    }
+
+    /// The end of a guard that watches from this time; `None` if the plan has no guard.
+    pub(super) fn guard_end(&self, from: Timestamp) -> Option<Timestamp> {
         let seconds = self.plan.as_ref()?.guard_seconds.filter(|seconds| *seconds > 0)?;
-        let ends_at = Timestamp(at.0.saturating_add(i64::from(seconds) * 1000));
-        Some(self.stepped(RolloutStep::GuardStarted { ends_at }))
+        Some(Timestamp(from.0.saturating_add(i64::from(seconds) * 1000)))
     }
 
     /// The event that ends the guard before its time.
@@ -29,7 +33,7 @@ impl ChangeRequest {
         self.guard().is_some_and(|guard| guard.state == GuardState::Undone)
     }
 
-    fn require_guarded(&self) -> Result<&RolloutGuard, ReviewRefusal> {
+    pub(super) fn require_guarded(&self) -> Result<&RolloutGuard, ReviewRefusal> {
         self.guard().filter(|_| self.is_guarded()).ok_or(ReviewRefusal::NotGuarded(self.id.number))
     }
 }
@@ -49,6 +53,21 @@ impl State {
 }
 
 impl Decision<'_> {
+    /// The events that start the guard of a request that these findings apply. If only a restart can test the change, it
+    /// waits from the beginning, so that no alarm undoes what nothing uses yet.
+    pub(crate) fn start_guard(&self, request: &ChangeRequest, findings: &StageFindings) -> Vec<Event> {
+        let is_read = !findings.skipped_bakes || findings.has_other_readers;
+        let Some(started) = request.guard_started(self.proposal.at).filter(|_| is_read) else {
+            return Vec::new();
+        };
+
+        let mut events = vec![started];
+        if findings.at_start.are_all && request.plan.as_ref().is_some_and(|plan| plan.checks.is_empty()) {
+            events.extend(self.begin_to_wait(request, findings.at_start.services.clone()));
+        }
+        events
+    }
+
     pub(super) fn pass_guard(
         &self,
         request: &ChangeRequest,
@@ -58,7 +77,10 @@ impl Decision<'_> {
         if self.proposal.at < ends_at {
             return Err(ReviewRefusal::Baking(ends_at).into());
         }
+        Ok(self.guard_passed(request, findings))
+    }
 
+    pub(super) fn guard_passed(&self, request: &ChangeRequest, findings: &StageFindings) -> Vec<Event> {
         // Under other policies the manual promises `passed`, so there only the findings say that it is untested.
         let is_untested =
             findings.untested_guard.is_some() && self.state.is_automatic(request, self.proposal.at);
@@ -73,7 +95,7 @@ impl Decision<'_> {
             );
             self.alert_about(request, AlertKind::UntestedGuard, message, &mut events);
         }
-        Ok(events)
+        events
     }
 
     pub(super) fn fail_guard(

@@ -8,6 +8,7 @@ pub(crate) mod cohort;
 pub(crate) mod commands;
 pub(crate) mod events;
 pub(crate) mod findings;
+pub(crate) mod first_start;
 pub(crate) mod guard;
 mod locks;
 pub(crate) mod measure;

@@ -63,11 +63,15 @@ pub struct RolloutGuard {
     pub ends_at: Timestamp,
     /// The revision at which it got its state.
     pub revision: Revision,
+    /// `None` unless it has waited for a process to start with the change. From format version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starts: Option<crate::StartWait>,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum GuardState {
+    /// It has not ended. It may be waiting for a start.
     Watching,
     Passed,
     Undone,

@@ -13,10 +13,13 @@ impl RolloutPlan {
 }
 
 impl ChangeRequest {
-    /// Whether it was applied without stages and without a guard, because no instance read it.
+    /// Whether it was applied without stages, because no instance read it.
     pub fn has_skipped_bakes(&self) -> bool {
-        let findings = self.rollout.as_ref().and_then(|rollout| rollout.findings.as_ref());
-        findings.is_some_and(|findings| findings.skipped_bakes)
+        self.rollout.as_ref().is_some_and(|rollout| {
+            // The end of a guard replaces the findings.
+            rollout.findings.as_ref().is_some_and(|findings| findings.skipped_bakes)
+                || (rollout.guard.is_some() && rollout.stages.is_empty())
+        })
     }
 
     pub fn untested_guard(&self) -> Option<UntestedGuard> {

@@ -4,7 +4,7 @@ use super::earlier::{events_between, own_earlier_rates};
 use crate::observations::{
     CallCounts, CallSubject, InstanceReport, RolloutMoment, RouteReport, RouteReports, WorkSample,
 };
-use crate::survey::{ClassifiedInstance, ServiceGroup};
+use crate::survey::{ClassifiedInstance, ServiceGroup, StartRole};
 use crate::time::SteadyTime;
 use domain::{RouteId, SignalCounts};
 use std::collections::{BTreeMap, BTreeSet};
@@ -225,6 +225,9 @@ impl InstanceReading {
 
 /// An instance that has started during the guard has never run without the change.
 fn earlier_work(instance: &ClassifiedInstance, moment: &RolloutMoment<'_>) -> Option<Arc<WorkSample>> {
+    if let Some(role) = instance.start_role() {
+        return instance.history.work.as_ref().filter(|_| role == StartRole::Earlier)?.recent();
+    }
     let has_past = !moment.is_guard() || instance.history.has_tried(moment.candidate());
     instance.history.work.as_ref().filter(|_| has_past)?.without(moment.candidate())
 }

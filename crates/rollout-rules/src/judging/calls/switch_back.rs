@@ -31,6 +31,8 @@ pub(super) fn is_possible(facts: &GroupFacts<'_>) -> bool {
         && moment.rules.switches_back()
         && !moment.rollout.is_paused
         && !group.has_several_services
+        // A running process would not take the earlier value.
+        && group.instances.iter().all(|instance| instance.start_role().is_none())
         && group.in_cohort().any(|instance| runs_no_other_candidate(instance, moment))
         && group.instances.iter().filter(|instance| instance.history.is_present()).nth(1).is_some()
 }

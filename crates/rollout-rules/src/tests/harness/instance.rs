@@ -1,7 +1,7 @@
 //! An instance that does what a case says, and the history that a node would have of it.
 
 use super::route::FakeRoute;
-use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady};
+use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady, wall_time};
 use super::work::{FakeLoad, FakeWork};
 use crate::{
     CandidateAttempt, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
@@ -18,6 +18,8 @@ pub(crate) enum InstanceEvent {
     RunsIn(&'static str),
     HasZone(&'static str),
     ReadsOnly(&'static str),
+    /// It reads both changed keys only at its start.
+    ReadsAtStart,
     IsEnrolled,
     ReloadsByRestart,
     RunsOtherCandidate,
@@ -162,6 +164,7 @@ impl FakeInstance {
             RunsIn(environment) => self.environment = environment,
             HasZone(zone) => Arc::make_mut(&mut report.identity.labels).extend([(name("zone"), name(zone))]),
             ReadsOnly(key) => report.reads = KeyFilter::prefix(key).into(),
+            ReadsAtStart => report.vitals.at_start = [name("cache"), name("db")].into(),
             IsEnrolled => report.identity.is_enrolled = true,
             ReloadsByRestart => report.vitals.reloads_by_restart = true,
             RunsOtherCandidate => report.changes.extend([(OTHER_CANDIDATE, CandidateVerdict::Applied)]),
@@ -234,6 +237,12 @@ impl FakeInstance {
         }
         self.record_contact(now);
 
+        if let Some(applied) = request.end.as_ref().filter(|_| !self.report.vitals.at_start.is_empty()) {
+            self.undergo(InstanceEvent::RunsItAsStable, now.as_millis() / 1000);
+            let is_outdated = wall_time(self.process.began.as_millis() / 1000) <= applied.at;
+            let vitals = &mut Arc::make_mut(&mut self.report).vitals;
+            vitals.needs_restart = if is_outdated { vitals.at_start.clone() } else { BTreeSet::new() };
+        }
         self.answer_candidate(request, now);
         if !self.routes.is_empty() {
             let items = self.routes.iter().filter_map(|route| route.report(now.as_millis() / 1000)).collect();

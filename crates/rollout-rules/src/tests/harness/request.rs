@@ -5,7 +5,7 @@ use crate::NextStep;
 use domain::{
     Actor, ChangeEnd, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, ChangeWindow, ConfigKey,
     Digest, Ending, GuardState, Message, Permission, PlanStage, Revision, Rollout, RolloutGuard, RolloutPlan,
-    StageStart,
+    StageFindings, StageStart, StartReaders, StartStep,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -73,7 +73,12 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
 }
 
 /// Returns whether the step ends a stage or the guard.
-pub(super) fn commit(request: &mut ChangeRequest, step: NextStep, now: Second) -> bool {
+pub(super) fn commit(
+    request: &mut ChangeRequest,
+    step: NextStep,
+    at_start: StartReaders,
+    now: Second,
+) -> bool {
     let rollout = request.rollout.as_mut().expect("a rollout");
     let at = wall_time(now);
     rollout.stepped = rollout.stepped.next();
@@ -92,19 +97,40 @@ pub(super) fn commit(request: &mut ChangeRequest, step: NextStep, now: Second) -
         NextStep::Apply => {
             let guard_seconds = request.plan.as_ref().and_then(|plan| plan.guard_seconds);
             rollout.guard = guard_seconds.map(|seconds| RolloutGuard {
+                starts: None,
                 state: GuardState::Watching,
                 reason: Message::default(),
                 ends_at: wall_time(now + Second::from(seconds)),
                 revision: rollout.stepped,
             });
+            let awaited = at_start.are_all.then(|| at_start.services.clone());
+            rollout.findings = Some(StageFindings { at_start, ..StageFindings::default() });
             close(request, Ending::Applied, now);
+            if let Some(awaited) = awaited {
+                await_start(request, &StartStep::Wait(awaited), now);
+            }
             true
+        }
+        NextStep::AwaitStart(step) => {
+            await_start(request, &step, now);
+            false
         }
         NextStep::SkipBakes => {
             close(request, Ending::Applied, now);
             true
         }
         NextStep::PassGuard => true,
+    }
+}
+
+fn await_start(request: &mut ChangeRequest, step: &StartStep, now: Second) {
+    let guard_seconds = request.plan.as_ref().and_then(|plan| plan.guard_seconds).unwrap_or(0);
+    let ends_at = match step {
+        StartStep::Wait(_) => request.start_deadline().expect("it is applied"),
+        StartStep::Watch(_) => wall_time(now + Second::from(guard_seconds)),
+    };
+    if let Some(guard) = request.rollout.as_mut().and_then(|rollout| rollout.guard.as_mut()) {
+        guard.take(step, ends_at, wall_time(now));
     }
 }
 

@@ -136,14 +136,22 @@ impl Scenario {
     pub(crate) fn stop_other(mut self, guard: Option<GuardState>) -> Self {
         let revision = Revision(1000);
         let ends_at = wall_time(self.now);
+        // It concerns the start if this one does.
+        let starts = self.request.start_wait().cloned();
+        let applied_at = if starts.is_some() { 0 } else { self.now };
         let mut other = web(0).rollout(|rollout| {
             rollout.stepped = revision;
-            rollout.guard =
-                guard.map(|state| RolloutGuard { state, reason: Message::default(), ends_at, revision });
+            rollout.guard = guard.map(|state| RolloutGuard {
+                starts,
+                state,
+                reason: Message::default(),
+                ends_at,
+                revision,
+            });
         });
 
         other.request.id.number = OTHER_CANDIDATE;
-        close(&mut other.request, guard.map_or(Ending::Aborted, |_| Ending::Applied), self.now);
+        close(&mut other.request, guard.map_or(Ending::Aborted, |_| Ending::Applied), applied_at);
         self.stopped = Some(other.request);
         self
     }
@@ -293,6 +301,11 @@ impl Scenario {
         self
     }
 
+    /// Nothing is decided in between.
+    pub(crate) fn skip_to(self, second: Second) -> Self {
+        Self { now: second, ..self }.at(second)
+    }
+
     pub(crate) fn by(self, second: Second) -> StageOutcome {
         self.at(second).outcome
     }
@@ -331,6 +344,7 @@ impl Scenario {
                 is_automatic: self.cluster.is_automatic,
                 routes_ignored_nearby: &self.cluster.ignored_routes,
                 may_switch_back: self.cluster.may_switch_back,
+                may_await_start: true,
                 newer_guards: self.cluster.newer_guards,
                 unstaged_changes: &self.cluster.unstaged_changes,
                 ..moment.expect("a rollout")
@@ -387,7 +401,10 @@ impl Scenario {
             self.blamed_route = reason.route().map(|(_, failed)| failed.route.name.clone());
             assert_eq!(decision.step, None, "an abort has no step");
             StageOutcome::Aborted(decision.verdict.code(), self.now)
-        } else if decision.step.is_some_and(|step| commit(&mut self.request, step, self.now)) {
+        } else if decision
+            .step
+            .is_some_and(|step| commit(&mut self.request, step, decision.survey.at_start, self.now))
+        {
             StageOutcome::Passed(self.now)
         } else {
             StageOutcome::Held(decision.verdict.code())

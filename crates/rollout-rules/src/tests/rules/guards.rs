@@ -92,7 +92,8 @@ fn stopped_change() {
 
 #[test]
 fn untested_guard() {
-    let untested = |has_instances, was_busy| Some(UntestedGuard { has_instances, was_busy });
+    let untested =
+        |has_instances, was_busy| Some(UntestedGuard { has_instances, was_busy, lacks_start: false });
     let quiet = || web(2).all(Serves(FakeLoad { period: 10, good: 1, ..IDLE }));
     let ignoring = working().plan(|plan| plan.ignore = Some([Measure::Traffic].into()));
     cases! {

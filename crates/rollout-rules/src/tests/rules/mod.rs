@@ -12,6 +12,7 @@ mod passing;
 mod restarts;
 mod routes;
 mod signals;
+mod starts;
 mod switch_back;
 mod unhealthy;
 mod untested;

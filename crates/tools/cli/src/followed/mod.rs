@@ -83,7 +83,7 @@ async fn announce(
         "Rolling out change request {}{}, which takes {}.{}",
         request.id,
         destination(request),
-        duration(plan, readers.as_ref(), review.wait),
+        duration(plan, readers.as_ref(), request.impact.automatic, review.wait),
         review.emergency_offer()
     ));
     if let Some(readers) = &readers {
@@ -100,13 +100,23 @@ fn destination(request: &ChangeRequestBody) -> String {
 }
 
 /// How long the wait should be. The text follows "which takes".
-fn duration(plan: &RolloutPlanBody, readers: Option<&ReadersBody>, awaits_guard: bool) -> String {
+fn duration(
+    plan: &RolloutPlanBody,
+    readers: Option<&ReadersBody>,
+    is_automatic: bool,
+    awaits_guard: bool,
+) -> String {
     let bakes: u64 = plan.stages.iter().map(|stage| u64::from(stage.bake_seconds)).sum();
     if plan.stages.iter().any(|stage| stage.manual == Some(true)) {
         return format!("at least {}, and has a manual stage", span(bakes));
     }
     if plan.checks.is_empty() && readers.is_some_and(|readers| readers.instances == 0) {
         return "at most 1m, because no live instance reads it".to_owned();
+    }
+
+    if plan.checks.is_empty() && readers.is_some_and(|readers| readers.only_at_start) && is_automatic {
+        return "a few seconds, because its readers only check it, and use it after their next start"
+            .to_owned();
     }
 
     let stages = if bakes == 0 { "a few seconds".to_owned() } else { format!("about {}", span(bakes)) };
@@ -119,7 +129,8 @@ fn duration(plan: &RolloutPlanBody, readers: Option<&ReadersBody>, awaits_guard:
 fn success(request: &ChangeRequestBody) -> String {
     let id = request.id;
     let guard = request.plan.as_ref().and_then(|plan| plan.guard_seconds);
-    match guard.filter(|_| guard_state(request) == Some("watching")) {
+    let has_instances = request.rollout.as_ref().is_none_or(|rollout| !rollout.skipped_bakes);
+    match guard.filter(|_| has_instances && guard_state(request) == Some("watching")) {
         Some(seconds) => format!(
             "Change request {id} was applied. For {}, its guard undoes it if instances fail; to follow that: guardian \
              change follow {id}",
@@ -142,7 +153,7 @@ mod tests {
             let plan =
                 serde_json::from_value(json!({"stages": stages, "guard_seconds": 300})).expect("a plan");
             let readers = serde_json::from_value(json!({"instances": instances, "silent_watchers": 0}));
-            duration(&plan, Some(&readers.expect("readers")), awaits_guard)
+            duration(&plan, Some(&readers.expect("readers")), true, awaits_guard)
         };
 
         assert_eq!(estimate(false, 4, false), "about 2m30s");

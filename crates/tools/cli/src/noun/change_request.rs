@@ -106,7 +106,7 @@ pub struct IdArg {
 #[derive(Args, Debug)]
 pub struct ListArgs {
     /// Only requests in this state. open includes rolling
-    #[arg(long, default_value = "open", value_parser = ["open", "rolling", "closed", "applied", "aborted", "rejected", "withdrawn", "expired", "all"])]
+    #[arg(long, default_value = "open", value_parser = ["open", "rolling", "awaiting_restart", "closed", "applied", "aborted", "rejected", "withdrawn", "expired", "all"])]
     state: String,
     /// Maximum number of requests
     #[arg(long, value_name = "N", default_value_t = 50)]
@@ -280,6 +280,7 @@ pub fn state(request: &ChangeRequestBody) -> String {
         _ if request.confirmed_as.is_some() => "confirmed".to_owned(),
         _ if request.state != "open" => match guard_state(request) {
             Some("watching") => "guarded".to_owned(),
+            Some("waiting") => "awaits restart".to_owned(),
             Some("undone") => "undone".to_owned(),
             Some("failed") => "undo failed".to_owned(),
             _ => request.state.clone(),

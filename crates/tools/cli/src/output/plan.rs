@@ -103,7 +103,15 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
     }
     lines.extend(readers.order.iter().flat_map(order_lines));
     lines.extend(untested_line(&readers.untested).filter(|_| needs_plan || !lines.is_empty()));
-    lines.extend(detection_lines(&readers.detection));
+    lines.extend(at_start_line(&readers.at_start));
+    if readers.only_at_start && impact.automatic {
+        lines.push(
+            "No running instance can test the change, so its stages only check it, and skip their bakes."
+                .to_owned(),
+        );
+    } else {
+        lines.extend(detection_lines(&readers.detection));
+    }
     lines.extend(unstaged_lines(readers));
     lines.extend(unpermitted_line(readers));
     lines.extend(readers.contracts.iter().map(|contract| {
@@ -129,6 +137,11 @@ fn order_lines(order: &OrderBody) -> Vec<String> {
 pub fn untested_line(untested: &[UntestedKeyBody]) -> Option<String> {
     let configs = named(untested.iter().map(|config| format!("{}/{}", config.environment, config.key)))?;
     Some(format!("Untested: no instance uses {configs}."))
+}
+
+pub fn at_start_line(configs: &[UntestedKeyBody]) -> Option<String> {
+    let configs = named(configs.iter().map(|config| format!("{}/{}", config.environment, config.key)))?;
+    Some(format!("Instances read {configs} only at their start, and test the change after their next one."))
 }
 
 /// The readers that get a change all at once, whatever its plan.

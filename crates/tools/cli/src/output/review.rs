@@ -1,5 +1,6 @@
 //! Change requests and the demands of policies as text for users.
 
+use super::amount::named;
 use super::plan::{plan_facts, reader_lines, stages_text, unstaged_lines};
 use super::rollout::{RolloutView, stage_text};
 use super::{ago, inert, parse_time, span};
@@ -83,9 +84,18 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         let reason = reason.map_or_default(|reason| format!(": {}", inert(reason.trim_end_matches('.'))));
         return match request.applied_revision {
             Some(revision) if request.rollout.as_ref().is_some_and(|rollout| rollout.skipped_bakes) => {
-                format!(
-                    "was applied{by} at revision {revision}, but nothing has tested it: no instance reads it"
-                )
+                let untested = "but nothing has tested it: no instance reads it";
+                match request.guard.as_ref() {
+                    Some(guard) if guard.state == "watching" => format!(
+                        "was applied{by} at revision {revision}, {untested}, only clients without reports do. An alarm \
+                         undoes it until {}",
+                        guard.ends_at
+                    ),
+                    Some(guard) if !guard.untested => {
+                        format!("was applied{by} at revision {revision}{}", guard_text(guard))
+                    }
+                    Some(_) | None => format!("was applied{by} at revision {revision}, {untested}"),
+                }
             }
             Some(revision) => {
                 let guard = request.guard.as_ref().map_or_default(guard_text);
@@ -137,11 +147,26 @@ fn guard_text(guard: &GuardBody) -> String {
             format!(", and its guard still watches, although its time ended at {}", guard.ends_at)
         }
         ("watching", _) => format!(", and its guard watches until {}", guard.ends_at),
+        ("waiting", _) => {
+            format!(
+                ", but only a restart tests it. Its guard waits for {} until {}",
+                awaited(guard),
+                guard.ends_at
+            )
+        }
         ("failed", _) => format!(", and its guard could not undo it{reason}"),
         ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),
         ("passed", _) if reason.starts_with(": ended early") => format!(", and its guard{}", &reason[1..]),
         _ => format!(", and its guard has ended{reason}"),
     }
+}
+
+/// Such as `the next start of checkout in prod`.
+fn awaited(guard: &GuardBody) -> String {
+    let services = guard.awaited.iter().map(|awaited| {
+        inert(&format!("{} in {}", awaited.service.as_deref().unwrap_or("an instance"), awaited.environment))
+    });
+    format!("the next start of {}", named(services).unwrap_or_else(|| "an instance".to_owned()))
 }
 
 /// A comment with its author.

@@ -4,7 +4,7 @@ use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
 use super::comparison::comparison_lines;
 use super::evidence::{by_state, counts_text, group_lines, history_line, percentage, rounded, signal_text};
 use super::measures::{folded_measures, measure_table, measure_warnings, worse_measures};
-use super::plan::{bounds, cohort, untested_line};
+use super::plan::{at_start_line, bounds, cohort, untested_line};
 use super::table::ListTable;
 use super::{inert, parse_time};
 use crate::hints::HintOptions;
@@ -156,6 +156,7 @@ impl<'a> RolloutView<'a> {
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());
         lines.extend(untested_line(&self.rollout.untested));
+        lines.extend(self.at_start());
         lines.extend(self.untested_routes());
         lines
     }
@@ -205,6 +206,13 @@ impl<'a> RolloutView<'a> {
         named(names).map(|names| format!("Still failing or hanging without the change: {names}."))
     }
 
+    /// A guard that has waited for the start says what has become of it.
+    fn at_start(self) -> Option<String> {
+        let guard = self.request.guard.as_ref();
+        let is_unsaid = guard.is_none_or(|guard| guard.state == "watching" && guard.awaited.is_empty());
+        at_start_line(&self.rollout.at_start).filter(|_| is_unsaid)
+    }
+
     /// What the author of an applied change should know. After skipped bakes, the status has said it.
     pub fn summary(self) -> Vec<String> {
         let untested = untested_line(&self.rollout.untested).filter(|_| !self.rollout.skipped_bakes);
@@ -213,6 +221,7 @@ impl<'a> RolloutView<'a> {
             .iter()
             .flat_map(measure_warnings)
             .chain(untested)
+            .chain(self.at_start())
             .chain(self.untested_routes())
             .collect()
     }

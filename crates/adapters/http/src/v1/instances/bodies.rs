@@ -52,6 +52,7 @@ pub(super) fn instance_report(
         ("signals", own_signals.count(), SIGNALS_MAX),
         ("held_back", body.held_back.len(), ITEMS_MAX),
         ("needs_restart", body.needs_restart.len(), ITEMS_MAX),
+        ("at_start", body.at_start.len(), KEYS_MAX),
         ("unused", body.unused.len(), KEYS_MAX),
         ("consumers", body.consumers.len(), ITEMS_MAX),
         ("keys", body.keys.len(), KEYS_MAX),
@@ -164,6 +165,7 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
         held_back: keys("held_back", &body.held_back)?,
         held_back_since: body.held_back_since.map(Revision),
         unused: keys("unused", &body.unused)?,
+        at_start: keys("at_start", &body.at_start)?,
         needs_restart: keys("needs_restart", &body.needs_restart)?,
         crash: body.crash.clone().map(|text| reason("crash", text)).transpose()?,
     })

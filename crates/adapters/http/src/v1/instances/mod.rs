@@ -21,8 +21,8 @@ use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report, reported_uses};
 use domain::InstanceName;
 use guardian_api::{
-    ALL_ROUTES_HEADER, InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER,
-    REPORT_VERSION_HEADER, RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION,
+    ALL_ROUTES_HEADER, InstanceBody, InstanceListBody, InstanceReportBody, NEWEST_REPORT_VERSION,
+    REPORT_AFTER_HEADER, REPORT_VERSION_HEADER, RESTART_HEADER, ROUTES_HEADER,
 };
 use http::{HeaderValue, StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
@@ -140,7 +140,7 @@ async fn get_instance(
     tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
     responses((status = 204, description = "Stored", headers(
         ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
-        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 3."),
+        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 4."),
         ("Guardian-Routes" = Option<String>, description = "The numbers of the routes that the next report should list."),
         ("Guardian-All-Routes" = Option<bool>, description = "Whether the next report should list all routes, with their counts."),
         ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
@@ -177,7 +177,7 @@ async fn report_instance(
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();
             let after = u64::try_from(reply.report_after.as_millis()).unwrap_or(u64::MAX);
             response.headers_mut().insert(REPORT_AFTER_HEADER, after.into());
-            response.headers_mut().insert(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION.into());
+            response.headers_mut().insert(REPORT_VERSION_HEADER, NEWEST_REPORT_VERSION.into());
             if let Some(asked) = routes::asked_header(&reply.asked_routes) {
                 response.headers_mut().insert(ROUTES_HEADER, asked);
             }

@@ -12,7 +12,7 @@ use axum::body::Body;
 use axum::response::Response;
 use bytes::Bytes;
 use guardian_api::{
-    HEARTBEAT_HEADER, HeartbeatBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION,
+    HEARTBEAT_HEADER, HeartbeatBody, NEWEST_REPORT_VERSION, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER,
 };
 use http::{HeaderValue, StatusCode};
 use std::convert::Infallible;
@@ -78,7 +78,7 @@ pub(super) async fn respond(
     headers.insert(ENVIRONMENT_REVISION, created_at.0.into());
     headers.insert(HEARTBEAT_HEADER, heartbeat_ms.into());
     headers.insert(REPORT_AFTER_HEADER, REPORT_AFTER_MS.into());
-    headers.insert(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION.into());
+    headers.insert(REPORT_VERSION_HEADER, NEWEST_REPORT_VERSION.into());
     Ok(response)
 }
 

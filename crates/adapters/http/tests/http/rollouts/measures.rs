@@ -68,7 +68,7 @@ async fn an_instance_with_measures_reports_often_during_a_rollout() {
     for (report, pause) in [(plain.clone(), "15000"), (with(plain, "measures", measures(1)), "5000")] {
         let reply = site.send("PUT", INSTANCE, report).await.is(204);
         assert_eq!(reply.header("guardian-report-after-ms"), pause);
-        assert_eq!(reply.header("guardian-report-version"), "3");
+        assert_eq!(reply.header("guardian-report-version"), "4");
     }
 }
 

@@ -15,6 +15,7 @@ mod plans;
 mod root_keys;
 mod routes;
 mod schedules;
+mod starts;
 mod steering;
 mod stops;
 mod suspension;

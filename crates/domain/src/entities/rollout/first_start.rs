@@ -1,0 +1,167 @@
+//! The guard of a change that some services read only at their start (ADR 0062). It waits for the first process of each
+//! such service that starts with the change, and then watches for its usual time.
+//!
+//! The leader sees the processes. The state has which services are awaited, so that a new leader goes on waiting.
+
+use super::events::RolloutStep;
+use super::findings::UntestedGuard;
+use super::progress::RolloutGuard;
+use crate::entities::rules::Decision;
+use crate::limits::{AWAITED_SERVICES_MAX, START_WAIT_MS, WAITING_GUARDS_PER_PROJECT_MAX};
+use crate::{
+    ChangeRequest, EnvironmentName, Event, LabelValue, Rejection, ReviewRefusal, Revision, StageFindings,
+    Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Watches that begin within this time of each other may have the same cause, such as one process.
+const SAME_BEGINNING_MS: u64 = 10_000;
+
+#[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct AwaitedService {
+    pub environment: EnvironmentName,
+    /// Its label `service`. All instances without one count as one service.
+    pub label: Option<LabelValue>,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct StartWait {
+    /// The services that have not tested the change yet.
+    pub awaited: BTreeSet<AwaitedService>,
+    /// When the guard last began to wait.
+    pub since: Timestamp,
+    /// `None` while it waits.
+    pub watch: Option<StartWatch>,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct StartWatch {
+    /// The awaited services in which a process has started with the change.
+    pub services: BTreeSet<AwaitedService>,
+    /// When the first of them started.
+    pub began_at: Timestamp,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StartStep {
+    Wait(BTreeSet<AwaitedService>),
+    Watch(StartWatch),
+}
+
+impl RolloutGuard {
+    /// Takes a step that was committed at this time.
+    pub fn take(&mut self, step: &StartStep, ends_at: Timestamp, at: Timestamp) {
+        self.ends_at = ends_at;
+        match (step, &mut self.starts) {
+            (StartStep::Wait(awaited), starts) => {
+                *starts = Some(StartWait { awaited: awaited.clone(), since: at, watch: None });
+            }
+            (StartStep::Watch(watch), Some(starts)) => starts.watch = Some(watch.clone()),
+            (StartStep::Watch(_), None) => {}
+        }
+    }
+}
+
+impl ChangeRequest {
+    /// Whether its guard judges nothing until a process starts with the change.
+    pub fn awaits_start(&self) -> bool {
+        self.is_guarded() && self.start_wait().is_some_and(|starts| starts.watch.is_none())
+    }
+
+    /// Whether it has a guard that judges now.
+    pub fn is_watched(&self) -> bool {
+        self.is_guarded() && !self.awaits_start()
+    }
+
+    /// `None` unless its guard has ever waited for a start.
+    pub fn start_wait(&self) -> Option<&StartWait> {
+        self.guard()?.starts.as_ref()
+    }
+
+    /// When its guard stops waiting for starts; `None` unless the request has ended.
+    pub fn start_deadline(&self) -> Option<Timestamp> {
+        self.end.as_ref().map(|end| deadline_after(end.at))
+    }
+
+    /// When its guard last began to judge.
+    pub fn watch_began(&self) -> Option<Timestamp> {
+        let watch = self.start_wait().and_then(|starts| starts.watch.as_ref());
+        watch.map(|watch| watch.began_at).or(self.end.as_ref().map(|end| end.at))
+    }
+
+    /// Whether processes began to use it after they began to use the other applied change.
+    pub fn is_used_after(&self, other: &Self) -> bool {
+        match (self.watch_began(), other.watch_began()) {
+            (Some(own), Some(theirs)) if own.0.abs_diff(theirs.0) > SAME_BEGINNING_MS => own > theirs,
+            _ => self.ended_revision() > other.ended_revision(),
+        }
+    }
+}
+
+impl Decision<'_> {
+    /// `after` is the revision of the step before.
+    pub(super) fn await_start(
+        &self,
+        request: &ChangeRequest,
+        after: Revision,
+        step: &StartStep,
+    ) -> Result<Vec<Event>, Rejection> {
+        let guard = request.require_guarded()?;
+        let at = self.proposal.at;
+        let is_in_order = match step {
+            StartStep::Wait(awaited) => {
+                (1..=AWAITED_SERVICES_MAX).contains(&awaited.len())
+                    && !(request.awaits_start() || request.has_open_switch_back())
+            }
+            StartStep::Watch(watch) => {
+                request.awaits_start()
+                    && guard.starts.as_ref().is_some_and(|starts| watch.services.is_subset(&starts.awaited))
+            }
+        };
+        if !is_in_order || request.rollout.as_ref().is_none_or(|rollout| rollout.stepped != after) {
+            return Err(ReviewRefusal::StepOutdated.into());
+        }
+
+        match step {
+            StartStep::Wait(_) if at < guard.ends_at => Err(ReviewRefusal::Baking(guard.ends_at).into()),
+            StartStep::Wait(awaited) => Ok(self.begin_to_wait(request, awaited.clone())),
+            StartStep::Watch(_) => {
+                let ends_at = request.guard_end(at).unwrap_or(at);
+                Ok(vec![request.stepped(RolloutStep::StartAwaited { step: step.clone(), ends_at })])
+            }
+        }
+    }
+
+    /// The events that let a guard wait. If too many of the project do, the oldest ends untested.
+    pub(super) fn begin_to_wait(
+        &self,
+        request: &ChangeRequest,
+        awaited: BTreeSet<AwaitedService>,
+    ) -> Vec<Event> {
+        let waiting: Vec<_> =
+            self.state.guards_of(&request.id.project).filter(|other| other.awaits_start()).collect();
+        let surplus = (waiting.len() + 1).saturating_sub(WAITING_GUARDS_PER_PROJECT_MAX);
+        let mut events: Vec<_> =
+            waiting[..surplus].iter().flat_map(|oldest| self.stop_waiting(oldest)).collect();
+
+        let ends_at = request.start_deadline().unwrap_or(deadline_after(self.proposal.at));
+        events.push(request.stepped(RolloutStep::StartAwaited { step: StartStep::Wait(awaited), ends_at }));
+        events
+    }
+
+    /// The events that end a waiting guard before its time.
+    pub(crate) fn stop_waiting(&self, request: &ChangeRequest) -> Vec<Event> {
+        let earlier = request.rollout.as_ref().and_then(|rollout| rollout.findings.clone());
+        let findings = StageFindings {
+            untested_guard: Some(UntestedGuard::WITHOUT_START),
+            ..earlier.unwrap_or_default()
+        };
+        self.guard_passed(request, &findings)
+    }
+}
+
+fn deadline_after(applied_at: Timestamp) -> Timestamp {
+    Timestamp(applied_at.0.saturating_add(START_WAIT_MS))
+}
