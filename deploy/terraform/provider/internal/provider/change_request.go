@@ -38,6 +38,8 @@ type changeRequest struct {
 	Rollout struct {
 		Detail       string `json:"detail"`
 		SkippedBakes bool   `json:"skipped_bakes"`
+		// AtStart has the changed configs that some instances read only at their start.
+		AtStart []struct{} `json:"at_start"`
 	} `json:"rollout"`
 	Guard struct {
 		State  string `json:"state"`
@@ -50,7 +52,13 @@ func (r changeRequest) number() string  { return strconv.FormatInt(r.ID, 10) }
 func (r changeRequest) isOpen() bool    { return r.State == "open" }
 func (r changeRequest) isRolling() bool { return r.State == "rolling" }
 func (r changeRequest) isApplied() bool { return r.State == "applied" }
+
+// isGuarded reports whether the guard watches now, and so will soon have a result.
 func (r changeRequest) isGuarded() bool { return r.Guard.State == "watching" }
+
+// awaitsRestart reports whether the guard waits for a process to start with the change. That can take a week, and the
+// restart may depend on the end of this apply, so such a request has succeeded under any policy.
+func (r changeRequest) awaitsRestart() bool { return r.Guard.State == "waiting" }
 
 func (r changeRequest) isPending() bool {
 	return r.isOpen() && !r.Stale || r.isRolling() || r.isGuarded()
@@ -61,7 +69,7 @@ func (r changeRequest) hasSucceeded() bool {
 	if r.isGuarded() {
 		return r.Impact.Automatic
 	}
-	return r.isApplied() && slices.Contains([]string{"", "passed", "untested"}, r.Guard.State)
+	return r.awaitsRestart() || r.isApplied() && slices.Contains([]string{"", "passed", "untested"}, r.Guard.State)
 }
 
 // String says what a request that has not succeeded waits for, or how it has ended.

@@ -121,6 +121,15 @@ func (o *operation) warnOfRepetition(request changeRequest) {
 	}
 }
 
+// warnOfRestart warns if a request that has succeeded is still untested. If other instances use the change at once, its
+// guard watches them first, and waits afterwards.
+func (o *operation) warnOfRestart(request changeRequest, link string) {
+	if request.awaitsRestart() || request.isGuarded() && len(request.Rollout.AtStart) > 0 {
+		o.warn("change request %d is applied, but only a restart tests it, because processes read the value at their start. "+
+			"Its guard undoes it if the first one that starts with it fails: %s", request.ID, link)
+	}
+}
+
 // await follows the request until it has succeeded. It outlasts outages.
 func (o *operation) await(request changeRequest) error {
 	deadline := time.Now().Add(o.waitTimeout)
@@ -142,6 +151,7 @@ func (o *operation) await(request changeRequest) error {
 		case request.hasSucceeded():
 			o.outcome = outcome{request: request.ID, revision: request.AppliedRevision}
 			o.noteSkippedBakes(request)
+			o.warnOfRestart(request, link)
 			return nil
 		case !request.isPending():
 			return fmt.Errorf("%s\n  %s", request, link)

@@ -65,6 +65,8 @@ func TestWhichGuardsAreASuccess(t *testing.T) {
 	check("untested", false, true)
 	check("watching", true, true)
 	check("watching", false, false)
+	check("waiting", true, true)
+	check("waiting", false, true)
 	check("undone", true, false)
 	check("failed", true, false)
 }
