@@ -47,6 +47,7 @@ test('a monitor gets a receiver that works, and its key shows the last alarm', a
   await button(dialog, 'Create API key').click();
   await expect(dialog.getByRole('alert')).toContainText('Choose at least one environment.');
   await field(dialog, 'prod').check();
+  await expect(dialog.getByRole('alert')).toBeHidden();
   await button(dialog, 'Create API key').click();
 
   const receiver = await field(dialog, 'Receiver for Alertmanager').innerText();

@@ -2,7 +2,7 @@
 import type { Schemas } from '../api/request';
 import { send } from '../api/session';
 import { Field } from '../ui/controls';
-import { ask } from '../ui/dialogs';
+import { IncompleteForm, ask } from '../ui/dialogs';
 import { apiKeyCalls } from './apiKeyCalls';
 import { EnvironmentBoxes } from './EnvironmentBoxes';
 import { receiverText } from './receiver';
@@ -55,7 +55,7 @@ export function connectMonitor(project: string): void {
     ),
     action: async ({ text, all }) => {
       const environments = all('environments');
-      if (environments.length === 0) throw new Error('Choose at least one environment.');
+      if (environments.length === 0) throw new IncompleteForm('Choose at least one environment.');
 
       const { body } = await send(apiKeyCalls(project).create({ name: text('name'), monitor: true, environments }));
       showMonitorKey(project, body);

@@ -45,7 +45,7 @@ export function Comparison({ group: { comparison, switch_backs = [] }, hasEnded 
       </div>
       {history.length > 0 && (
         <div>
-          <div className="row" aria-hidden="true">
+          <div className="chart-legend" aria-hidden="true">
             <small>Share of bad calls</small>
             <small className="of-cohort">with the change</small>
             {history.some(({ stable }) => typeof stable === 'number') && (

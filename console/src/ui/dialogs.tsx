@@ -163,12 +163,16 @@ interface FormProps {
 /** In a long form, a failure appears below the visible part. */
 const scrollTo = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'center' });
 
+/** An action throws this if the form lacks something. Unlike a refusal by the server, it goes with the next input. */
+export class IncompleteForm extends Error {}
+
 /** A form that shows the failure of its action, and keeps what was typed. */
 export function Form({ submit, tone, action, beside, children }: FormProps): ReactElement {
   const sending = useMutation({ mutationFn: action });
   return (
     <form
       className="stack"
+      onChange={() => sending.error instanceof IncompleteForm && sending.reset()}
       onSubmit={(event) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
