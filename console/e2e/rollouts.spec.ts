@@ -284,6 +284,7 @@ test('a change takes its environments in the order of their policies', async ({ 
   await expect(dialog).toContainText('No instance reads the change in dev, so it is not tested there');
   await confirm(page, 'Propose', 'Larger groups');
   await expect(stages(page)).toHaveCount(6);
+  await expect(stages(page).nth(4)).toContainText(/50% in prod.*about 1 instance ·/);
   await expect(page.locator('main')).toContainText(order);
   await expectFitsDarkPhone(page);
 

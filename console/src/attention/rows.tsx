@@ -8,11 +8,12 @@ import { POLL_MS, useEnvironmentList, useOpenRequests, useRead, useReviewRefusal
 import { request, type ConfigPlace } from '../api/request';
 import { authorsOf, isProposal } from '../changes/assistant';
 import { CHANGE, StateBadge, pathOf, stopReason, subject, titleOf, type ChangeRequest } from '../changes/change';
+import { servicesText } from '../changes/restarts';
 import type { Rejection } from '../fleet/readers';
 import { chainOf } from '../matrix/cells';
 import { changeHref, configHref, fleetHref } from '../shell/links';
 import { ProjectLink } from '../shell/ProjectLink';
-import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
+import { At, Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { counted, sentence } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Notice } from '../ui/states';
@@ -134,7 +135,7 @@ export function RejectionRow({ project, rejection }: { project: string; rejectio
   );
 }
 
-function RequestHead({ change, children }: { change: ChangeRequest; children: ReactNode }): ReactElement {
+function RequestHead({ change, children }: { change: ChangeRequest; children?: ReactNode }): ReactElement {
   return (
     <div className="row">
       <ProjectLink project={change.project} />
@@ -179,6 +180,24 @@ export function RolloutRow({ change }: { change: ChangeRequest }): ReactElement 
       detail={[subject(change), progress].filter(Boolean).join(' · ')}
     >
       <Button to={changeHref(change.project, change.id)}>{step}</Button>
+    </Row>
+  );
+}
+
+export function RestartRow({ change }: { change: ChangeRequest }): ReactElement {
+  const { project, id, guard } = change;
+  return (
+    <Row
+      icon="clock"
+      tone="accent"
+      head={<RequestHead change={change} />}
+      detail={
+        <>
+          {subject(change)} · waits for {servicesText(guard?.awaited)} until {guard && <At time={guard.ends_at} />}
+        </>
+      }
+    >
+      <Button to={changeHref(project, id)}>Follow</Button>
     </Row>
   );
 }

@@ -5,7 +5,7 @@ import { reviewUndo, undoMessage } from '../activity/undo';
 import { ALERTS, rejectingIn } from '../alerts/kinds';
 import { CONFIG, request, withQuery, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
-import { CHANGE, subject, type ChangeRequest } from '../changes/change';
+import { CHANGE, isGuarded, subject, type ChangeRequest } from '../changes/change';
 import { isHeldBack } from '../fleet/blame';
 import { INSTANCES } from '../fleet/useFleets';
 import { askToEnd } from '../changes/Temporary';
@@ -66,7 +66,7 @@ function undoRequest(place: ConfigPlace, change: Change, whole: ChangeRequest): 
   const texts = { title: `Undo request #${whole.id}`, submit: 'Undo the change', done: `#${whole.id} is undone.` };
   const note = <Origin key="origin" place={place} change={change} whole={whole} />;
   const message = undoMessage(change);
-  if (whole.guard?.state !== 'watching') return review({ ...texts, note, message, call: () => call });
+  if (!isGuarded(whole)) return review({ ...texts, note, message, call: () => call });
   ask({
     ...texts,
     content: (

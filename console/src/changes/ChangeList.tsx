@@ -7,6 +7,7 @@ import { At, EnvironmentBadges, When } from '../ui/controls';
 import { counted } from '../ui/format';
 import { authorsOf } from './assistant';
 import { StateBadge, stopReason, subject, titleOf, type ChangeRequest } from './change';
+import { servicesText } from './restarts';
 import './changes.css';
 
 export function ChangeList({
@@ -37,6 +38,7 @@ export function ChangeList({
               {change.for_seconds && ` · temporary, for ${duration(change.for_seconds)}`}
               {stopReason(change) && ` · ${stopReason(change)}`}
               {change.state === 'aborted' && change.reason && ` · ${change.reason}`}
+              {change.guard?.state === 'waiting' && ` · waits for ${servicesText(change.guard.awaited)}`}
               {change.guard?.reason && ` · ${change.guard.reason}`}
               {change.comment_count > 0 && ` · ${counted(change.comment_count, 'comment')}`}
             </small>

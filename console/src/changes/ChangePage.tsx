@@ -8,6 +8,7 @@ import { useActor } from '../api/session';
 import type { Reply } from '../api/transport';
 import StepOffer from '../flags/offers';
 import { RESUMABLE, resumableKeys } from '../flags/stopped';
+import { AtStart } from '../review/AtStart';
 import { Bindings, Diffs, Gaps, foldedCount } from '../review/Effects';
 import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
@@ -28,6 +29,7 @@ import { CHANGE, StateBadge, isTakenBack, subject, targetText, titleOf, type Cha
 import { Approvals, Checks } from './Checks';
 import { ProposalNotice } from './Confirmation';
 import { Discussion } from './Discussion';
+import { WAITING_POLL_MS } from './restarts';
 import { Sequel } from './Sequel';
 import { EndNotice, EndNow, InForce } from './Temporary';
 import { Stale, Waiting } from './Turn';
@@ -46,9 +48,10 @@ function useChange(
   const full = useRead(request('get', CHANGE, { path }));
   const shown = full.data?.body;
   const isRolling = shown?.state === 'rolling' || shown?.guard?.state === 'watching';
+  const isWaiting = shown?.guard?.state === 'waiting';
   const polled = useRead(
     request('get', CHANGE, { path, query: { brief: true } }),
-    isRolling ? ROLLING_POLL_MS : BRIEF_POLL_MS,
+    isRolling ? ROLLING_POLL_MS : isWaiting ? WAITING_POLL_MS : BRIEF_POLL_MS,
   );
   const brief = polled.data?.body;
   const digest = (one?: ChangeRequest): string | undefined =>
@@ -84,7 +87,7 @@ function useChange(
         ...(brief.actions && { actions: brief.actions }),
       }
     : {};
-  return [full, live, isRolling && !full.error ? polled.error : null];
+  return [full, live, (isRolling || isWaiting) && !full.error ? polled.error : null];
 }
 
 /** The editor, for the author of a request that changes one config. One that has ended as stale gives it a draft. */
@@ -116,7 +119,8 @@ function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement 
       <Gaps gaps={gaps} />
       <Warnings of={impact} remedy={resumableKeys(effects).length > 0 && RESUMABLE} />
       {!change.rollout && <Readers readers={impact.readers} />}
-      {change.state === 'open' && <OrderNotice readers={impact.readers} />}
+      <AtStart readers={impact.readers} />
+      {change.state === 'open' && <OrderNotice impact={impact} plan={change.plan} />}
       {isLive && <SecretWarnings effects={effects} />}
       <Bindings effects={effects} />
       <Diffs effects={effects} onWhole={onWhole} />

@@ -15,6 +15,7 @@ import { MatchingChanges } from './MatchingChanges';
 const STATES: [string, string][] = [
   ['open', 'Open or rolling out'],
   ['rolling', 'Rolling out'],
+  ['awaiting_restart', 'Waiting for a restart'],
   ['closed', 'Ended in any way'],
   ['applied', 'Applied or undone'],
   ['aborted', 'Aborted'],
@@ -23,6 +24,7 @@ const STATES: [string, string][] = [
   ['expired', 'Expired'],
   ['all', 'All'],
 ];
+const UNFINISHED = ['open', 'rolling', 'awaiting_restart'];
 
 export default function ChangesPage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
@@ -57,7 +59,7 @@ export default function ChangesPage({ project }: { project: string }): ReactElem
       <div className="stack dense-requests">
         {text ? (
           // Reading every ended request is too much work for a poll.
-          <MatchingChanges call={call} text={text} pollMs={['open', 'rolling'].includes(state) ? POLL_MS : undefined} />
+          <MatchingChanges call={call} text={text} pollMs={UNFINISHED.includes(state) ? POLL_MS : undefined} />
         ) : (
           <PagedList
             list={list}

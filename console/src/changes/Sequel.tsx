@@ -14,7 +14,7 @@ import { At, Button, Field } from '../ui/controls';
 import { ask, conclude } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Loading, Notice } from '../ui/states';
-import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+import { CHANGE, isGuarded, pathOf, subject, type ChangeRequest } from './change';
 import { endOf } from './ends';
 import { IntendedEffects } from './IntendedEffects';
 import { progressOf } from './progress';
@@ -29,11 +29,11 @@ function UndoWarnings({ call }: { call: ApiRequest }): ReactElement {
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
 export function undoRequest(change: ChangeRequest): void {
-  const { id, guard } = change;
+  const { id } = change;
   if (change.for_seconds) return askToEnd(change);
   const call = request('post', `${CHANGE}/undo`, { path: pathOf(change) });
   const texts = { title: `Undo #${id}?`, submit: 'Undo', done: `#${id} is undone.` };
-  if (guard?.state !== 'watching') return review({ ...texts, message: `Undo change request ${id}`, call: () => call });
+  if (!isGuarded(change)) return review({ ...texts, message: `Undo change request ${id}`, call: () => call });
   ask({
     ...texts,
     tone: 'danger',

@@ -60,7 +60,7 @@ function apply(change: ChangeRequest): void {
       const { body } = await send(
         request('post', `${CHANGE}/apply`, { path: pathOf(change), query: { apply: 'if_ready' } }),
       );
-      await conclude(progressOf(body));
+      await conclude(progressOf(body, change.impact));
       offerStoppedSteps(change);
     },
   });

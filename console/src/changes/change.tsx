@@ -20,11 +20,16 @@ export const pathOf = ({ project, id }: ChangeRequest): { project: string; chang
 export const isTakenBack = ({ state, guard }: ChangeRequest): boolean =>
   state === 'aborted' || guard?.state === 'undone';
 
+/** Whether its guard watches, or waits for a restart. An undo is then the guard's own, and needs no approval. */
+export const isGuarded = ({ guard }: ChangeRequest): boolean =>
+  guard?.state === 'watching' || guard?.state === 'waiting';
+
 function statusOf(change: ChangeRequest): [text: string, icon: IconName, tone?: 'good' | 'bad' | 'warn' | 'accent'] {
   const { state, impact, guard } = change;
   if (guard?.state === 'undone') return ['Undone', 'restart', 'bad'];
   if (guard?.state === 'failed') return ['Undo failed', 'alert', 'bad'];
   if (guard?.state === 'watching') return ['Applied, under guard', 'shield', 'accent'];
+  if (guard?.state === 'waiting') return ['Applied, waits for a restart', 'clock', 'accent'];
   if (state === 'applied') return ['Applied', 'check', 'good'];
   if (state === 'rejected') return ['Rejected', 'close', 'bad'];
   if (state === 'aborted') return ['Aborted', 'close', 'bad'];

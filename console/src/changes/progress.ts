@@ -3,11 +3,24 @@ import type { Schemas } from '../api/request';
 import { expectation } from '../rollout/expectation';
 import { absolute } from '../ui/format';
 
-export function progressOf(change: Schemas['ChangeRequest']): string {
-  const { id, state, plan, impact, rollout, waits_for, not_before, starts_by_itself, ready } = change;
-  if (state === 'applied')
-    return `#${id} is applied.${rollout?.skipped_bakes ? ' No instance reads it, so nothing has tested it.' : ''}`;
-  if (state === 'rolling') return `The rollout of #${id} has started.${plan ? ` ${expectation(plan, impact)}` : ''}`;
+function untestedText({ guard, rollout }: Schemas['ChangeRequest']): string | undefined {
+  if (guard?.state === 'waiting') return 'Only a restart tests it.';
+  if (!rollout?.skipped_bakes) return undefined;
+  return guard
+    ? 'Only clients without reports read it, so only an alarm can undo it.'
+    : 'No instance reads it, so nothing has tested it.';
+}
+
+/** `reviewed` is the impact that the user has seen. A request that has started no longer names its readers. */
+export function progressOf(change: Schemas['ChangeRequest'], reviewed?: Schemas['Impact']): string {
+  const { id, state, plan, impact, waits_for, not_before, starts_by_itself, ready } = change;
+  if (state === 'applied') return [`#${id} is applied.`, untestedText(change)].filter(Boolean).join(' ');
+  if (state === 'rolling') {
+    // Under automatic policies, the readers decide whether there are bakes.
+    const readers = reviewed?.readers;
+    const isKnown = plan && (readers || !impact.automatic);
+    return `The rollout of #${id} has started.${isKnown ? ` ${expectation(plan, { ...impact, readers })}` : ''}`;
+  }
   if (state !== 'open') return `#${id} is ${change.stale ? 'stale' : state}.`;
   if (waits_for) return `#${id} is queued behind #${waits_for}, and starts by itself.`;
   if (not_before) return `The change is scheduled as #${id} for ${absolute(not_before)}.`;

@@ -1,9 +1,13 @@
 // The instances of an environment: their states, health and labels, and which version of a config each runs.
-import type { ReactElement, ReactNode } from 'react';
+import { Fragment, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { Confirmed } from '../access/confirm';
-import { useEnvironmentList, usePaged, useRefusals } from '../api/queries';
+import { useAll, useEnvironmentList, usePaged, useRefusals } from '../api/queries';
 import { request, withQuery, type Schemas } from '../api/request';
+import { RowPanel } from '../attention/RowPanel';
+import { Gaps, RestartRow } from '../attention/rows';
+import type { ChangeRequest } from '../changes/change';
+import { WAITING_POLL_MS, awaitingRestart, awaits } from '../changes/restarts';
 import { LABELS, duration, labelsOf, labelsText } from '../rollout/plan';
 import { changeHref, configHref, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, Field, Select } from '../ui/controls';
@@ -56,8 +60,18 @@ function Tiles({ counts }: { counts: Counts }): ReactElement {
   );
 }
 
-function State({ project, environment, instance }: InstanceProps): ReactElement {
-  const { state, rejected, changes, needs_restart } = instance;
+function State({
+  project,
+  environment,
+  instance,
+  waiting,
+}: InstanceProps & { waiting: ChangeRequest[] }): ReactElement {
+  const { state, rejected, changes, needs_restart, labels } = instance;
+  const requestsOf = (key: string): ChangeRequest[] =>
+    waiting.filter(
+      (change) =>
+        awaits(change, { environment, service: labels.service }) && change.targets.some(({ name }) => name === key),
+    );
   const look = state in STATES ? STATES[state as keyof Counts] : undefined;
   return (
     <>
@@ -73,6 +87,12 @@ function State({ project, environment, instance }: InstanceProps): ReactElement 
       {needs_restart?.map((key) => (
         <small key={key}>
           <Badge tone="warn">Needs a restart</Badge> for <KeyLink place={{ project, environment, key }} />
+          {requestsOf(key).map(({ id }, at) => (
+            <Fragment key={id}>
+              {at === 0 ? ', which tests ' : ', '}
+              <Link href={changeHref(project, id)}>request #{id}</Link>
+            </Fragment>
+          ))}
         </small>
       ))}
       {changes?.map(({ id, state, reason }) => (
@@ -123,10 +143,13 @@ function Instances({
   project,
   environment,
   items,
+  waiting,
 }: {
   project: string;
   environment: string;
   items: Instance[];
+  /** The requests that wait for a restart. */
+  waiting: ChangeRequest[];
 }): ReactNode {
   const { get, link } = useQueryString();
   const key = get('key');
@@ -147,7 +170,9 @@ function Instances({
             {duplicate && <Badge tone="warn">two processes have this id</Badge>}
           </div>
         ),
-        State: (instance) => <State project={project} environment={environment} instance={instance} />,
+        State: (instance) => (
+          <State project={project} environment={environment} instance={instance} waiting={waiting} />
+        ),
         Health: (instance) => <Health instance={instance} />,
         ...(key ? { Runs: (instance: Instance) => runsText(instance, key) } : { Receives: reads }),
         Labels: ({ labels }) => (
@@ -193,6 +218,10 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
   const call = withQuery(request('get', INSTANCES, { path: { project, environment } }), { state, label, key });
   const list = usePaged(call, { keep: true, pollMs: FLEET_POLL_MS });
   const first = list.query.data?.pages[0];
+  const restarts = useAll(awaitingRestart(project, environment), WAITING_POLL_MS);
+  // A request that reaches this environment may by now wait only for others.
+  const waiting =
+    restarts.data?.filter(({ guard }) => guard?.awaited?.some((one) => one.environment === environment)) ?? [];
   const isFiltered = !!(state || labels || key);
   return (
     <>
@@ -237,6 +266,15 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
           Instances may be missing: this node has just started, or does not hear from another node.
         </Notice>
       )}
+      <RowPanel
+        title="Waiting for a restart"
+        rows={waiting.map((one) => (
+          <RestartRow key={one.id} change={one} />
+        ))}
+      />
+      {restarts.error && (
+        <Gaps gaps={[{ subject: 'the changes that wait for a restart', reason: restarts.error.message }]} />
+      )}
       <PagedList
         list={list}
         empty={
@@ -268,7 +306,7 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
               “Current” and “Healthy” do not mean that requests succeed: the instance runs the newest configs, and
               passes its own health check.
             </p>
-            <Instances project={project} environment={environment} items={items} />
+            <Instances project={project} environment={environment} items={items} waiting={waiting} />
           </>
         )}
       </PagedList>

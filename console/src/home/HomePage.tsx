@@ -12,6 +12,7 @@ import { Empty, Loaded } from '../ui/states';
 import { LastChanges } from './LastChanges';
 import { Pending } from './Pending';
 import { ProjectCard } from './ProjectCard';
+import { Restarts } from './Restarts';
 import { useOverview } from './useOverview';
 import './home.css';
 
@@ -37,6 +38,7 @@ export default function HomePage(): ReactElement {
       ) : (
         <AcrossProjects value={caller ? grantsOf(caller) : []}>
           <Pending overview={overview} />
+          {projects.data && <Restarts projects={projects.data.map(({ name }) => name)} />}
           <LastChanges />
           <Section title="Projects">
             <Loaded query={projects}>

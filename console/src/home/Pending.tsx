@@ -1,37 +1,16 @@
 // What goes on in all projects: trouble, rollouts, and the requests that wait for the user.
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { useState, type ReactElement } from 'react';
 import { messageOf } from '../alerts/kinds';
 import { Acknowledge, AlertTitle } from '../alerts/parts';
 import { AcrossProjects } from '../api/grants';
 import { RejectedKeys } from '../attention/RejectedKeys';
+import { RowPanel } from '../attention/RowPanel';
 import { AlertRow, Gaps, RequestRow, RolloutRow, Row } from '../attention/rows';
 import { Button, When } from '../ui/controls';
 import { Loading, Notice } from '../ui/states';
 import type { Alert, Overview } from './useOverview';
 
-const FIRST_ROWS = 4;
-const ROWS_STEP = 20;
-
 const keyOf = ({ project, id }: { project: string; id: number }): string => `${project}/${id}`;
-
-function Rows({ title, rows, urgent = 0 }: { title: string; rows: ReactElement[]; urgent?: number }): ReactNode {
-  const [added, setAdded] = useState(0);
-  const limit = Math.max(FIRST_ROWS, urgent) + added;
-  if (rows.length === 0) return null;
-  return (
-    <section className="panel attention" aria-label={title}>
-      <header className="row">
-        <h2>{title}</h2>
-        {rows.length > limit && (
-          <Button tone="quiet" onClick={() => setAdded(added + ROWS_STEP)}>
-            Show more ({rows.length - limit})
-          </Button>
-        )}
-      </header>
-      <ul className="troubles">{rows.slice(0, limit)}</ul>
-    </section>
-  );
-}
 
 /** The alert names no config, so the instances are read when the user asks. */
 function RejectionAlertRow({ alert }: { alert: Alert }): ReactElement {
@@ -70,25 +49,25 @@ export function Pending({ overview }: { overview: Overview }): ReactElement {
   ];
   return (
     <>
-      <Rows title="Needs attention" rows={alerts} urgent={harms.length + rejections.length} />
+      <RowPanel title="Needs attention" rows={alerts} urgent={harms.length + rejections.length} />
       <Gaps gaps={gaps} />
       {alerts.length === 0 &&
         gaps.length === 0 &&
         (isLoading ? <Loading /> : <Notice tone="good">No alert is open in your projects.</Notice>)}
-      <Rows
+      <RowPanel
         title="Rollouts in progress"
         rows={rolling.map((one) => (
           <RolloutRow key={keyOf(one)} change={one} />
         ))}
       />
-      <Rows
+      <RowPanel
         title="Waiting for you"
         rows={[
           ...[...toApprove, ...toConfirm].map((one) => <RequestRow key={keyOf(one)} change={one} />),
           ...toApply.map((one) => <RequestRow key={`own ${keyOf(one)}`} change={one} isOwn />),
         ]}
       />
-      <Rows
+      <RowPanel
         title="Your stopped requests"
         rows={stopped.map((one) => (
           <RequestRow key={keyOf(one)} change={one} isOwn />

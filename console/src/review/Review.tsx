@@ -19,6 +19,7 @@ import { Commands } from '../ui/CopyAs';
 import { Dialog, closeDialog, conclude, goBack, showStep } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
+import { AtStart } from './AtStart';
 import { FIRST_CHOICE, forSeconds, type Choice } from './choice';
 import { commit, randomKey } from './commit';
 import { dryRun, startsByItself, type Bypass, type DryRun, type Verdict } from './dryRun';
@@ -155,7 +156,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       if (!mayBeMade && (await findNewWarnings())) return undefined;
       const { status, body } = await commit(exact, key).catch(handOver);
       const proposed = status === 202 ? (body as Schemas['ChangeRequest']) : undefined;
-      if (proposed) return { proposed, text: progressOf(proposed) };
+      if (proposed) return { proposed, text: progressOf(proposed, dryRunQuery.data?.result.impact) };
       const written = isEmpty ? 'The stable documents stay as they are.' : (described?.done ?? done);
       const seconds = way.mayBeTemporary && forSeconds(way.choice.duration);
       const end = seconds ? ` The change ends in ${duration(seconds)}.` : '';
@@ -235,6 +236,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             {way.plan && startsByItself(dryRunQuery.data) && (
               <Staging impact={dryRunQuery.data.result.impact} plan={way.plan} />
             )}
+            <AtStart readers={dryRunQuery.data.result.impact?.readers} />
             <WayWarnings way={way} call={call()} result={dryRunQuery.data.result} above={removals} />
             <Readers readers={dryRunQuery.data.result.impact?.readers} />
           </Effects>

@@ -94,7 +94,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
   );
   return (
     <>
-      {plan && <OrderNotice readers={readers} />}
+      {plan && <OrderNotice impact={dryRunQuery.data?.result.impact} plan={plan} />}
       {way.isAutomatic ? (
         <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
           <summary>The plan, and what it can detect</summary>

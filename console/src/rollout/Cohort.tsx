@@ -53,6 +53,8 @@ interface Drawing {
   /** The number of instances per square. */
   scale: number;
   hasStopped: boolean;
+  /** Whether the change is stable already, so that the instances without it have the earlier configs. */
+  isApplied: boolean;
 }
 
 interface SquaresProps extends Drawing {
@@ -61,13 +63,16 @@ interface SquaresProps extends Drawing {
   isHarmed?: boolean;
 }
 
-function Squares({ counts, scale, hasStopped, isHarmed }: SquaresProps): ReactElement {
+function Squares({ counts, scale, hasStopped, isApplied, isHarmed }: SquaresProps): ReactElement {
   // A green tick would say that an instance is well.
   const lookOf = (state: State): [className: string, icon?: IconName] => {
     if (state === 'applied' && isHarmed) return ['harmed', 'alert'];
     return state === 'applied' && hasStopped ? ['reached'] : [state, LOOKS[state][1]];
   };
-  const words = (state: State): string => (hasStopped ? PAST_WORDS[state] : undefined) ?? LOOKS[state][0];
+  const words = (state: State): string => {
+    if (state === 'stable' && isApplied) return `${hasStopped ? 'stayed ' : ''}on the earlier config`;
+    return (hasStopped ? PAST_WORDS[state] : undefined) ?? LOOKS[state][0];
+  };
   const present = STATES.map((state) => ({ state, count: counts[state] ?? 0 })).filter(({ count }) => count > 0);
   const squares = present.flatMap(({ state, count }) => {
     const [className, icon] = lookOf(state);
@@ -98,7 +103,7 @@ interface GroupProps extends Drawing {
   hasEnded: boolean;
 }
 
-function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement {
+function Group({ group, scale, hasStopped, isApplied, hasEnded }: GroupProps): ReactElement {
   const { name, environment, keys, share, counts, untested, signals, measures = [], failed_route } = group;
   const isHarmed = !!failed_route || [...signals, ...measures].some(({ state }) => HARMS.includes(state));
   // After a stop, only what may explain it stands above the change itself.
@@ -122,7 +127,7 @@ function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement
           </small>
           {untested && <Badge tone="warn">untested: all {hasStopped ? 'were' : 'are'} sick</Badge>}
         </div>
-        <Squares counts={counts} scale={scale} hasStopped={hasStopped} isHarmed={isHarmed} />
+        <Squares counts={counts} scale={scale} hasStopped={hasStopped} isApplied={isApplied} isHarmed={isHarmed} />
         {failed_route && (
           <div className="row">
             <Badge tone="bad">failed route</Badge> <RouteText text={failed_route} />
@@ -184,14 +189,14 @@ function Roster({ project, label, items, children }: ListProps & { children?: Re
   );
 }
 
-interface Props {
+interface Props extends Pick<Drawing, 'isApplied'> {
   project: string;
   rollout: Progress;
   /** Whether it or its guard was stopped. Only `still_running` and `not_recovered` then describe the present. */
   hasStopped: boolean;
 }
 
-export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
+export function Cohort({ project, rollout, hasStopped, isApplied }: Props): ReactElement {
   const { counts, instances, groups = [], still_running = [], not_recovered = [] } = rollout;
   const [, all] = reach(rollout);
   const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
@@ -214,11 +219,18 @@ export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
         <div className="part">
           {hasStopped && <small>This is how the instances stood when it stopped.</small>}
           {groups.map((group, at) => (
-            <Group key={at} group={group} hasEnded={rollout.phase === 'ended'} scale={scale} hasStopped={hasStopped} />
+            <Group
+              key={at}
+              group={group}
+              hasEnded={rollout.phase === 'ended'}
+              scale={scale}
+              hasStopped={hasStopped}
+              isApplied={isApplied}
+            />
           ))}
           {groups.length === 0 && (
             <div className="cohort">
-              <Squares counts={counts} scale={scale} hasStopped={hasStopped} />
+              <Squares counts={counts} scale={scale} hasStopped={hasStopped} isApplied={isApplied} />
             </div>
           )}
           {scale > 1 && <small>A square stands for up to {scale} instances.</small>}

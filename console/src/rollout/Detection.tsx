@@ -56,7 +56,8 @@ export function Detection({ readers }: { readers?: Schemas['Readers'] | null }):
   const groups = (readers?.detection ?? [])
     .toSorted((a, b) => gapCount(b) - gapCount(a))
     .map((forecast, at) => <GroupForecast key={at} forecast={forecast} />);
-  if (groups.length === 0) return null;
+  // No bake shows anything about a value that no running instance uses.
+  if (groups.length === 0 || readers?.only_at_start) return null;
   return (
     <div className="part plan" role="group" aria-label="What this plan can detect">
       <h3>What this plan can detect</h3>

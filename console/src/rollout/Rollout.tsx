@@ -7,9 +7,10 @@ import { Detail } from '../changes/Checks';
 import { visible } from '../ui/Diff';
 import { actorName, counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
+import { Awaited } from './Awaited';
 import { Cohort, reach } from './Cohort';
 import { Detection } from './Detection';
-import { expectation, skipsBakes } from './expectation';
+import { expectation, refusesAtStart, skipsBakes } from './expectation';
 import { Caveats } from './Measures';
 import { Metrics } from './Metrics';
 import { NextSteps, Quote } from './NextSteps';
@@ -36,16 +37,20 @@ const HELD_FOR: Record<string, string> = {
 };
 const GUARDED: Record<string, Headline> = {
   watching: { tone: 'accent', icon: 'shield', title: 'Applied, and under guard' },
+  waiting: { tone: 'accent', icon: 'clock', title: 'Applied, and waiting for a restart' },
   undone: { tone: 'bad', icon: 'restart', title: 'Undone after the last stage' },
   failed: { tone: 'bad', icon: 'alert', title: 'Failed after the last stage, and not undone' },
 };
+
+const hasStopped = (change: ChangeRequest): boolean => isTakenBack(change) || change.guard?.state === 'failed';
 
 function headline(change: ChangeRequest, plan: Plan): Headline {
   const { rollout, state, closed_at, closed_by, guard, impact, names } = change;
   if (!rollout) {
     const title = `Planned as a rollout in ${counted(plan.stages.length, 'stage')}`;
     if (state !== 'open') return { icon: 'rollout', title, text: 'It never started.' };
-    if (skipsBakes(plan, impact)) return { tone: 'warn', icon: 'alert', title, text: expectation(plan, impact) };
+    if (skipsBakes(plan, impact) || refusesAtStart(plan, impact))
+      return { tone: 'warn', icon: 'alert', title, text: expectation(plan, impact) };
     const readers = impact.readers?.instances;
     return readers === 0 && plan.untested !== 'allow'
       ? { tone: 'warn', icon: 'alert', title, text: 'No live instance reads this change, so no stage could pass now.' }
@@ -55,9 +60,13 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
           text: `Applying it starts the first stage${readers ? ` of a rollout to ${counted(readers, 'live instance')}` : ''}.`,
         };
   }
-  if (rollout.skipped_bakes) return { tone: 'warn', icon: 'alert', title: 'Applied without a test' };
+  // A request that has skipped its bakes may still have a guard, which an alarm stops.
+  if (rollout.skipped_bakes && !hasStopped(change))
+    return { tone: 'warn', icon: 'alert', title: 'Applied without a test' };
   if (guard?.untested) return { tone: 'warn', icon: 'alert', title: 'Applied, with an untested guard' };
   const guarded = guard && GUARDED[guard.state];
+  if (guarded && rollout.skipped_bakes)
+    return { ...guarded, title: isTakenBack(change) ? 'Undone in its guard' : 'Failed in its guard, and not undone' };
   if (guarded) return guarded;
   const [cohort, all] = reach(rollout);
   const stage = `stage ${rollout.stage} of ${plan.stages.length}`;
@@ -111,9 +120,9 @@ function Verdict({ rollout: { detail: text, reason_code } }: { rollout: Schemas[
 }
 
 export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan }): ReactElement {
-  const { rollout, project, state, impact, guard } = change;
+  const { rollout, project, state, impact } = change;
   const { tone, icon, title, text } = headline(change, plan);
-  const hasStopped = isTakenBack(change) || guard?.state === 'failed';
+  const isStopped = hasStopped(change);
   // The button that starts a rollout is further down the page.
   const isStarter = useActor() === rollout?.started_by;
   useEffect(() => {
@@ -133,11 +142,12 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
         {!!rollout?.still_running?.length && <ReturnNow change={change} />}
       </header>
       {isTakenBack(change) && <NextSteps change={change} />}
-      <Stages plan={plan} rollout={rollout} guard={guard} cohorts={impact.readers?.stages} />
+      <Stages change={change} plan={plan} />
+      <Awaited change={change} />
       <Untested plan={plan} impact={impact} rollout={rollout} />
       {state === 'open' && <Detection readers={impact.readers} />}
-      {!hasStopped && <Caveats groups={rollout?.groups} />}
-      {rollout && <Cohort project={project} rollout={rollout} hasStopped={hasStopped} />}
+      {!isStopped && <Caveats groups={rollout?.groups} />}
+      {rollout && <Cohort project={project} rollout={rollout} hasStopped={isStopped} isApplied={state === 'applied'} />}
       <Metrics plan={plan} results={rollout?.checks} />
       {(state === 'open' || state === 'rolling') && <small className="part">{limitsText(plan)}</small>}
     </section>

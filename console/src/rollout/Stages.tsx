@@ -1,9 +1,12 @@
 // The stages and the guard of a plan as a track, with the progress of its rollout once that has started.
 import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
 import type { Schemas } from '../api/request';
-import { counted } from '../ui/format';
+import type { ChangeRequest } from '../changes/change';
+import { Badge } from '../ui/controls';
 import { Icon } from '../ui/Icon';
 import { secondsUntil, stopCountdown } from './countdown';
+import { skipsBakesAtStart } from './expectation';
+import { cohortSizeText, isAdded } from './order';
 import { cohortText, duration, type Plan, type Stage } from './plan';
 
 type Progress = Schemas['Rollout'];
@@ -59,12 +62,13 @@ function Leg({ state, mark, share, title, text, children }: LegProps): ReactElem
 
 function guarding(
   guard: Schemas['Guard'],
-  rollout: Props['rollout'],
+  rollout: Progress | undefined,
   seconds: number,
   now: number,
 ): Pick<LegProps, 'state' | 'share' | 'text'> {
   if (guard.untested) return { state: 'pending', share: 1, text: 'Untested' };
   if (guard.state === 'passed') return { state: 'passed', share: 1, text: guard.reason ? 'Ended early' : 'Passed' };
+  if (guard.state === 'waiting') return { state: 'running', share: 0, text: 'Waits for a restart' };
   if (guard.state !== 'watching')
     return { state: 'stopped', share: 1, text: guard.state === 'undone' ? 'Undone here' : 'Failed' };
 
@@ -73,32 +77,50 @@ function guarding(
   return { state: 'running', share: 1 - left / seconds, text: countdown ? `Watching: ${countdown}` : 'Watching' };
 }
 
-interface Props {
-  plan: Plan;
-  rollout?: Progress | null;
-  guard?: Schemas['Guard'] | null;
-  /** Before the start: the numbers of instances that the stages would have. */
-  cohorts?: number[];
+/** A request that has started no longer names its readers, but its times show what a stage did. */
+function isBakeSkipped({ impact, rollout, closed_at }: ChangeRequest, plan: Plan, at: number): boolean {
+  if (!rollout) return skipsBakesAtStart(plan, impact);
+  if (!rollout.at_start?.length) return false;
+
+  const { state, started_at = '' } = rollout.stages[at] ?? {};
+  const tookMs = Date.parse(rollout.stages[at + 1]?.started_at ?? closed_at ?? '') - Date.parse(started_at);
+  return state === 'passed' && tookMs < 1000 * (plan.stages[at]?.bake_seconds ?? 0);
 }
 
-export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
-  const now = useNow(!!rollout && rollout.phase !== 'ended');
+function guardText({ impact, rollout, guard }: ChangeRequest, seconds: number): string | undefined {
+  const within = `within ${duration(seconds)}`;
+  if (rollout?.skipped_bakes) return guard && `only an alarm ${within} undoes the change`;
+
+  const needsStart = guard?.awaited?.length || (rollout ?? impact.readers)?.at_start?.length;
+  return `a failure ${within}${needsStart ? ' of the first restart' : ''} undoes the change`;
+}
+
+export function Stages({ change, plan }: { change: ChangeRequest; plan: Plan }): ReactElement {
+  const { rollout, guard, impact, given_plan } = change;
+  const now = useNow(!!rollout && rollout.phase !== 'ended' && guard?.state !== 'waiting');
   const notBegun =
     rollout && (rollout.skipped_bakes ? 'Skipped' : rollout.phase === 'ended' ? 'Never began' : 'Not begun');
+  const progress = rollout?.skipped_bakes ? undefined : rollout?.stages;
+  const counts = progress?.map(({ expected }) => expected) ?? impact.readers?.stages ?? [];
   return (
     <ol className="stages" aria-label="Stages">
       {plan.stages.map((stage, at) => {
-        const { state = 'pending', expected = cohorts?.[at] } = (!rollout?.skipped_bakes && rollout?.stages[at]) || {};
+        const state = progress?.[at]?.state ?? 'pending';
         const [text, share] =
           rollout && state === 'running'
             ? activity(stage, rollout, now)
             : state === 'pending'
               ? [notBegun, 0]
               : [state === 'passed' ? 'Passed' : 'Stopped here', 1];
-        const size = expected ? `${state === 'pending' ? 'about ' : ''}${counted(expected, 'instance')}` : undefined;
+        const size = cohortSizeText(plan.stages, counts, at);
+        const facts = [
+          size && `${state === 'pending' ? 'about ' : ''}${size}`,
+          isBakeSkipped(change, plan, at) ? 'no bake' : `bake ${duration(stage.bake_seconds)}`,
+          stage.manual && 'manual',
+        ];
         return (
           <Leg key={at} state={state} mark={at + 1} share={share} title={cohortText(stage)} text={text}>
-            {[size, `bake ${duration(stage.bake_seconds)}`, stage.manual && 'manual'].filter(Boolean).join(' · ')}
+            {facts.filter(Boolean).join(' · ')} {isAdded(stage, given_plan) && <Badge>added by Guardian</Badge>}
           </Leg>
         );
       })}
@@ -110,7 +132,7 @@ export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
             ? guarding(guard, rollout, plan.guard_seconds, now)
             : { state: 'pending', share: 0, text: notBegun })}
         >
-          {!rollout?.skipped_bakes && `a failure within ${duration(plan.guard_seconds)} undoes the change`}
+          {guardText(change, plan.guard_seconds)}
         </Leg>
       )}
     </ol>

@@ -30,3 +30,13 @@ test('the stages count once for each step of an order', () => {
   const stages = [{ bake_seconds: 60, environments: ['dev'] }, { bake_seconds: 60 }];
   expect(expectation({ ...PLAN, stages }, { readers })).toContain('about 2m');
 });
+
+test.each<[Partial<Plan>, boolean, string]>([
+  [{}, true, 'skips the bakes, because only a restart'],
+  [{}, false, 'about 2m 30s'],
+  [{ checks: [CHECK] }, true, 'about 2m 30s'],
+  [{ untested: 'refuse' }, true, 'needs an instance'],
+])('%j for a value that is read at the start, automatic: %s, says "%s"', (more, automatic, text) => {
+  const readers = { instances: 2, only_at_start: true } as Schemas['Readers'];
+  expect(expectation({ ...PLAN, ...more }, { automatic, readers })).toContain(text);
+});

@@ -26,7 +26,7 @@ import { EnvironmentFields, createEnvironments } from './environments';
 import { ChangeConfig, Protect, RequestLine } from './FirstChange';
 import { askForFirstConfig } from './firstConfig';
 import { DEFAULT, protectedFirst } from './layout';
-import { STEPS, doneSteps, nextStep, useReporting, wasTested, type Reporting, type Step } from './progress';
+import { STEPS, doneSteps, nextStep, useReporting, useStagedRequest, type Reporting, type Step } from './progress';
 import './start.css';
 
 function askForEnvironments(project: string, hasEmptyDefault: boolean): void {
@@ -69,7 +69,7 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
     ).data ?? [];
   const fit = keys.filter(isFit);
   const changes = useRead(request('get', CHANGES, { path: { project } }), POLL_MS).data?.body.items ?? [];
-  const tested = changes.find(wasTested);
+  const tested = useStagedRequest(changes);
   const unfinished = changes.find(({ state }) => state === 'open' || state === 'rolling');
 
   const offered = protectedFirst(environments, protectedNames);

@@ -1,8 +1,9 @@
 // How far a project is on its way to a running application and a first rollout, as the server knows it.
-import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useEnvironments, type Permission } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
+import { CHANGE, pathOf, type ChangeRequest } from '../changes/change';
 import { DEFAULT } from './layout';
 
 export const STEPS = {
@@ -22,8 +23,26 @@ export interface Reporting {
   first: string;
 }
 
-/** Whether instances have tested the request. A rollout that skips its bakes has no guard. */
-export const wasTested = ({ state, guard }: Schemas['ChangeRequest']): boolean => state === 'aborted' || !!guard;
+/**
+ * The newest request whose stages have reached instances. A rollout that has skipped them may have a guard too, and a list
+ * does not show the difference.
+ */
+export function useStagedRequest(changes: ChangeRequest[]): ChangeRequest | undefined {
+  const candidates = changes.filter(({ state, guard }) => state === 'aborted' || guard);
+  const find = async (): Promise<number | null> => {
+    for (const change of candidates) {
+      const { body } = await send(request('get', CHANGE, { path: pathOf(change), query: { brief: true } }));
+      if (!body.rollout?.skipped_bakes) return change.id;
+    }
+    return null;
+  };
+  const { data } = useQuery({
+    queryKey: ['staged request', candidates.map(pathOf)],
+    queryFn: find,
+    placeholderData: keepPreviousData,
+  });
+  return candidates.find(({ id }) => id === data);
+}
 
 /** One environment is enough once there is a config, and an instance may have enrolled without an API key. */
 export function doneSteps(

@@ -10,6 +10,7 @@ import { open } from '../api/session';
 import { ApiError, read } from '../api/transport';
 import { progressOf } from '../changes/progress';
 import { IN_TURN, forSeconds } from '../review/choice';
+import { AtStart } from '../review/AtStart';
 import { dryRun, mustPropose, startsByItself, writesOnlyConfigs } from '../review/dryRun';
 import { DurationField, TemporaryBox } from '../review/Duration';
 import { Hazards } from '../review/Hazards';
@@ -126,7 +127,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
         await open(exact, AbortSignal.timeout(IMPORT_MS_MAX)),
       );
       if (status !== 202) return { text: `${name} is imported.` };
-      return { proposed: body, text: progressOf(body) };
+      return { proposed: body, text: progressOf(body, verdict?.result.impact) };
     },
     onSuccess: ({ proposed, text }) => {
       announce(text);
@@ -194,7 +195,8 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
       )}
       {verdict && <Demands verdict={verdict} bypass={{ waive: [] }} />}
       {isAutomatic && <Staging impact={verdict.result.impact} />}
-      <OrderNotice readers={verdict?.result.impact?.readers} />
+      <AtStart readers={verdict?.result.impact?.readers} />
+      <OrderNotice impact={verdict?.result.impact} />
       {importing.error && !(hazardOf(importing.error) && hazardOf(dryRunQuery.error)) && (
         <>
           <Refusal error={importing.error} />
