@@ -1,3 +1,0 @@
-import{S as e,w as t}from"./Warnings-B8J587Ez.js";import{a}from"./index-CWQVXIm_.js";import{l as r}from"./text-Cj6eqcqS.js";function i(i,n){let[o=``,s=``]=[i,n].map(e=>e?r(e)+`
-`:``),c=t(``,``,...a(o,s),``,``,{context:3,timeout:e});if(!c)throw Error(`The documents differ too much to be compared here. Use guardian diff.`);return c.hunks.flatMap(({oldStart:e,lines:t})=>e>1?[`@@`,...t]:t).join(`
-`)}export{i as t};
