@@ -1,7 +1,7 @@
 // The parts of an alert that the page Alerts and the first page of a project share.
-import { useMutation } from '@tanstack/react-query';
 import { Suspense, lazy, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useAction } from '../api/action';
 import { useIsAcrossProjects } from '../api/grants';
 import { reload, useAutomaticEnvironments, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
@@ -47,7 +47,7 @@ export function AlertSteps({ project, alert }: AlertProps): ReactNode {
 export function Acknowledge({ project, alert }: AlertProps): ReactElement {
   const actor = useActor();
   const refusals = useRefusals({ project, environment: alert.environment ?? undefined });
-  const sending = useMutation({
+  const sending = useAction({
     mutationFn: () => send(request('post', `${ALERTS}/{alert}/acknowledge`, { path: { project, alert: alert.id } })),
     onSuccess: () => announce('The alert is acknowledged.'),
     onError: (error) => tell('The alert is not acknowledged', <Failure error={error} />),
@@ -65,7 +65,7 @@ export function Acknowledge({ project, alert }: AlertProps): ReactElement {
         refusals('project:alert:acknowledge') ??
         (needsOther && 'Another user has to acknowledge your emergency change.')
       }
-      onClick={() => sending.isPending || sending.mutate()}
+      onClick={() => sending.mutate()}
     >
       Acknowledge
     </Button>

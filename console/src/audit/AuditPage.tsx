@@ -3,6 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { subjectOf } from '../access/fields';
+import { useAction } from '../api/action';
 import { POLL_MS, usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
@@ -59,8 +60,8 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
     ? request('get', '/projects/{project}/audit', { path: { project }, query })
     : request('get', '/audit', { query });
   const refusal = useRefusals({ project })('audit:record:read');
-  const verification = useMutation({ mutationFn: () => send(request('get', '/audit/verification')) });
-  const exporting = useMutation({
+  const verification = useAction({ mutationFn: () => send(request('get', '/audit/verification')) });
+  const exporting = useAction({
     mutationFn: async ([type, extension]: [string, string]) =>
       saveFile(await fetchFile(call, type), `audit-${project ?? 'platform'}.${extension}`),
   });

@@ -1,7 +1,8 @@
 // The proposal of an assistant: its notice, and the dialog in which a user makes it their own request.
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
+import { useAction } from '../api/action';
 import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
 import { offerStoppedSteps } from '../flags/offers';
@@ -99,7 +100,7 @@ function ConfirmDialog({ change }: { change: ChangeRequest }): ReactElement {
     gcTime: 0,
   });
   const announced = next ? nextStep(next) : 'wait';
-  const confirming = useMutation({
+  const confirming = useAction({
     mutationFn: async () => {
       // A freeze may have ended since the dry run. The user has agreed only to what the dialog said.
       const apply = announced === 'wait' ? undefined : 'if_ready';
@@ -121,12 +122,7 @@ function ConfirmDialog({ change }: { change: ChangeRequest }): ReactElement {
         {failure && <Failure error={failure} />}
         <footer className="row">
           <Button onClick={closeDialog}>Cancel</Button>
-          <Button
-            tone="primary"
-            refusal={refusal}
-            aria-busy={confirming.isPending}
-            onClick={() => confirming.isPending || confirming.mutate()}
-          >
+          <Button tone="primary" refusal={refusal} aria-busy={confirming.isPending} onClick={() => confirming.mutate()}>
             {SUBMIT[announced]}
           </Button>
         </footer>

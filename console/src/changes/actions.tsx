@@ -1,6 +1,6 @@
 // The buttons of an open change request. The server says which are allowed; this file only says why one is not.
-import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
@@ -72,7 +72,7 @@ export function Advancing({ change, isPartial }: { change: ChangeRequest; isPart
   const actor = useActor();
   const notApprove = approvalRefusal(change, actor);
   const notApply = applyRefusal(change);
-  const approval = useMutation({
+  const approval = useAction({
     mutationFn: () =>
       send(request('post', `${CHANGE}/approvals`, { path: pathOf(change), body: { digest: change.digest } })),
     onSuccess: () => announce(`You have approved #${change.id}.`),
@@ -98,7 +98,7 @@ export function Advancing({ change, isPartial }: { change: ChangeRequest; isPart
             notApprove ?? (isPartial && !isAcknowledged && 'Not all of this change is in view. Confirm that first.')
           }
           aria-busy={approval.isPending}
-          onClick={() => approval.isPending || approval.mutate()}
+          onClick={() => approval.mutate()}
         >
           Approve
         </Button>

@@ -1,6 +1,6 @@
 // The variants of a flag, and who gets which. Its draft survives a reload, and a change by someone else.
-import { useMutation } from '@tanstack/react-query';
 import { useRef, type ReactElement } from 'react';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import type { ConfigSource } from '../config/source';
@@ -98,7 +98,7 @@ export function FlagForm({ place, source, draft, refusal }: Props): ReactElement
   const fault = faultOf(form);
   const merge = isStale && !fault ? merged(origin, form, document) : undefined;
   const loss = <WrittenLoss environment={environment} draft={draft} />;
-  const opening = useMutation({
+  const opening = useAction({
     mutationFn: () =>
       reviewEdits(place, source, keepingKill(document, form), {
         title: `Change ${key} in ${environment}`,
@@ -129,7 +129,7 @@ export function FlagForm({ place, source, draft, refusal }: Props): ReactElement
         className="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          if (!blocker && !opening.isPending) opening.mutate();
+          if (!blocker) opening.mutate();
         }}
       >
         <fieldset className="stack" disabled={!!refusal}>

@@ -1,7 +1,8 @@
 // The dialog that shows stale steps on the present rules of their flags, and schedules them again with one click.
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
 import { messageOf } from '../alerts/kinds';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import { useActor } from '../api/session';
 import { ApiError } from '../api/transport';
@@ -55,7 +56,7 @@ function Confirmation({ renewals }: { renewals: Renewal[] }): ReactElement {
   const [ids, setIds] = useState<Record<number, number>>({});
   const steps = renewals.flatMap(({ step }) => step ?? []);
   const count = counted(steps.length, 'step');
-  const saving = useMutation({
+  const saving = useAction({
     mutationFn: async () => {
       for (const renewal of renewals) {
         if (!renewal.step) continue;

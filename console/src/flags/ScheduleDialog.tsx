@@ -1,6 +1,6 @@
 // The dialog that schedules steps: their form, their review, and how many of them were scheduled.
-import { useMutation } from '@tanstack/react-query';
 import { useRef, useState, type ReactElement } from 'react';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { ApiError } from '../api/transport';
@@ -117,7 +117,7 @@ interface ConfirmationProps {
 function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationProps): ReactElement {
   const { steps, revision } = plan;
   const [ids, setIds] = useState<number[]>([]);
-  const saving = useMutation({
+  const saving = useAction({
     mutationFn: async () => {
       for (const [at, step] of steps.entries()) {
         const text = `${message.trim()} (step ${at + 1} of ${steps.length}: ${stepTitleOf(step.after)})`;
@@ -202,7 +202,7 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
 export function ScheduleDialog({ place, document }: { place: ConfigPlace; document: string }): ReactElement {
   const [schedule, setSchedule] = useState(() => firstSchedule(document));
   const [message, setMessage] = useState('');
-  const planning = useMutation({ mutationFn: () => planSchedule(place, schedule) });
+  const planning = useAction({ mutationFn: () => planSchedule(place, schedule) });
   const fault = scheduleFault(schedule, Date.now());
   const change = (next: Partial<Schedule>): void => {
     planning.reset();
@@ -223,7 +223,7 @@ export function ScheduleDialog({ place, document }: { place: ConfigPlace; docume
           className="stack"
           onSubmit={(event) => {
             event.preventDefault();
-            if (!fault && !planning.isPending) planning.mutate();
+            if (!fault) planning.mutate();
           }}
         >
           <Fields document={document} schedule={schedule} onChange={change} />

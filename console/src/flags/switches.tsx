@@ -1,6 +1,7 @@
 // Turns a flag on, with the rules that the screen shows, or kills it. No draft ever delays a kill.
-import { useMutation, type UseMutationResult } from '@tanstack/react-query';
+import { type UseMutationResult } from '@tanstack/react-query';
 import { useMemo, type ReactElement, type ReactNode } from 'react';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { readSource } from '../config/source';
@@ -149,7 +150,7 @@ interface Switching {
 function useSwitching(props: Props, isComingOn = false): Switching {
   const { place, shown, draft, refusal } = props;
   const on = useMemo(() => isOn(shown), [shown]) || isComingOn;
-  const opening = useMutation({
+  const opening = useAction({
     mutationFn: () => (on ? reviewKill(place) : reviewOn(props)),
     onError: (error) => tell(`${place.key} is not changed`, <Failure error={error} />),
   });
@@ -167,7 +168,7 @@ export function Switch(props: Props): ReactElement {
       aria-label={`${place.key} in ${place.environment}`}
       aria-busy={opening.isPending}
       refusal={refusal}
-      onClick={() => opening.isPending || opening.mutate()}
+      onClick={() => opening.mutate()}
     >
       <span className="switch-track" />
     </Button>
@@ -186,7 +187,7 @@ export function SwitchButton(props: Props): ReactElement {
       icon={on ? 'pause' : 'check'}
       aria-busy={opening.isPending}
       refusal={refusal}
-      onClick={() => opening.isPending || opening.mutate()}
+      onClick={() => opening.mutate()}
     >
       {on ? 'Kill switch' : props.draft ? 'Save and turn on' : 'Turn on'}
     </Button>

@@ -1,9 +1,10 @@
 // The review of a change: the server's dry run with its differences and verdict, a message, and the change itself.
 // It sends one request. The server makes the change, or answers with the change request that it has become.
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
+import { useAction } from '../api/action';
 import { allowing, type Hazard } from '../api/hazard';
 import { usePolicies } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
@@ -150,7 +151,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     setLate([...unseen, ...late]);
     return unseen.length > 0;
   };
-  const saving = useMutation({
+  const saving = useAction({
     mutationFn: async (mayBeMade: boolean) => {
       // The dry run of a change that is already made would fail, and hide its outcome.
       if (!mayBeMade && (await findNewWarnings())) return undefined;
@@ -197,7 +198,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         className="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          if (!refusal && !saving.isPending) saving.mutate(isUnknown);
+          if (!refusal) saving.mutate(isUnknown);
         }}
       >
         <Hazards

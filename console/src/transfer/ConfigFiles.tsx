@@ -1,7 +1,8 @@
 // Imports files into an environment, one config each, as one transaction.
-import { useMutation, useQueries } from '@tanstack/react-query';
+import { useQueries } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
+import { useAction } from '../api/action';
 import { useWriteRefusal } from '../api/queries';
 import { CONFIG, request, type ApiRequest } from '../api/request';
 import { ApiError, Reply, hasCode } from '../api/transport';
@@ -107,7 +108,7 @@ export function ConfigFiles(props: Props): ReactElement {
       onDone: () => navigate(`/projects/${project}`),
     });
   // A refusal names an operation by its number, so this page shows it at the file. The review shows any other.
-  const dryRunMutation = useMutation({
+  const dryRunMutation = useAction({
     mutationFn: async ({ call }: { call: ApiRequest; files: ChosenFile[]; environment: string }) => {
       await dryRun(call).catch((error: unknown) => {
         if (files.some((_, at) => refusalOf(error, at))) throw error;
@@ -162,7 +163,7 @@ export function ConfigFiles(props: Props): ReactElement {
           tone="primary"
           refusal={denial ?? obstacle}
           aria-busy={dryRunMutation.isPending}
-          onClick={() => dryRunMutation.isPending || dryRunMutation.mutate({ call: transaction(), files, environment })}
+          onClick={() => dryRunMutation.mutate({ call: transaction(), files, environment })}
         >
           Review
         </Button>

@@ -1,6 +1,6 @@
 // Downloads a project or an environment as a file that the import accepts.
-import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
+import { useAction } from '../api/action';
 import { useEnvironments, useRefusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { useQueryString } from '../shell/links';
@@ -38,7 +38,7 @@ export function Export({ project }: { project: string }): ReactElement {
     : request('get', '/projects/{project}/export', { path: { project }, query: { reveal } });
   const name = `${[project, environment, isOwn && 'own', reveal && 'with-secrets'].filter(Boolean).join('-')}.ndjson`;
   const scope = environment ? ['-e', environment, ...(isOwn ? ['--own'] : [])] : ['--all'];
-  const saving = useMutation({ mutationFn: download });
+  const saving = useAction({ mutationFn: download });
   return (
     <>
       <p className="muted">
@@ -90,7 +90,7 @@ export function Export({ project }: { project: string }): ReactElement {
           icon="download"
           refusal={refusals('config:document:read')}
           aria-busy={saving.isPending}
-          onClick={() => saving.isPending || saving.mutate({ call, name })}
+          onClick={() => saving.mutate({ call, name })}
         >
           Download
         </Button>

@@ -1,8 +1,9 @@
 // Imports an export of Guardian: its dry run first, then the import or its proposal. It cannot use the usual review: an
 // import takes no idempotency key, is not atomic, and its dry run has no differences.
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useId, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
+import { useAction } from '../api/action';
 import { allowing, causeOf, hazardOf, type Hazard } from '../api/hazard';
 import { reload, useWriteRefusal } from '../api/queries';
 import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
@@ -116,7 +117,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const isAutomatic = !!verdict && startsByItself(verdict);
   const mayBeTemporary = writesOnlyConfigs({ effects });
   const for_seconds = mayBeTemporary ? forSeconds(duration) : undefined;
-  const importing = useMutation({
+  const importing = useAction({
     mutationFn: async (propose: boolean) => {
       // An import has no precondition, and the page may have been open for long.
       const fresh = await dryRun(call);
@@ -224,7 +225,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           tone={deletes ? 'danger' : 'primary'}
           refusal={denial ?? obstacle}
           aria-busy={importing.isPending}
-          onClick={() => importing.isPending || importing.mutate(isGated && !isAutomatic)}
+          onClick={() => importing.mutate(isGated && !isAutomatic)}
         >
           {isGated && !isAutomatic ? 'Propose' : 'Import'}
         </Button>

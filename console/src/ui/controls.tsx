@@ -29,6 +29,9 @@ export function Button({ tone, icon, refusal, to, children, onClick, ...rest }: 
       </Link>
     );
   }
+  // A fast action may end between the two clicks of a double click. The second would repeat it, or press the button
+  // that has taken its place.
+  const sends = rest.type === 'submit' || rest['aria-busy'] !== undefined;
   return (
     <span className="with-reason">
       <button
@@ -36,7 +39,7 @@ export function Button({ tone, icon, refusal, to, children, onClick, ...rest }: 
         className={className}
         aria-disabled={refusal ? true : undefined}
         aria-describedby={refusal ? id : undefined}
-        onClick={refusal ? (event) => event.preventDefault() : onClick}
+        onClick={(event) => (refusal || (sends && event.detail > 1) ? event.preventDefault() : onClick?.(event))}
         {...rest}
       >
         {content}

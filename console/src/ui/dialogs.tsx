@@ -1,6 +1,6 @@
 // Modal dialogs, and forms that send one request. One dialog is shown at a time, above whatever page opened it.
-import { useMutation } from '@tanstack/react-query';
 import { useEffect, useId, useRef, useSyncExternalStore, type ReactElement, type ReactNode } from 'react';
+import { useAction } from '../api/action';
 import { reload } from '../api/queries';
 import { pause } from '../api/transport';
 import { Button } from './controls';
@@ -168,7 +168,7 @@ export class IncompleteForm extends Error {}
 
 /** A form that shows the failure of its action, and keeps what was typed. */
 export function Form({ submit, tone, action, beside, children }: FormProps): ReactElement {
-  const sending = useMutation({ mutationFn: action });
+  const sending = useAction({ mutationFn: action });
   return (
     <form
       className="stack"
@@ -176,7 +176,6 @@ export function Form({ submit, tone, action, beside, children }: FormProps): Rea
       onSubmit={(event) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
-        if (sending.isPending) return;
         sending.mutate({ text: (name) => String(data.get(name) ?? ''), all: (name) => data.getAll(name).map(String) });
       }}
     >

@@ -1,7 +1,7 @@
 // The webhooks of a project, and one webhook with its attempts.
-import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
+import { useAction } from '../api/action';
 import { POLL_MS, reload, usePaged, useRead, useRefusals, type Refusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
@@ -38,17 +38,14 @@ function Attempts({ project, webhook, refusals }: Props): ReactElement {
   const refusal = refusals(WRITE);
   const path = { project, webhook: webhook.id };
   const list = usePaged(request('get', `${WEBHOOK}/attempts`, { path }), { pollMs: POLL_MS });
-  const sending = useMutation({ mutationFn: (call: ApiRequest<Attempt>) => send(call), onSettled: reload });
-  const deliver = (call: ApiRequest<Attempt>): void => {
-    if (!sending.isPending) sending.mutate(call);
-  };
+  const sending = useAction({ mutationFn: (call: ApiRequest<Attempt>) => send(call), onSettled: reload });
   const last = sending.data?.body;
   const test = (
     <Button
       icon="send"
       refusal={refusal}
       aria-busy={sending.isPending}
-      onClick={() => deliver(request('post', `${WEBHOOK}/test`, { path }))}
+      onClick={() => sending.mutate(request('post', `${WEBHOOK}/test`, { path }))}
     >
       Send a test
     </Button>
@@ -91,7 +88,7 @@ function Attempts({ project, webhook, refusals }: Props): ReactElement {
                 <Button
                   aria-label={`Redeliver ${event_id}`}
                   refusal={refusal}
-                  onClick={() => deliver(request('post', `${WEBHOOK}/redeliver`, { path, body: { event_id } }))}
+                  onClick={() => sending.mutate(request('post', `${WEBHOOK}/redeliver`, { path, body: { event_id } }))}
                 >
                   Redeliver
                 </Button>
@@ -119,7 +116,7 @@ function Details({ project, webhook, refusals }: Props): ReactElement {
   const { id, reason, failing_since, previous_secret_expires_at: previous } = webhook;
   const path = { project, webhook: id };
   const isDisabled = webhook.state === 'disabled';
-  const switching = useMutation({
+  const switching = useAction({
     mutationFn: (enabled: boolean) => send(request('patch', WEBHOOK, { path, body: { enabled } })),
     onSuccess: (_, enabled) => announce(`The webhook is ${enabled ? 'enabled' : 'disabled'}.`),
     onSettled: reload,
