@@ -109,7 +109,7 @@ test('a project with only its default has a next step, and a secret outlasts Bac
   await button(page, 'New API key').click();
   await field(dialog, 'Name').fill('deploy');
   await dialog.getByRole('radio', { name: 'A pipeline' }).check();
-  await expect(field(dialog, 'base')).toBeChecked();
+  await expect(dialog.getByRole('checkbox', { name: 'All environments' })).toBeChecked();
   await button(dialog, 'Create API key').click();
   const secret = await shown(dialog, 'Secret');
   await page.goBack();

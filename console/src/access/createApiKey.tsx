@@ -1,6 +1,6 @@
 // The dialog for a new API key, which starts from a preset, and the one with its secret.
 import { useState, type ReactElement } from 'react';
-import { useEnvironments, type Permission } from '../api/queries';
+import type { Permission } from '../api/queries';
 import type { Schemas } from '../api/request';
 import { send } from '../api/session';
 import { Connect } from '../start/Connect';
@@ -68,11 +68,8 @@ function Access({ project }: { project: string }): ReactElement {
   const [preset, setPreset] = useState<Preset>('A service');
   const [isCustom, setCustom] = useState(false);
   const [wantsSecrets, setWantsSecrets] = useState(false);
-  const environments = useEnvironments(project);
   const isPublic = preset === 'A browser';
   const permissions: Permission[] = PRESETS[preset][1];
-  // A pipeline reads the bases too, which a key does only if its scope names them.
-  const namesAll = preset === 'A pipeline' && environments.some((one) => one.abstract);
   return (
     <>
       <fieldset className="explained">
@@ -122,11 +119,7 @@ function Access({ project }: { project: string }): ReactElement {
           Schemas belong to the whole project, so only a key for all environments and keys may change them.
         </Notice>
       )}
-      <ScopeFields
-        project={project}
-        isCredential
-        limits={{ environments: namesAll ? environments.map(({ name }) => name) : undefined }}
-      />
+      <ScopeFields project={project} isCredential />
     </>
   );
 }
