@@ -1,8 +1,8 @@
 // Deletes an environment or a project. The server deletes neither while it has configs, so those go first, in a change
 // of their own that can be undone.
-import type { ReactNode } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
-import { pagesOf } from '../api/queries';
+import { CHECKING, pagesOf, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { review, type Change } from '../review/Review';
 import { href } from '../shell/links';
@@ -80,6 +80,20 @@ function reviewConfigs(
   });
 }
 
+/** Ciphertext is of no use after the deletion, so the copy has its secrets in plaintext. */
+function CopyOffer({ project, environment }: { project: string; environment?: string }): ReactElement {
+  const refusal = useRefusals({ project, environment })('config:secret:read');
+  const to = href(`/projects/${project}/import`, { tab: 'export', env: environment, secrets: 'plaintext' });
+  return (
+    <>
+      To keep a copy, <Link href={to}>export it</Link> now
+      {refusal && refusal !== CHECKING
+        ? '. You may not read its secrets, so your copy cannot restore a config that has one.'
+        : ', with its secrets in plaintext.'}
+    </>
+  );
+}
+
 function remove(target: Target): void {
   const { project, kind, name, lost } = target;
   const fail = (error: Error): void => tell(`The ${kind} ${name} is not deleted`, <Failure error={error} />);
@@ -95,13 +109,7 @@ function remove(target: Target): void {
             {operations.length > 0 && (
               <p>
                 It has {counted(operations.length, 'config')} of its own. You review their deletion first, and then that
-                of the {kind}. To keep a copy,{' '}
-                <Link
-                  href={href(`/projects/${project}/import`, { tab: 'export', env: kind === 'environment' ? name : '' })}
-                >
-                  export it
-                </Link>{' '}
-                now, with its secrets in plaintext.
+                of the {kind}. <CopyOffer project={project} environment={kind === 'environment' ? name : undefined} />
               </p>
             )}
           </>

@@ -1,5 +1,5 @@
 // Downloads a project or an environment as a file that the import accepts.
-import { useState, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { useAction } from '../api/action';
 import { useEnvironments, useRefusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
@@ -27,9 +27,8 @@ export function Export({ project }: { project: string }): ReactElement {
   const base = environments.find(({ name }) => name === environment)?.base;
   const isOwn = !!base && get('layer') !== 'effective';
   const refusals = useRefusals({ project, environment });
-  const [wantsPlaintext, setWantsPlaintext] = useState(false);
   const secretRefusal = refusals('config:secret:read');
-  const reveal = (wantsPlaintext && !secretRefusal) || undefined;
+  const reveal = (get('secrets') === 'plaintext' && !secretRefusal) || undefined;
   const call = environment
     ? request('get', '/projects/{project}/environments/{environment}/export', {
         path: { project, environment },
@@ -69,7 +68,7 @@ export function Export({ project }: { project: string }): ReactElement {
           label="Secrets in plaintext"
           disabled={!!secretRefusal}
           checked={!!reveal}
-          onChange={(event) => setWantsPlaintext(event.target.checked)}
+          onChange={(event) => set({ secrets: event.target.checked ? 'plaintext' : undefined })}
         />
       </div>
       {base && (
@@ -82,7 +81,7 @@ export function Export({ project }: { project: string }): ReactElement {
       <Notice tone={reveal && 'warn'}>
         {reveal
           ? 'Whoever gets the file can read every secret in it. The audit records this export. An import makes the values secret again.'
-          : `Secrets stay encrypted, so the file restores them only in this project. Another project needs them in plaintext. ${secretRefusal ?? ''}`}
+          : `Secrets stay encrypted, so the file restores them only in this project, and not after its deletion. Any other import needs them in plaintext. ${secretRefusal ?? ''}`}
       </Notice>
       <div className="row">
         <Button
