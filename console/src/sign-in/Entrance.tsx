@@ -89,6 +89,13 @@ function Steps({ arrival, onUsed }: { arrival: Arrival; onUsed: () => void }): R
     );
   }
   if (challenge) return <SecondStep challenge={challenge} onBack={() => setChallenge(undefined)} />;
+  // Only sending the form shows whether its link still works.
+  const leave = (
+    <>
+      <small>This link works once. If it was used or has expired, sign in, or ask for a new one.</small>
+      <Button onClick={onUsed}>{session.kind === 'open' ? 'Continue with my account' : 'Sign in instead'}</Button>
+    </>
+  );
   if (reset) {
     return (
       <>
@@ -96,6 +103,7 @@ function Steps({ arrival, onUsed }: { arrival: Arrival; onUsed: () => void }): R
         <Form submit="Set the password" action={setPassword}>
           <NewPassword />
         </Form>
+        {leave}
       </>
     );
   }
@@ -109,6 +117,7 @@ function Steps({ arrival, onUsed }: { arrival: Arrival; onUsed: () => void }): R
           <NewPassword />
         </Form>
         <Providers />
+        {leave}
       </>
     );
   }
