@@ -5,12 +5,12 @@ import { initial } from '../json/initial';
 import { overlay } from '../json/merge';
 import { isSealed } from '../json/secret';
 import type { Shape } from '../json/shape';
-import { nearest, nodeAt, parse, pointerOf, textAt } from '../json/text';
+import { nearest, nodeAt, parse, pointerOf, textAt, textOf } from '../json/text';
 import { Button } from '../ui/controls';
 import { kindOf } from './entry';
 import { enter, put, reset, unfinished, type Fields } from './fields';
 import { isInArray, type FormState } from './form';
-import { reasonsOf } from './reasons';
+import { isAboutAlternatives, likelyReason, reasonsOf } from './reasons';
 import { Children, ValueField } from './ValueField';
 
 interface Props {
@@ -19,6 +19,8 @@ interface Props {
   origin: string;
   /** The pointers of secrets, besides those that the schema marks. */
   secrets: string[];
+  /** The pointers of the new secrets in which nothing is typed. */
+  untyped: string[];
   /** The effective document on the server. */
   saved?: string;
   shape: Shape;
@@ -59,7 +61,7 @@ function PasteOffer({ fields, onText }: Pick<Props, 'fields' | 'onText'>): React
 }
 
 export function DocumentForm(props: Props): ReactElement {
-  const { fields, origin, secrets, saved = '', shape, violations, focus, onChange, onSeal, onSubmit } = props;
+  const { fields, origin, secrets, untyped, saved = '', shape, violations, focus, onChange, onSeal, onSubmit } = props;
   const element = useRef<HTMLFormElement>(null);
   const { text, merged } = fields;
   const shown = merged ? overlay(merged.base, text) : text;
@@ -81,9 +83,15 @@ export function DocumentForm(props: Props): ReactElement {
     text: shown,
     saved,
     layerTree: merged && parse(text).tree,
-    errorsOf: (node, own) => {
+    errorsOf: ({ path, node, shape: own, isRequired }) => {
+      if (untyped.includes(pointerOf(path))) return ['Type the secret. An empty one can be saved as JSON or YAML.'];
       const here = violations.filter(({ pointer }) => tree && nearest(tree, pointer) === node);
-      return reasonsOf(here, own, node.children !== undefined);
+      if (here.length > 0) return reasonsOf(here, own, node?.children !== undefined);
+      const isInRefused = violations.some(
+        (one) => isAboutAlternatives(one) && pointerOf(path).startsWith(`${one.pointer}/`),
+      );
+      const reason = isInRefused && likelyReason(node && textOf(shown, node), own, isRequired);
+      return reason ? [reason] : [];
     },
     isSecret: (path, own) => own.isSecret ?? secrets.includes(pointerOf(path)),
     allowsNull: (path) => !merged || isInArray(path) || nodeAt(baseTree, path)?.type === 'null',

@@ -7,6 +7,7 @@ import { CONFIG, request, type ApiRequest, type ConfigPlace, type Schemas } from
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
 import { hasLines, stringOf } from '../json/lines';
+import { emptySecrets } from '../json/secret';
 import { ANY } from '../json/shape';
 import { parse, pretty, rangeFault } from '../json/text';
 import { dryRun, waitsAsRequest, type Verdict } from '../review/dryRun';
@@ -16,7 +17,7 @@ import { writeCommands } from '../secrets/commands';
 import { sealedBy } from '../secrets/secrecy';
 import { configHref, useQueryString } from '../shell/links';
 import { Button, ProtectedEnvironments } from '../ui/controls';
-import { counted } from '../ui/format';
+import { counted, valueName } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import {
@@ -91,6 +92,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const isGone = isDeleted(draft, source);
   /** Why the draft is not what the user sees. */
   const flaw = fault ? 'Correct the syntax first.' : unfinished(draft.entries);
+  // The form starts a secret as empty text, and hides what is typed. In the other views, the user has written it.
+  const untyped = view === 'Form' ? emptySecrets(draft.text, draft.origin.text, secrecy.pointers, secrecy.shape) : [];
+  const gap = flaw ?? untyped.map((pointer) => `Type the secret of ${valueName(pointer)} first.`)[0];
   const put = (): ApiRequest =>
     request('put', CONFIG, { path: place, headers: draft.origin.precondition, body: writeOf(draft, named) });
 
@@ -126,7 +130,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       ? 'The config was deleted. Keep your draft as a new config first.'
       : isOutdated
         ? 'Merge the other change first.'
-        : flaw) ??
+        : gap) ??
     (hasCode(verdict.error, 'validation_failed')
       ? 'Correct what the schema refuses first.'
       : !hasDraft && source.effective && 'Change something first.');
@@ -197,15 +201,15 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         <LayerChoices {...state} source={source} hasBase={base !== undefined} schemas={schemas} />
         <div className="row push draft-actions">
           <span className="muted" role="status">
-            {dryRunCall && verdict.isSuccess
+            {dryRunCall && verdict.isSuccess && !gap
               ? 'The server accepts this draft'
-              : flaw
+              : gap
                 ? 'The draft is not finished'
                 : hasDraft && isKept && !secrecy.hasSecrets && 'Draft kept in this tab'}
           </span>
           <Button onClick={leave}>{hasDraft ? 'Discard draft' : 'Cancel'}</Button>
           {isTogether ? (
-            <Button tone="primary" to={drafts} refusal={flaw}>
+            <Button tone="primary" to={drafts} refusal={gap}>
               Continue to drafts
             </Button>
           ) : (
@@ -282,11 +286,12 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
           }}
           origin={draft.origin.text}
           secrets={named}
+          untyped={untyped}
           saved={source.effective?.text}
           shape={shape.data ?? ANY}
           violations={violations ?? []}
           focus={get('at')}
-          onSubmit={() => (isTogether ? flaw || navigate(drafts) : startReview())}
+          onSubmit={() => (isTogether ? gap || navigate(drafts) : startReview())}
           onText={(next) => show(next, true)}
           onChange={(next) => setDraft(edited(next))}
           onSeal={(pointer, next) =>
@@ -302,7 +307,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       {verdict.error && !hasCode(verdict.error, 'version_conflict') && <DraftFailure error={verdict.error} />}
       {!isTogether && !replaces && (
         <div className="row">
-          <Button icon="plus" to={drafts} refusal={refusal ?? flaw}>
+          <Button icon="plus" to={drafts} refusal={refusal ?? gap}>
             Edit another config too
           </Button>
           <span className="muted">

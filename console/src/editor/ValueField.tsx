@@ -168,7 +168,7 @@ export function ValueField(props: FieldProps): ReactElement {
   const isUnset = !node || (node.type === 'null' && shape.isNullable && !typed);
   const isContainer = node?.children !== undefined && !isSecret && !shape.isOpaque && !shape.choices && isOpen(typed);
   const entry = typed ?? (isSecret ? secretEntry(text, shape) : entryOf(text, shape));
-  const errors = entry.fault ? [entry.fault] : node ? form.errorsOf(node, shape) : [];
+  const errors = entry.fault ? [entry.fault] : form.errorsOf(props);
   const hint = hintOf(props, isSecret);
   const control = {
     id,

@@ -13,7 +13,7 @@ export interface FormState {
   layerTree?: Node;
   /** The effective document on the server. */
   saved: string;
-  errorsOf: (node: Node, shape: Shape) => string[];
+  errorsOf: (field: Omit<FieldProps, 'form'>) => string[];
   isSecret: (path: Path, shape: Shape) => boolean;
   /** Whether the layer can give a value null. One that merges can only inherit it, except in a list. */
   allowsNull: (path: Path) => boolean;

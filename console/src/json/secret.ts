@@ -1,7 +1,7 @@
 // Secrets in documents as text: where they are, and how they are shown. A sealed value is one string of ciphertext.
 import type { Node } from 'jsonc-parser';
 import { shapeAt, type Shape } from './shape';
-import { jsonFields, parse, pointerOf, setAt, stepsOf, textOf } from './text';
+import { jsonFields, parse, pointerOf, setAt, stepsOf, textAt, textOf, type Path } from './text';
 
 const PREFIX = 'guardian:secret:v1:';
 const EMPTY = `"${PREFIX}"`;
@@ -60,6 +60,20 @@ export function plainSecrets(text: string, pointers: string[], root: Shape): str
     return jsonFields(text, node).flatMap(({ name, value }) => find(value, [...path, name], shapeAt(shape, [name])));
   };
   const tree = pointers.length > 0 || root.hasSecrets ? parse(text).tree : undefined;
+  return tree ? find(tree, [], root) : [];
+}
+
+/** The pointers of the secrets that are empty in `text`, and were not in `origin`. */
+export function emptySecrets(text: string, origin: string, pointers: string[], root: Shape): string[] {
+  const find = (node: Node, path: Path, shape: Shape): string[] => {
+    if (node.type === 'array')
+      return (node.children ?? []).flatMap((item, at) => find(item, [...path, at], shapeAt(shape, [at])));
+    if (node.type === 'object')
+      return jsonFields(text, node).flatMap(({ name, value }) => find(value, [...path, name], shapeAt(shape, [name])));
+    const isEmptySecret = node.value === '' && (shape.isSecret || pointers.includes(pointerOf(path)));
+    return isEmptySecret && textAt(origin, path) !== '""' ? [pointerOf(path)] : [];
+  };
+  const tree = text.includes('""') ? parse(text).tree : undefined;
   return tree ? find(tree, [], root) : [];
 }
 

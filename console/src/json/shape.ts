@@ -18,6 +18,8 @@ export interface Shape {
   /** The exclusive limits. */
   above?: string;
   below?: string;
+  minLength?: string;
+  maxLength?: string;
   required: string[];
   properties: Map<string, () => Shape>;
   items?: () => Shape;
@@ -107,6 +109,8 @@ function read(source: SchemaSource, node: Node | undefined, depth: number): Shap
     maximum: raw(get('maximum')),
     above: number(get('exclusiveMinimum')),
     below: number(get('exclusiveMaximum')),
+    minLength: number(get('minLength')),
+    maxLength: number(get('maxLength')),
     required: (get('required')?.children ?? []).flatMap((name) => string(name) ?? []),
     properties: new Map(
       jsonFields(source.text, get('properties')).map(({ name, value }) => [name, () => read(source, value, 0)]),
