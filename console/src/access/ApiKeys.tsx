@@ -4,7 +4,7 @@ import { CHECKING, usePaged, useRefusals, type Permission } from '../api/queries
 import type { Schemas } from '../api/request';
 import { followRotation, send, useActor } from '../api/session';
 import { ApiError, hasCode } from '../api/transport';
-import { Badge, Button, Select, When } from '../ui/controls';
+import { Badge, Button, When } from '../ui/controls';
 import { ask, conclude, tell } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty } from '../ui/states';
@@ -14,6 +14,7 @@ import { createApiKey, showApiKey } from './createApiKey';
 import { scopeText } from './fields';
 import { Leftovers } from './Leftovers';
 import { connectMonitor } from './monitorKeys';
+import { Overlap } from './Overlap';
 import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
 import { KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 
@@ -27,20 +28,16 @@ function explainLoss(error: unknown): never {
   );
 }
 
-function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): void {
+function rotate(project: string | undefined, { id, name, previous_secret_expires_at }: Schemas['ApiKey']): void {
   ask({
     title: `Rotate ${name}`,
     submit: 'Rotate',
     content: (
-      <Select
+      <Overlap
         label="The present secret stops working"
-        name="overlap"
         hint="Now also ends the change requests, invitations and assistants of the key."
-        options={[
-          ['86400', 'In a day'],
-          ['3600', 'In an hour'],
-          ['0', 'Now: it has leaked'],
-        ]}
+        previousEnd={previous_secret_expires_at}
+        holders="Programs"
       />
     ),
     action: async ({ text }) => {
@@ -178,7 +175,7 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
             )
           }
           columns={{
-            Name: ({ name, prefix, assistant, monitor }) => (
+            Name: ({ id, name, prefix, assistant, monitor }) => (
               <>
                 {name} {assistant && <Badge tone="accent">assistant</Badge>}
                 {monitor && <Badge tone="accent">monitor</Badge>}
@@ -187,6 +184,9 @@ export function ApiKeys({ project }: { project?: string }): ReactElement {
                     <code>{prefix}…</code>
                   </small>
                 )}
+                <small>
+                  Id <code>{id}</code>
+                </small>
               </>
             ),
             Scope: (key) => (

@@ -14,9 +14,10 @@ import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { tell } from '../ui/dialogs';
 import { saveFile } from '../ui/download';
-import { author, counted, localTime } from '../ui/format';
+import { counted, localTime } from '../ui/format';
 import { Facts, PageHead, PagedTable } from '../ui/layout';
 import { Empty, Failure, Notice } from '../ui/states';
+import { Actor } from './Actor';
 
 const FILTERS = ['actor', 'action', 'resource', 'outcome', 'from', 'until'];
 
@@ -138,9 +139,9 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
         }
         columns={{
           When: (record) => <When at={record.created_at} />,
-          Actor: ({ actor, actor_email }) => (
-            <Link href={link({ actor })} title="Only this actor">
-              {author({ created_by: actor, created_by_email: actor_email })}
+          Actor: (record) => (
+            <Link href={link({ actor: record.actor })} title="Only this actor">
+              <Actor record={record} />
             </Link>
           ),
           Action: (record) => (

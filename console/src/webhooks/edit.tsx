@@ -1,5 +1,6 @@
 // The dialogs that create and change a webhook, and rotate its secret. A secret is shown once.
 import type { ReactElement } from 'react';
+import { Overlap } from '../access/Overlap';
 import { showOnce } from '../access/ShownOnce';
 import { useEnvironments } from '../api/queries';
 import { request, type Schemas } from '../api/request';
@@ -142,20 +143,12 @@ export function changeWebhook(project: string, webhook: Webhook): void {
   });
 }
 
-export function rotateSecret(project: string, { id }: Webhook): void {
+export function rotateSecret(project: string, { id, previous_secret_expires_at }: Webhook): void {
   ask({
     title: `Rotate the secret of webhook ${id}`,
     submit: 'Rotate',
     content: (
-      <Select
-        label="The present secret stops signing"
-        name="overlap"
-        options={[
-          ['86400', 'In a day'],
-          ['3600', 'In an hour'],
-          ['0', 'Now: it has leaked'],
-        ]}
-      />
+      <Overlap label="The present secret stops signing" previousEnd={previous_secret_expires_at} holders="Receivers" />
     ),
     action: async ({ text }) => {
       const query = { overlap_seconds: Number(text('overlap')) };
