@@ -6,6 +6,8 @@ import { useAutomaticEnvironments, useOpenRequests } from '../api/queries';
 import { request, withQuery, type ApiRequest } from '../api/request';
 import { send } from '../api/session';
 import { dryRun } from '../review/dryRun';
+import { Diffs, Gaps } from '../review/Effects';
+import { gapsOf } from '../review/gaps';
 import { review } from '../review/Review';
 import { keptTerms } from '../review/terms';
 import { Warnings } from '../review/Warnings';
@@ -14,33 +16,44 @@ import { At, Button, Field } from '../ui/controls';
 import { ask, conclude } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Loading, Notice } from '../ui/states';
-import { CHANGE, isGuarded, pathOf, subject, type ChangeRequest } from './change';
+import { CHANGE, isGuarded, pathOf, subject, titleOf, type ChangeRequest } from './change';
 import { endOf } from './ends';
 import { IntendedEffects } from './IntendedEffects';
 import { progressOf } from './progress';
 import { EndNow, askToEnd } from './Temporary';
 
-/** The undo of a creation removes a key, which may be in use. It is urgent, so its button does not wait for this. */
-function UndoWarnings({ call }: { call: ApiRequest }): ReactElement {
+/** The values that an undo changes, and the keys in use that it removes. It is urgent, so its button does not wait. */
+function UndoEffects({ call }: { call: ApiRequest }): ReactElement {
   const { data, error } = useQuery({ queryKey: ['dry run', call], queryFn: () => dryRun(call), gcTime: 0 });
   if (error) return <Notice tone="warn">The check of this undo failed. {sentence(error.message)}</Notice>;
-  return data ? <Warnings of={data.result.impact} /> : <Loading />;
+  if (!data) return <Loading />;
+  const effects = (data.result.effects ?? []).filter(({ kind }) => kind !== 'change_request');
+  return (
+    <>
+      <Warnings of={data.result.impact} />
+      <Gaps gaps={gapsOf(effects)} />
+      <Diffs effects={effects} />
+    </>
+  );
 }
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
 export function undoRequest(change: ChangeRequest): void {
-  const { id } = change;
+  const { project, id } = change;
   if (change.for_seconds) return askToEnd(change);
   const call = request('post', `${CHANGE}/undo`, { path: pathOf(change) });
   const texts = { title: `Undo #${id}?`, submit: 'Undo', done: `#${id} is undone.` };
-  if (!isGuarded(change)) return review({ ...texts, message: `Undo change request ${id}`, call: () => call });
+  // The server puts the number of the request before the message.
+  if (!isGuarded(change)) return review({ ...texts, message: titleOf(change), call: () => call });
   ask({
     ...texts,
+    title: `${project}: ${texts.title}`,
+    kind: 'wide',
     tone: 'danger',
     content: (
       <>
         <p>This returns {subject(change)} to the earlier documents at once, as a new version.</p>
-        <UndoWarnings call={call} />
+        <UndoEffects call={call} />
         <Field label="Reason" name="reason" maxLength={1000} spellCheck />
       </>
     ),
@@ -55,7 +68,7 @@ export function Retry({ change }: { change: ChangeRequest }): ReactElement {
     const { not_before } = keptTerms(change, Date.now());
     const mayStart = !change.not_before && change.impact.environments.some((name) => automatic.includes(name));
     ask({
-      title: `Retry #${change.id}?`,
+      title: `${change.project}: Retry #${change.id}?`,
       submit: 'Retry',
       content: (
         <>

@@ -19,7 +19,7 @@ import { progressOf } from './progress';
 export function askToEnd(change: ChangeRequest): void {
   const values = change.ends ? named(change.ends.values.map(placeText)) : `its values of ${subject(change)}`;
   ask({
-    title: 'End the temporary change now?',
+    title: `${change.project}: End the temporary change now?`,
     submit: 'End now',
     content: <p>This takes back {values}. Other values stay as they are, and it needs no approval.</p>,
     action: async () => {

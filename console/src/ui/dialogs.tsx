@@ -197,6 +197,7 @@ export function Form({ submit, tone, action, beside, children }: FormProps): Rea
 
 interface Question extends Omit<FormProps, 'action' | 'beside' | 'children'> {
   title: string;
+  kind?: 'wide';
   content: ReactNode;
   action: (values: FormValues) => Promise<unknown>;
   /** The confirmation. Without it, the action opens the next dialog itself. */
@@ -206,14 +207,14 @@ interface Question extends Omit<FormProps, 'action' | 'beside' | 'children'> {
 }
 
 /** Opens a form in a dialog. After its action, the page is read again. */
-export function ask({ title, content, action, done, onDone, ...form }: Question): void {
+export function ask({ title, kind, content, action, done, onDone, ...form }: Question): void {
   const run = async (values: FormValues): Promise<void> => {
     await action(values);
     if (done === undefined) void reload();
     else await conclude(done).then(onDone);
   };
   showDialog(
-    <Dialog title={title}>
+    <Dialog title={title} kind={kind}>
       <Form {...form} action={run} beside={<Button onClick={closeDialog}>Cancel</Button>}>
         {content}
       </Form>
