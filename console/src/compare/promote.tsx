@@ -6,10 +6,11 @@ import { excerpt, hasLines } from '../json/lines';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Button, Checkbox } from '../ui/controls';
-import { ask } from '../ui/dialogs';
+import { ask, showDialog } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
 import { outcomeOf, type Outcome, type Promotion } from './outcome';
+import { OwnSecrets, findLack } from './OwnSecrets';
 import { ConflictSide, ConflictTexts } from './words';
 
 function call(project: string, body: Promotion): ApiRequest {
@@ -108,15 +109,24 @@ function killNote({ from, to }: Promotion, { killed_in = [] }: Schemas['Promotio
   return killed_in.includes(to) ? `, for when the kill in ${to} has ended` : `, which kills the flag in ${to}`;
 }
 
-export async function promote(project: string, body: Promotion, onDone: () => void): Promise<void> {
-  // The review shows every other refusal.
-  const refusal = await dryRun(call(project, body)).then(
+function problemOf(project: string, body: Promotion): Promise<ApiError['problem']> {
+  return dryRun(call(project, body)).then(
     () => undefined,
-    (error: unknown) => error,
+    (error: unknown) => (error instanceof ApiError ? error.problem : undefined),
   );
-  const problem = refusal instanceof ApiError ? refusal.problem : undefined;
+}
+
+/** Asks for the secrets that the target lacks. The review shows every other refusal. */
+async function goOn(project: string, body: Promotion, problem: ApiError['problem'], onDone: () => void): Promise<void> {
+  const lack = await findLack(project, body, problem?.body.failures ?? []).catch(() => undefined);
+  if (lack) showDialog(<OwnSecrets lack={lack} promotion={body} />);
+  else reviewPromotion(project, body, onDone);
+}
+
+export async function promote(project: string, body: Promotion, onDone: () => void): Promise<void> {
+  const problem = await problemOf(project, body);
   const conflicts = problem?.body.conflicts;
-  if (!problem || !conflicts) return reviewPromotion(project, body, onDone);
+  if (!problem || !conflicts) return goOn(project, body, problem, onDone);
   const total = problem.body.total ?? conflicts.length;
   const side = ({ key, pointer }: Schemas['PromotionConflict'], at: number, name: 'from' | 'to'): ReactElement => {
     const value = problem.raw('conflicts', at, name);
@@ -173,7 +183,8 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
     ),
     action: async ({ text }) => {
       const keep = conflicts.filter((_, at) => text(String(at)) === 'to').map(({ key, pointer }) => ({ key, pointer }));
-      reviewPromotion(project, { ...body, strategy: 'from', keep }, onDone);
+      const decided: Promotion = { ...body, strategy: 'from', keep };
+      await goOn(project, decided, await problemOf(project, decided), onDone);
     },
   });
 }
