@@ -44,3 +44,7 @@ test('long values show the place where they differ', () => {
   expect(source).toMatch(/^…a{12}!a+…$/);
   expect(excerptsOf({ pointer: '', target: `"${'😀'.repeat(99)}"` })[0]).toMatch(/^"😀+…$/u);
 });
+
+test('a text is shown without the escapes of JSON', () => {
+  expect(excerptsOf({ pointer: '', source: JSON.stringify('a "b";\r\n\tc\n') })).toEqual([undefined, 'a "b";␍↵⇥c↵']);
+});

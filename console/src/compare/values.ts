@@ -1,4 +1,5 @@
 // The values in which a config differs between two environments, for one row each.
+import { hasLines, stringOf } from '../json/lines';
 import { isSealed, masked } from '../json/secret';
 import { hasWords } from '../ui/textFilter';
 
@@ -47,8 +48,13 @@ export function valuesOf(toTarget?: Patch, toSource?: Patch): ValueDifference[] 
 export const matchesValue = (text: string, key: string, { pointer, target, source }: ValueDifference): boolean =>
   hasWords(text, [key, pointer, target, source]);
 
+/** A text of several lines without the escapes of JSON. Any other value stays JSON. */
+const onOneLine = (json?: string): string | undefined =>
+  (hasLines(json) && stringOf(json)?.replaceAll('\r', '␍').replaceAll('\n', '↵').replaceAll('\t', '⇥')) || json;
+
 /** The target's and the source's value for a cell. Long ones begin shortly before they differ. Each cut is an ellipsis. */
-export function excerptsOf({ target, source }: ValueDifference): (string | undefined)[] {
+export function excerptsOf(difference: ValueDifference): (string | undefined)[] {
+  const [target, source] = [difference.target, difference.source].map(onOneLine);
   let same = 0;
   while (target && source && same < target.length && target[same] === source[same]) same += 1;
   const isLong = Math.max(target?.length ?? 0, source?.length ?? 0) > CELL_WIDTH;

@@ -3,6 +3,7 @@ import { EditorState, Prec, type Extension } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
 import { useState, type ReactElement } from 'react';
 import { ANY } from '../json/shape';
+import { Button } from '../ui/controls';
 import { hasBareLineFeed, usesCrlf, withCrlf, withLf } from './endings';
 import TextEditor from './TextEditor';
 
@@ -52,7 +53,16 @@ export default function PlainEditor({ text, isSelected, onChange }: Props): Reac
         isSelected={isSelected}
         onChange={(typed = '') => onChange(isCrlf ? withCrlf(typed) : typed)}
       />
-      {isCrlf && <small>The lines of this text end with CRLF, and so do those that you add.</small>}
+      {text.includes('\r\n') && (
+        <div className="row">
+          <small>
+            {isCrlf
+              ? 'The lines of this text end with CRLF, and so do those that you add.'
+              : 'Some lines of this text end with CRLF.'}
+          </small>
+          <Button onClick={() => onChange(withLf(text))}>End all lines with LF</Button>
+        </div>
+      )}
     </>
   );
 }

@@ -26,10 +26,10 @@ interface Entry {
 let last = { actor: '', text: '' };
 
 function entryOf(row: MatchRow): Entry {
-  const { place, environments, pointer, text } = row;
+  const { place, environments, pointer, line, text } = row;
   const hidden = environments.slice(BADGES_MAX);
   return {
-    href: async () => configHref(await originOf(row), { at: pointer }),
+    href: async () => configHref(await originOf(row), { at: pointer, line }),
     content: (
       <>
         <code>

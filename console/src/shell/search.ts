@@ -52,6 +52,8 @@ export interface MatchRow {
   place: ConfigPlace;
   environments: string[];
   pointer?: string;
+  /** The line of a text, from 1. */
+  line?: number;
   text: string;
 }
 
@@ -68,11 +70,10 @@ export function rowsOf({ project, key, key_matches, environments, matches, more 
   const count = `${rest.length}${more ? '+' : ''} more ${rest.length === 1 && !more ? 'match' : 'matches'}`;
   return [
     ...(key_matches ? [row(environments, '')] : []),
-    ...matches
-      .slice(0, MATCHES_MAX)
-      .map(({ environments: names, pointer, line, preview }) =>
-        row(names, `${pointer} ${line ? `line ${line}: ` : ''}${masked(preview)}`, pointer),
-      ),
+    ...matches.slice(0, MATCHES_MAX).map(({ environments: names, pointer, line, preview }) => ({
+      ...row(names, `${pointer} ${line ? `line ${line}: ` : ''}${masked(preview)}`, pointer),
+      line,
+    })),
     ...(rest.length > 0 ? [row(restIn, `and ${count} in this config`)] : []),
   ];
 }

@@ -72,6 +72,7 @@ test.each<[string, string | Uint8Array, string]>([
   ['a.env', 'a=1\n\0\0', 'Line 2: A zero byte'],
   ['a.toml', 'a = 1', 'does not read TOML'],
   ['a.yaml.bak', 'a: 1', 'whose names end in'],
+  ['nginx.conf', 'events {}', 'Paste text'],
   ['a.json', '{"a": 1,\n"\\u0061": 2}', 'Line 2: The key "a" is also on line 1'],
   ['a.json', '{“a”: 1}', 'typographic'],
   ['a.json', '[\n12e345]', 'Line 2: This number is too large'],

@@ -73,7 +73,9 @@ async function convert(file: File, keeps: Keeps): Promise<Reading> {
     return { exported: readExport(text) };
   if (syntax === 'toml') return { fault: TOML_FAULT, isToml: true };
   if (!syntax)
-    throw new FileFault('The console reads files whose names end in .json, .yaml, .yml, .env, .properties or .ndjson.');
+    throw new FileFault(
+      'The console reads files whose names end in .json, .yaml, .yml, .env, .properties or .ndjson. To store another file as it is, choose New config on the page Configs, and then Paste text.',
+    );
   if (file.size > CONFIG_BYTES_MAX) throw new FileFault('The file is too large: a config has at most 1 MiB.');
   if (text.replace(/^\s*#.*$/gm, '').trim() === '{}') return { json: '{}' };
   if (syntax === 'env') return readEnv(text, keeps);
