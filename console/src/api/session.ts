@@ -67,17 +67,26 @@ async function identify(): Promise<void> {
 
 const isRefused = (error: unknown): boolean => error instanceof ApiError && error.status === 401;
 
+/** A token that was issued while its user had to set up a second factor has no rights, even after that demand ends. */
+function mayLackRights(): boolean {
+  if (state.kind !== 'open' || !('user' in state.caller)) return false;
+  return state.caller.grants.length === 0 && !state.caller.second_factor_enrolment_required;
+}
+
 /** A refresh token works once, so the tabs take turns, and each first looks whether another one has refreshed. */
 async function renewNow(): Promise<void> {
   if (Date.now() - lastInput > ACTIVE_MS) {
     await new Promise((resolve) => changes.addEventListener('input', resolve, { once: true }));
   }
+  const refresh = async (): Promise<void> => {
+    await sendOnce(request('post', '/auth/refresh', { body: {} }));
+    await identify();
+  };
   const work = (): Promise<void> =>
-    identify().catch(async (error: unknown) => {
-      if (!isRefused(error) || apiKey) throw error;
-      await sendOnce(request('post', '/auth/refresh', { body: {} }));
-      await identify();
-    });
+    identify().then(
+      () => (mayLackRights() ? refresh().catch(() => undefined) : undefined),
+      (error: unknown) => (isRefused(error) && !apiKey ? refresh() : Promise.reject(error)),
+    );
   try {
     await (isSecureContext ? navigator.locks.request('guardian refresh', work) : work());
   } catch (error) {
