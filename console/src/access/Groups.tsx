@@ -1,7 +1,7 @@
 // Groups of users, and the users of one group.
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useAll, usePaged, useRefusals } from '../api/queries';
+import { mayHave, useAll, usePaged, useRefusals } from '../api/queries';
 import { CREATE_ONLY, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
@@ -98,6 +98,7 @@ function GroupUsers({ group, refusal }: { group: string; refusal?: string }): Re
 export function Groups(): ReactElement {
   const { get, link } = useQueryString();
   const refusal = useRefusals()('platform:group:write');
+  const list = usePaged(request('get', '/groups'));
   return (
     <>
       <Section
@@ -110,7 +111,7 @@ export function Groups(): ReactElement {
       >
         <PagedTable
           label="Groups"
-          list={usePaged(request('get', '/groups'))}
+          list={list}
           empty={<Empty title="There are no groups yet">A role that a group gets applies to all its users.</Empty>}
           columns={{
             Group: ({ name, display_name }) => (
@@ -137,7 +138,7 @@ export function Groups(): ReactElement {
           }}
         />
       </Section>
-      {get('group') && <GroupUsers group={get('group')} refusal={refusal} />}
+      {mayHave(list, get('group')) && <GroupUsers group={get('group')} refusal={refusal} />}
     </>
   );
 }

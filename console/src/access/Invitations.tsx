@@ -46,10 +46,12 @@ export function Invitations({ project }: { project?: string }): ReactElement {
   const noReader = useRefusals()('platform:user:read');
   const list = useRead(noReader ? undefined : request('get', '/invitations'));
   const refusals = useRefusals({ project });
+  const noRevoker = useRefusals()('platform:user:write');
   const permission = project ? 'project:member:write' : 'platform:user:write';
   return (
     <Section
       title="Open invitations"
+      summary="Inviting an address again replaces its invitation, and ends the earlier link."
       actions={
         <Button tone="primary" icon="plus" refusal={refusals(permission, 'change')} onClick={() => invite(project)}>
           Invite
@@ -83,7 +85,7 @@ export function Invitations({ project }: { project?: string }): ReactElement {
                     verb="Revoke"
                     what={`the invitation of ${email}`}
                     consequence="Its link stops working."
-                    refusal={refusals(permission)}
+                    refusal={noRevoker}
                     call={request('delete', '/invitations/{invitation}', { path: { invitation: id } })}
                   />
                 ),

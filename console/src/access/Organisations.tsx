@@ -1,7 +1,7 @@
 // Organisations: projects with shared members.
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { usePaged, useProjects, useRefusals } from '../api/queries';
+import { mayHave, usePaged, useProjects, useRefusals } from '../api/queries';
 import { CREATE_ONLY, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
@@ -90,6 +90,7 @@ function Projects({ organisation, refusal }: { organisation: string; refusal?: s
 export function Organisations(): ReactElement {
   const { get, link } = useQueryString();
   const refusal = useRefusals()('platform:organisation:write');
+  const list = usePaged(request('get', '/organisations'));
   const organisation = get('organisation');
   return (
     <>
@@ -103,7 +104,7 @@ export function Organisations(): ReactElement {
       >
         <PagedTable
           label="Organisations"
-          list={usePaged(request('get', '/organisations'))}
+          list={list}
           empty={
             <Empty title="There are no organisations yet">
               An organisation gives its members a role in all of its projects.
@@ -134,7 +135,7 @@ export function Organisations(): ReactElement {
           }}
         />
       </Section>
-      {organisation && (
+      {mayHave(list, organisation) && (
         <>
           <Projects organisation={organisation} refusal={refusal} />
           <Members scope={{ organisation }} />

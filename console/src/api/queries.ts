@@ -91,6 +91,12 @@ export function usePaged<T extends Page>(
   return { query, items };
 }
 
+/** Whether a list has an item of this name, or may have it on a page that is not read yet. */
+export function mayHave<T extends Page & { items: { name: string }[] }>(list: Paged<T>, name: string): boolean {
+  const items: { name: string }[] = list.items;
+  return name !== '' && (list.query.hasNextPage || items.some((item) => item.name === name));
+}
+
 /** The pages of a list, one after the other. */
 export async function* pagesOf<T extends Page>(call: ApiRequest<T>): AsyncGenerator<Reply<T>> {
   let token = '';

@@ -1,8 +1,9 @@
 // Chooses between the sign-in and the pages.
 import { Suspense, lazy, useEffect, useState, type ReactElement } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
-import { cache } from '../api/queries';
+import { cache, useEnvironmentList, useProjects } from '../api/queries';
 import { useSession } from '../api/session';
+import { hasCode } from '../api/transport';
 import { arrive, type Arrival } from '../sign-in/arrival';
 import { Button } from '../ui/controls';
 import { DialogOutlet, ToastOutlet, closeDialog } from '../ui/dialogs';
@@ -50,11 +51,26 @@ function NotFound(): ReactElement {
   );
 }
 
+function NoProject({ name }: { name: string }): ReactElement {
+  return (
+    <>
+      <PageHead title="No such project" />
+      <Empty title={`The project ${name} does not exist, or was deleted`}>
+        <Button to="/">Show the projects</Button>
+      </Empty>
+    </>
+  );
+}
+
 function ProjectPages({ project }: { project: string }): ReactElement {
   const { get } = useQueryString();
   const place = { project, environment: get('env'), key: get('key') };
   const root = `/projects/${project}`;
   const id = `${place.environment}/${place.key}`;
+  // Only the server's answer tells a missing project from one that the caller may not list.
+  const isUnlisted = useProjects().data?.every(({ name }) => name !== project);
+  if (hasCode(useEnvironmentList(isUnlisted ? project : undefined).error, 'project_not_found'))
+    return <NoProject name={project} />;
   return (
     <Switch>
       <Route path={root}>

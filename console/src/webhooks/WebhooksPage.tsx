@@ -13,6 +13,7 @@ import { sentence } from '../ui/format';
 import { Facts, PageHead, PagedTable, Section } from '../ui/layout';
 import { Empty, Failure, Loaded, Notice } from '../ui/states';
 import { WEBHOOK, WEBHOOKS, changeWebhook, createWebhook, rotateSecret, skipEvent, type Webhook } from './edit';
+import { stuckEvent } from './stuck';
 
 const WRITE = 'project:webhook:write';
 
@@ -40,6 +41,7 @@ function Attempts({ project, webhook, refusals }: Props): ReactElement {
   const list = usePaged(request('get', `${WEBHOOK}/attempts`, { path }), { pollMs: POLL_MS });
   const sending = useAction({ mutationFn: (call: ApiRequest<Attempt>) => send(call), onSettled: reload });
   const last = sending.data?.body;
+  const stuck = stuckEvent(list.items);
   const test = (
     <Button
       icon="send"
@@ -82,7 +84,7 @@ function Attempts({ project, webhook, refusals }: Props): ReactElement {
           When: ({ created_at }) => <When at={created_at} />,
           Duration: ({ duration_ms }) => `${duration_ms.toLocaleString('en')} ms`,
           // Tests and gaps are not in the audit chain, from which an event is sent again.
-          Actions: ({ event_id, event_type, cause, delivered }) => (
+          Actions: ({ event_id, event_type, cause }) => (
             <>
               {!event_type.startsWith('webhook.') && (
                 <Button
@@ -93,7 +95,7 @@ function Attempts({ project, webhook, refusals }: Props): ReactElement {
                   Redeliver
                 </Button>
               )}{' '}
-              {cause === 'event' && !delivered && (
+              {cause === 'event' && event_id === stuck && (
                 <Button
                   aria-label={`Skip ${event_id}`}
                   refusal={refusals(WRITE, 'change')}
