@@ -151,7 +151,7 @@ export function Users(): ReactElement {
             ) : (
               <Badge tone={status === 'active' ? 'good' : undefined}>{status}</Badge>
             ),
-          'Second factor': (user) => (user.second_factor_required ? 'Required' : 'Optional'),
+          'Second factor': (user) => (user.second_factor_required ? 'Required' : 'If an organisation requires it'),
           Created: (user) => <When at={user.created_at} />,
           Actions: (user) => (
             <Button

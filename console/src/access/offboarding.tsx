@@ -6,7 +6,7 @@ import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { Badge, Button, Checkbox } from '../ui/controls';
 import { Dialog, Form, closeDialog, showDialog, tell } from '../ui/dialogs';
-import { counted, sentence } from '../ui/format';
+import { counted, sentence, withLocalTimes } from '../ui/format';
 import { Table } from '../ui/layout';
 import { Empty, Loaded, Notice, WarningNotices } from '../ui/states';
 import { showOnce } from './ShownOnce';
@@ -23,13 +23,13 @@ const kindOf = ({ kind }: Item): string => kind.replaceAll('_', ' ').replace('ap
 function ItemName(item: Item): ReactElement {
   return (
     <>
-      <Badge>{kindOf(item)}</Badge> {item.name}
+      <Badge>{kindOf(item)}</Badge> {withLocalTimes(item.name)}
       {PLACED.includes(item.kind) && (
         <small>
           <code>{item.id}</code>
         </small>
       )}
-      {item.reason && <small>{sentence(item.reason)}</small>}
+      {item.reason && <small>{sentence(withLocalTimes(item.reason))}</small>}
     </>
   );
 }
@@ -37,7 +37,7 @@ function ItemName(item: Item): ReactElement {
 function Effect({ effect, instances, obstacle }: Item): ReactElement {
   return (
     <>
-      {sentence(effect)}
+      {sentence(withLocalTimes(effect))}
       {instances.length > 0 && (
         <details>
           <summary>{counted(instances.length, 'instance')}</summary>

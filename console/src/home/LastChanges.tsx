@@ -20,6 +20,10 @@ const PAGE_SIZE = 20;
 /** The size of a page that begins within a folded run. */
 const RUN_PAGE_SIZE = 1000;
 
+/** The requests on this page have only the names of their authors, so the changes do not use their addresses. */
+const byName = (change: Schemas['FeedItem']): Schemas['FeedItem'] =>
+  change.created_by_name ? { ...change, created_by_email: undefined } : change;
+
 export function LastChanges(): ReactElement {
   const [steps, setSteps] = useState(1);
   const feed = useInfiniteQuery({
@@ -34,7 +38,7 @@ export function LastChanges(): ReactElement {
     gcTime: 0,
   });
   const { data, hasNextPage, isFetching, error, fetchNextPage, refetch } = feed;
-  const all = useMemo(() => foldRuns(data?.pages.flatMap(({ items }) => items) ?? []), [data]);
+  const all = useMemo(() => foldRuns(data?.pages.flatMap(({ items }) => items.map(byName)) ?? []), [data]);
   const rows = all.slice(0, steps * STEP.rows);
   const goesOn = hasNextPage && all.length === rows.length && (data?.pages.length ?? 0) < steps * STEP.pages;
   useEffect(() => {

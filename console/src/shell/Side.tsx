@@ -61,8 +61,9 @@ function Links({ title, pages, project }: { title: string; pages: Destination[];
         const refusal = needs && refusals(needs);
         return refusal && refusal !== CHECKING ? (
           <a key={path} role="link" tabIndex={0} aria-disabled title={refusal}>
-            <Icon name="lock" />
+            <Icon name={icon} />
             {name}
+            <Icon name="lock" />
           </a>
         ) : (
           <Link key={path} href={path} aria-current={isAt(here, page) ? 'page' : undefined}>

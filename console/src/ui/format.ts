@@ -22,6 +22,11 @@ export function absolute(time: string): string {
   return new Date(time).toLocaleString(undefined, { ...parts, timeZoneName: 'short' });
 }
 
+/** A sentence of the server, with each of its times in the zone of the browser. */
+export function withLocalTimes(text: string): string {
+  return text.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, absolute);
+}
+
 /** A short form of a time: the hour if it is today, and else the day. */
 export function timeOrDay(time: string): string {
   const date = new Date(time);
