@@ -3,8 +3,8 @@
 use crate::choosing::NextStep;
 use crate::invariant_checks::{check_observations, check_step};
 use crate::judging::{
-    BakeSkip, CheckMemory, StageEvidence, StageTimes, earlier_value_works, judge_stage, orphaned_switch_back,
-    refused_untested_keys, skipped_bakes, step_of_waiting_guard,
+    BakeSkip, CheckMemory, StageEvidence, StageTimes, WorkingControl, judge_stage, orphaned_switch_back,
+    refused_untested_keys, skipped_bakes, step_of_waiting_guard, watch_of_starts, working_control,
 };
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations, RolloutMoment};
@@ -41,11 +41,15 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     }
 
     if moment.request.awaits_start() {
-        // The next watch judges afresh, so nothing is remembered.
-        let survey = FleetSurvey::for_display(environments, &moment);
+        // The next watch judges afresh, but an outage may explain what it finds.
+        let mut afresh = RolloutMemory::default();
+        afresh.instances.outage_ends = memory.instances.outage_ends;
+        let survey = FleetSurvey::new(environments, &moment, &afresh.instances, leader.has_led_for);
+        afresh.instances.outage_ends.clone_from(&survey.outage_ends);
+
         let step = step_of_waiting_guard(&survey, &moment).filter(|_| leader.has_read_peers);
         let untested_guard = (step == Some(NextStep::PassGuard)).then_some(UntestedGuard::WITHOUT_START);
-        let waiting = RolloutDecision::without_evidence(HoldReason::AwaitingStart, RolloutMemory::default());
+        let waiting = RolloutDecision::without_evidence(HoldReason::AwaitingStart, afresh);
         return RolloutDecision { step, untested_guard, survey, ..waiting };
     }
 
@@ -92,6 +96,7 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     }
     let (step, untested_guard) = match step {
         Some(NextStep::PassGuard) => end_of_watch(&survey, moment, &memory),
+        None if matches!(verdict, StageVerdict::Hold(_)) => (watch_of_starts(&survey, moment), None),
         other => (other, None),
     };
 
@@ -175,9 +180,8 @@ impl RolloutDecision {
             || self.times.earliest_abort.is_some()
     }
 
-    /// Whether an undo may restore a secret that the change has replaced, because processes still work with it.
-    pub fn may_restore_secrets(&self) -> bool {
-        earlier_value_works(&self.survey)
+    pub fn working_control(&self, moment: &RolloutMoment<'_>) -> WorkingControl {
+        working_control(&self.survey, moment)
     }
 
     fn without_evidence(reason: HoldReason, memory: RolloutMemory) -> Self {

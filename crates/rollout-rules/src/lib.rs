@@ -81,7 +81,9 @@ mod verdict;
 pub use choosing::NextStep;
 pub use decision::{RolloutDecision, decide};
 pub use invariant::Invariant;
-pub use judging::{SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result};
+pub use judging::{
+    SampleVerdict, StageTimes, WorkingControl, fails_more_than, judge_samples, pending_result,
+};
 pub use memory::RolloutMemory;
 pub use observations::{
     CallCounts, CallKind, CallSubject, CandidateAttempt, CandidateVerdict, CheckAnswer, CheckQuery,

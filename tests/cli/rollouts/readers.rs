@@ -178,7 +178,6 @@ async fn the_wait_says_what_the_application_really_has() {
     fleet.report("web-1", json!({"needs_restart": ["web"]}));
     let text = shell.run_line("set web 1 --wait").ok();
     assert!(text.ends_with(".\nThe change needs a restart of 1 instance: web-1 in default."), "{text}");
-    assert!(text.contains("has not run yet, so restart one instance first"), "{text}");
     assert!(!text.contains("Applied"), "{text}");
     assert!(shell.run_line("instance list").ok().contains("needs a restart for web"));
 

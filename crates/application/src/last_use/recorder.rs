@@ -9,9 +9,9 @@ use crate::ports::Freshness;
 use crate::ports::identity::{ConfigUseKind, ConfigUseStore, IdentityError, UseDay};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, KeyFilter, ProjectName, State};
+use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, KeyFilter, ProjectName, State};
 use parking_lot::{RwLock, RwLockReadGuard, RwLockWriteGuard};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
@@ -221,7 +221,7 @@ impl ConfigUses {
         ctx: &RequestContext,
         state: &State,
         project: &ProjectName,
-        keys: &crate::candidates::AffectedKeys,
+        keys: &BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>,
     ) -> bool {
         let all = || keys.values().flatten();
         let Some((first, last)) = all().min().zip(all().max()).filter(|_| self.is_recording()) else {

@@ -1,7 +1,6 @@
 //! Turns a decision into a command, and commits it.
 
 use super::service::Rollouts;
-use crate::candidates::keys_above;
 use crate::cohorts::sentences::{abort_reason, as_message, compared};
 use crate::cohorts::{Comparisons, findings_of, retained};
 use crate::error::Error;
@@ -12,13 +11,13 @@ use domain::{
     AlertCommand, CallComparison, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision,
     RolloutAction, RolloutCommand, StageFindings, State, StopCode, SwitchStep, Timestamp,
 };
-use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
+use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict, WorkingControl};
 
 pub(super) enum ControllerAction {
     /// Aborts the rollout, or undoes the change during its guard.
     Stop(Message, StageFindings),
-    /// Undoes the change, even if that restores a secret which it has replaced.
-    UndoWithSecrets(Message, StageFindings),
+    /// Undoes the change, and may restore the secrets with which these processes still work.
+    UndoStart(Message, StageFindings, WorkingControl),
     Step(RolloutAction),
     Alert(AlertCommand),
     PassGuard(StageFindings),
@@ -50,8 +49,13 @@ impl ControllerAction {
                     group.failed_route = Some(failed.route.name.clone());
                 }
             }
-            let stop = if decision.may_restore_secrets() { Self::UndoWithSecrets } else { Self::Stop };
-            return Some(stop(as_message(&abort_reason(reason, moment)), retained(findings)));
+            let (reason, findings) = (as_message(&abort_reason(reason, moment)), retained(findings));
+            let control = decision.working_control(moment);
+            return Some(if control.is_empty() {
+                Self::Stop(reason, findings)
+            } else {
+                Self::UndoStart(reason, findings, control)
+            });
         }
 
         // The change has done no harm, so its findings get no code.
@@ -87,14 +91,14 @@ impl ControllerAction {
     /// Aborts come first, and the validation before an apply holds up nothing else.
     pub(super) fn order(&self) -> u8 {
         match self {
-            Self::Stop(..) | Self::UndoWithSecrets(..) => 0,
+            Self::Stop(..) | Self::UndoStart(..) => 0,
             Self::Step(_) | Self::Alert(_) | Self::PassGuard(_) => 1,
             Self::Apply(..) => 2,
         }
     }
 
     pub(super) fn is_stop(&self) -> bool {
-        matches!(self, Self::Stop(..) | Self::UndoWithSecrets(..))
+        matches!(self, Self::Stop(..) | Self::UndoStart(..))
     }
 
     pub(super) fn begins_switch_back(&self) -> bool {
@@ -117,8 +121,8 @@ impl Rollouts {
             ControllerAction::Stop(reason, findings) if request.is_guarded() => {
                 Box::pin(self.undo_guarded(id, reason, findings)).await
             }
-            ControllerAction::UndoWithSecrets(reason, findings) => {
-                Box::pin(self.undo_or_fail(id, reason, findings, true)).await
+            ControllerAction::UndoStart(reason, findings, control) => {
+                Box::pin(self.undo_or_fail(id, reason, findings, &control)).await
             }
             ControllerAction::Stop(reason, findings) => {
                 self.commit_step(id, RolloutAction::Abort { reason, findings }).await
@@ -137,11 +141,11 @@ impl Rollouts {
     }
 
     async fn has_other_readers(&self, request: &ChangeRequest) -> Result<bool, Error> {
-        let state = self.replica.view(Freshness::STALE).await?.state;
-        let changed = keys_above(&state, request.changed_layers());
+        let view = self.replica.view(Freshness::STALE).await?;
         let (uses, ctx) = (&self.requests.writer.uses, self.replica.system_context());
-        Ok(state.has_edits()
-            && Box::pin(uses.were_read_lately(&ctx, &state, &request.id.project, &changed)).await)
+        let changed = self.cohorts.affected(&ctx, &view, request).await?;
+        Ok(view.state.has_edits()
+            && Box::pin(uses.were_read_lately(&ctx, &view.state, &request.id.project, &changed)).await)
     }
 
     /// The change is checked once more, like any write.

@@ -206,7 +206,7 @@ impl RolloutJob {
         let newer = state.guards_of(&request.id.project).filter(|other| {
             request.is_watched()
                 && other.is_watched()
-                && other.is_used_after(request)
+                && other.order_of_use() > request.order_of_use()
                 && !other.environments.is_disjoint(&request.environments)
         });
 

@@ -8,6 +8,7 @@ mod alerts;
 mod blocker;
 mod controller;
 mod metric_queries;
+mod replaced_secrets;
 mod reporting;
 mod service;
 mod unstaged;

@@ -1,21 +1,21 @@
 //! The service for rollouts, with what users do to one in progress.
 
+use super::replaced_secrets::restores_unproven_secret;
 use crate::cohorts::Cohorts;
 use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
-use crate::edits::LayerDocument;
 use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, MetricSource};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::review::{ChangeRequests, is_about_change};
 use crate::write::ChangeSummary;
-use crate::write::newer_secrets;
 use domain::limits::MESSAGE_BYTES_MAX;
 use domain::{
     ChangeRequestId, Command, GuardUndo, Message, Rejection, ReviewRefusal, RolloutAction, RolloutCommand,
     StageFindings,
 };
+use rollout_rules::WorkingControl;
 use std::sync::Arc;
 
 /// Use cases for rollouts in progress. [`ChangeRequests::apply`] starts one.
@@ -88,7 +88,7 @@ impl Rollouts {
         reason: Message,
         findings: StageFindings,
     ) -> Result<(), Error> {
-        self.undo_or_fail(id, reason, findings, false).await
+        self.undo_or_fail(id, reason, findings, &WorkingControl::new()).await
     }
 
     pub(super) async fn undo_or_fail(
@@ -96,20 +96,21 @@ impl Rollouts {
         id: &ChangeRequestId,
         reason: Message,
         findings: StageFindings,
-        restores_secrets: bool,
+        control: &WorkingControl,
     ) -> Result<(), Error> {
         let undo = GuardUndo { id: id.clone(), reason: reason.clone(), findings: findings.clone() };
         let ctx =
             RequestContext { route: ChangeRoute::Undo(Box::new(undo)), ..self.replica.system_context() };
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        let request = view.state.change(id).filter(|_| !restores_secrets);
-        let cause = if request.map_or(Ok(false), |request| replaces_secret(&view, request))? {
-            // No process uses the earlier secret any more, so nothing shows that it is still valid.
-            "it would restore a secret that may have been revoked"
-        } else {
-            let Err(error) = self.requests.write_earlier(&ctx, &view, id).await else { return Ok(()) };
-            lasting_cause(&error).ok_or(error)?
-        };
+        let request = view.state.change(id);
+        let cause =
+            if request.map_or(Ok(false), |request| restores_unproven_secret(&view, request, control))? {
+                // No process uses the earlier secret any more, so nothing shows that it is still valid.
+                "it would restore a secret that may have been revoked"
+            } else {
+                let Err(error) = self.requests.write_earlier(&ctx, &view, id).await else { return Ok(()) };
+                lasting_cause(&error).ok_or(error)?
+            };
         let refusal = format!("; the undo was refused, because {cause}");
         let failure =
             &reason.as_str()[..reason.as_str().floor_char_boundary(MESSAGE_BYTES_MAX - refusal.len())];
@@ -123,7 +124,7 @@ impl Rollouts {
         view: &crate::ports::View,
         request: &domain::ChangeRequest,
     ) -> Result<bool, Error> {
-        if replaces_secret(view, request)? {
+        if restores_unproven_secret(view, request, &WorkingControl::new())? {
             return Ok(false);
         }
 
@@ -195,25 +196,6 @@ impl Rollouts {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.requests.commit_about(ctx, id, Command::Rollout(RolloutCommand { id: id.clone(), action })).await
     }
-}
-
-/// Whether an applied request has given another value to a secret of one of its layers.
-fn replaces_secret(view: &crate::ports::View, request: &domain::ChangeRequest) -> Result<bool, Error> {
-    for target in request.targets.iter().filter(|target| target.is_guarded) {
-        let Some(id) = target.layer().filter(|id| view.state.marks(id).is_some()) else { continue };
-        let earlier = view.archive.config_revision(id, domain::Version(target.version))?;
-        let Some(earlier) = earlier.and_then(|earlier| earlier.content) else { continue };
-
-        let is_in_earlier =
-            |new: &domain::SecretPlace| earlier.secrets().iter().any(|old| old.pointer == new.pointer);
-        // A later write may have replaced a secret too, but the undo leaves that one as it is.
-        let applied = view.archive.config_revision(id, domain::Version(target.version + 1))?;
-        let applied = LayerDocument::of_version(view, id, applied.as_ref());
-        if newer_secrets(&earlier, &applied.content).iter().any(is_in_earlier) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 /// Why an undo cannot succeed; `None` for temporary trouble. Whoever reads the alert reads this, so it quotes nothing.

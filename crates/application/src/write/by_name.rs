@@ -61,10 +61,17 @@ impl Writer {
 
         let has_turn = ctx.write_options().turn.is_some();
         let mut written = keys_above(&state, command.layers());
-        written.retain(|name, _| {
+        written.retain(|name, keys| {
             let id = EnvironmentId { project: project.clone(), name: name.clone() };
+            // If instances read a key, the change has passed only because it leaves their documents as they are.
+            let has_instances = || {
+                self.readers(&state, &id, Duration::ZERO)
+                    .iter()
+                    .any(|reads| keys.iter().any(|key| reads.covers(key)))
+            };
             state.chain(&id).iter().any(|below| state.is_protected_by_name(below))
                 && (has_turn || state.is_monitored(&id, self.replica.now()))
+                && !has_instances()
         });
         Ok(Box::pin(self.uses.were_read_lately(ctx, &state, project, &written)).await)
     }

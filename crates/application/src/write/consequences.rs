@@ -256,8 +256,10 @@ impl Writer {
         near: &BTreeSet<ConfigId>,
     ) -> Result<Vec<u64>, Error> {
         let guards = near.first().into_iter().flat_map(|id| view.state.guards_of(&id.project));
-        let is_near =
-            |guard: &&ChangeRequest| guard.has_edits() && guard.changed_layers().any(|id| near.contains(id));
+        let is_near = |guard: &&ChangeRequest| {
+            (guard.has_edits() || guard.has_skipped_bakes())
+                && guard.changed_layers().any(|id| near.contains(id))
+        };
         let guards: Vec<_> =
             guards.filter(is_near).take(COMPARED_REQUESTS_MAX + WAITING_GUARDS_PER_PROJECT_MAX).collect();
         if guards.is_empty() {

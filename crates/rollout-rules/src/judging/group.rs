@@ -200,11 +200,16 @@ impl GroupMemory {
 
     fn update_baseline(&mut self, group: &ServiceGroup, moment: &RolloutMoment<'_>) {
         // The stages may have been days ago, and the processes with the earlier value show what is usual now.
+        let replicated = moment.cohort().and_then(|cohort| cohort.groups.get(&group.tag));
         if moment.concerns_only_starts() {
+            // But a job has no such processes any more.
+            if let Some(replicated) = replicated.filter(|_| self.baseline.churn.observed_ms == 0) {
+                self.baseline.churn = replicated.churn;
+            }
             return;
         }
 
-        if let Some(replicated) = moment.cohort().and_then(|cohort| cohort.groups.get(&group.tag)) {
+        if let Some(replicated) = replicated {
             // The first instance of a late service group has baked. If the stage goes on, its whole share must too.
             if replicated.has_baked && !self.baseline.has_baked {
                 self.bake = BakeMemory::new(moment.now);

@@ -126,6 +126,12 @@ impl InstanceHistory {
         &self.processes[self.processes.len() - 1]
     }
 
+    /// After a restart of all nodes, the first report of a process can be long after its start.
+    pub(crate) fn process_start(&self) -> SteadyTime {
+        let uptime = self.report().vitals.measures.as_ref().map_or(0, |measures| measures.uptime_ms);
+        self.process().began.min(self.process().last_report - std::time::Duration::from_millis(uptime))
+    }
+
     pub(crate) fn first_seen(&self) -> SteadyTime {
         self.processes[0].began
     }

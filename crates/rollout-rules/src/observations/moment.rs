@@ -195,8 +195,9 @@ impl<'a> RolloutMoment<'a> {
     }
 
     pub(crate) fn guard_end(&self) -> SteadyTime {
-        match self.request.guard().zip(self.request.watch_began()).filter(|_| self.concerns_only_starts()) {
-            Some((guard, began)) => self.stage_began + elapsed(began, guard.ends_at),
+        match self.request.guard().filter(|_| self.concerns_only_starts()) {
+            // It moves when another service joins the watch.
+            Some(guard) => self.steady(guard.ends_at) + elapsed(self.wall_time, guard.ends_at),
             None => self.stage_began + seconds(self.plan.guard_seconds.unwrap_or(0)),
         }
     }

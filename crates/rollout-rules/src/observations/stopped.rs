@@ -1,6 +1,7 @@
 //! The changes whose harm a guard must not take for that of its own change.
 
 use super::moment::RolloutMoment;
+use super::report::InstanceReport;
 use crate::time::SteadyTime;
 use domain::{ChangeRequest, ConfigKey, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
 use std::ops::Range;
@@ -13,6 +14,8 @@ pub struct StoppedChange<'a> {
     pub(crate) revision: Revision,
     /// Whether its guard has found a failure, which older guards may have left to it.
     pub(crate) has_failed_guard: bool,
+    /// `None` while it is in force, because its undo was refused.
+    replaced_at: Option<Timestamp>,
 }
 
 /// A change that reached all its readers at once, while a guard was watching.
@@ -31,21 +34,43 @@ impl<'a> StoppedChange<'a> {
             .filter(|change| {
                 change.revision > revision && change.request.environments.contains(&environment.name)
             })
+            .map(|change| Self {
+                replaced_at: change.replaced_at.or_else(|| change.repaired_at(state)),
+                ..change
+            })
             .collect()
     }
 
-    /// The time in which a process that started has read its values; `None` unless it was applied, and a start has used it.
-    pub(crate) fn start_values(&self, moment: &RolloutMoment<'_>) -> Option<Range<SteadyTime>> {
-        let applied = self.request.end.as_ref().filter(|_| self.request.start_wait().is_some())?;
-        // An undo that was refused has left the change in force.
-        let end = if self.request.is_undone() { moment.steady(self.at) } else { SteadyTime::NEVER };
-        Some(moment.steady(applied.at)..end)
+    /// The time in which a process of this instance that started has read the change; `None` unless the guard has failed it
+    /// at a start.
+    pub(crate) fn start_values(
+        &self,
+        report: &InstanceReport,
+        moment: &RolloutMoment<'_>,
+    ) -> Option<Range<SteadyTime>> {
+        let is_read = self.has_failed_guard
+            && self.request.start_wait().is_some()
+            && self.request.changed_layers().any(|layer| report.reads.covers(&layer.key));
+        let applied = self.request.end.as_ref().filter(|_| is_read)?;
+        Some(moment.steady(applied.at)..self.replaced_at.map_or(SteadyTime::NEVER, |at| moment.steady(at)))
+    }
+
+    fn repaired_at(&self, state: &State) -> Option<Timestamp> {
+        let rewritten =
+            self.request.changed_layers().filter(|layer| state.layer_changed(layer) > Some(self.revision));
+        rewritten.map(|layer| state.config(layer).map_or(self.at, |config| config.updated_at)).min()
     }
 
     pub(crate) fn of(request: &'a ChangeRequest) -> Option<Self> {
         let end = request.end.as_ref().filter(|_| request.rollout.is_some())?;
         if end.ending != Ending::Applied {
-            return Some(Self { request, at: end.at, revision: end.revision, has_failed_guard: false });
+            return Some(Self {
+                request,
+                at: end.at,
+                revision: end.revision,
+                has_failed_guard: false,
+                replaced_at: Some(end.at),
+            });
         }
 
         let guard = request.guard()?;
@@ -55,6 +80,7 @@ impl<'a> StoppedChange<'a> {
             at: guard.ends_at,
             revision: guard.revision,
             has_failed_guard,
+            replaced_at: (guard.state != GuardState::Failed).then_some(guard.ends_at),
         })
     }
 }

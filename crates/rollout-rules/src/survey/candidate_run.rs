@@ -89,6 +89,15 @@ pub(super) fn rejection<'a>(
     moment: &RolloutMoment<'_>,
 ) -> Option<&'a str> {
     let admitted = membership.admitted?;
+    if membership.start_role.is_some() {
+        // Earlier processes have failed with the earlier value. A start that fails is a crash, whatever it blames.
+        let is_stuck =
+            instance.process().starting_since.is_some_and(|at| moment.now.since(at) >= moment.timeout());
+        let counts = membership.unhealthy.is_none() && instance.report().vitals.crash.is_none();
+        return present_failure(instance, moment)
+            .or(is_stuck.then_some("it did not finish its start"))
+            .filter(|_| counts);
+    }
     if moment.has_given_inverse_to(instance.tag) {
         // What it says about the candidate concerns the earlier documents.
         let holds_inverse = instance.report().candidates().any(|number| number == moment.candidate());

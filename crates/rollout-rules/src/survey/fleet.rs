@@ -60,7 +60,9 @@ impl FleetSurvey {
             survey.readership = survey.readership.max(Readership::of(&readers, moment.now));
             // A process that fails at its start is as short-lived as a job.
             let mut jobs = job_instances(&readers, memory, moment);
-            for reader in readers.iter().filter(|reader| reader.start_role().is_some()) {
+            for reader in
+                readers.iter().filter(|reader| reader.start_role().is_some() && !reader.has_shut_down())
+            {
                 jobs.remove(&reader.tag());
             }
             classified.push((environment, readers, jobs));

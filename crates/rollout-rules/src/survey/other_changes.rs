@@ -60,7 +60,16 @@ impl OtherChanges {
         let is_recovering = last_stop.is_some_and(|stop| {
             moment.now < stop.recovered_at || (!may_own_hang && still_hangs(instance, stop))
         });
+        let has_started_with = |change: &StoppedChange<'_>| {
+            let is_outdated =
+                change.request.changed_layers().any(|layer| report.vitals.needs_restart.contains(&layer.key));
+            is_outdated
+                && change
+                    .start_values(report, moment)
+                    .is_some_and(|time| time.contains(&instance.process_start()))
+        };
         let runs_other = is_left_to_newer_rollout(instance, instance.process(), moment)
+            || stopped.iter().any(has_started_with)
             || relevant.any(|change| {
                 RecalledChange::of(change.request).is_some_and(|change| change.is_run_by(report))
             });

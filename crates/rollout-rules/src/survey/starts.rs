@@ -11,7 +11,6 @@ use crate::time::SteadyTime;
 use domain::limits::AWAITED_SERVICES_MAX;
 use domain::{AwaitedService, ConfigKey, EnvironmentId, EnvironmentName, ProjectName, StartReaders};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum StartRole {
@@ -31,8 +30,6 @@ pub(super) fn start_roles(
         return vec![None; instances.len()];
     };
     let applied_at = moment.steady(applied.at);
-    let failed_guards = stopped.iter().filter(|change| change.has_failed_guard);
-    let failed: Vec<_> = failed_guards.filter_map(|change| change.start_values(moment)).collect();
 
     // By service: whether it says which keys it reads only at its start, and not only that they have changed since.
     let mut services: BTreeMap<ServiceKey<'_>, bool> = BTreeMap::new();
@@ -44,7 +41,7 @@ pub(super) fn start_roles(
     let role = |instance: &InstanceHistory| {
         let report = instance.report();
         let service = service_of(&id.name, report);
-        let started = process_start(instance);
+        let started = instance.process_start();
         let is_new = started >= applied_at;
 
         // A new process may have ended before it named its keys, and one that also follows a key does not name it.
@@ -64,7 +61,8 @@ pub(super) fn start_roles(
         }
 
         // A process keeps what it has read, also after an undo. So its failures may be those of that other change.
-        let last_undo = failed.iter().filter(|stable| stable.start <= started).map(|stable| stable.end).max();
+        let failed = stopped.iter().filter_map(|change| change.start_values(report, moment));
+        let last_undo = failed.filter(|stable| stable.start <= started).map(|stable| stable.end).max();
         if last_undo.is_some_and(|undo| started < undo) {
             return None;
         }
@@ -128,7 +126,8 @@ pub(super) fn was_crashing_before(instance: &InstanceHistory, first_start: Stead
         process.end.is_some_and(|end| end.kind != EndKind::Shutdown)
             && process.last_report.since(process.began) < LOOP_LIFE_OF_TWO_CRASHES
     };
-    instance.processes.iter().rfind(|process| process.began < first_start).is_some_and(has_crashed_young)
+    let before = instance.processes.iter().rev().filter(|process| process.began < first_start);
+    before.take(2).filter(|process| has_crashed_young(process)).count() == 2
 }
 
 pub(crate) fn service_of(environment: &EnvironmentName, report: &InstanceReport) -> AwaitedService {
@@ -138,11 +137,4 @@ pub(crate) fn service_of(environment: &EnvironmentName, report: &InstanceReport)
 
 fn reads_at_start(report: &InstanceReport, keys: &BTreeSet<ConfigKey>) -> bool {
     !(report.vitals.at_start.is_disjoint(keys) && report.vitals.needs_restart.is_disjoint(keys))
-}
-
-/// After a restart of all nodes, the first report of a process can be long after its start.
-fn process_start(instance: &InstanceHistory) -> SteadyTime {
-    let process = instance.process();
-    let uptime = instance.report().vitals.measures.as_ref().map_or(0, |measures| measures.uptime_ms);
-    process.began.min(process.last_report - Duration::from_millis(uptime))
 }

@@ -215,9 +215,9 @@ impl ReachedReaders {
 
     fn restart_text(&self) -> Option<String> {
         let names = named(self.needing_restart.iter().cloned())?;
+        let caution = if self.needing_restart.len() > 1 { " Restart one of them first." } else { "" };
         Some(format!(
-            "A value that is read only at the start has not run yet, so restart one instance first.\n\
-             The change needs a restart of {}: {names}.",
+            "The change needs a restart of {}: {names}.{caution}",
             counted(&self.needing_restart.len(), "instance")
         ))
     }

@@ -28,9 +28,8 @@ impl State {
             let is_suspect = |request: &&ChangeRequest| request.precedes(alarm) && concerns(request, alarm);
             let mut stopped: Vec<_> = self.rollouts_of(project).filter(is_suspect).collect();
             if stopped.is_empty() {
-                let guards = self.guards_of(project).filter(is_suspect);
                 let newest =
-                    guards.reduce(|newest, other| if other.is_used_after(newest) { other } else { newest });
+                    self.guards_of(project).filter(is_suspect).max_by_key(|request| request.order_of_use());
                 stopped
                     .extend(newest.filter(|suspect| !self.has_other_cause(suspect, alarm, now, &concerns)));
             }

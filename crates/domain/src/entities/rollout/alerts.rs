@@ -62,7 +62,8 @@ impl State {
             Event::Rollout(event)
                 if matches!(
                     event.step,
-                    RolloutStep::GuardEnded { .. } | RolloutStep::StartAwaited { .. }
+                    RolloutStep::GuardEnded { .. }
+                        | RolloutStep::StartAwaited { step: crate::StartStep::Wait(_), .. }
                 ) =>
             {
                 Some(&event.label.id)

@@ -15,8 +15,8 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Watches that begin within this time of each other may have the same cause, such as one process.
-const SAME_BEGINNING_MS: u64 = 10_000;
+/// Watches are ordered only this finely, because one process can begin several.
+const ORDER_PRECISION_MS: i64 = 10_000;
 
 #[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub struct AwaitedService {
@@ -39,7 +39,7 @@ pub struct StartWait {
 pub struct StartWatch {
     /// The awaited services in which a process has started with the change.
     pub services: BTreeSet<AwaitedService>,
-    /// When the first of them started.
+    /// When the service that has joined last had its first such process.
     pub began_at: Timestamp,
 }
 
@@ -91,12 +91,9 @@ impl ChangeRequest {
         watch.map(|watch| watch.began_at).or(self.end.as_ref().map(|end| end.at))
     }
 
-    /// Whether processes began to use it after they began to use the other applied change.
-    pub fn is_used_after(&self, other: &Self) -> bool {
-        match (self.watch_began(), other.watch_began()) {
-            (Some(own), Some(theirs)) if own.0.abs_diff(theirs.0) > SAME_BEGINNING_MS => own > theirs,
-            _ => self.ended_revision() > other.ended_revision(),
-        }
+    /// Orders applied changes by when processes began to use them.
+    pub fn order_of_use(&self) -> impl Ord + use<> {
+        (self.watch_began().map(|began| began.0 / ORDER_PRECISION_MS), self.ended_revision())
     }
 }
 
@@ -115,10 +112,11 @@ impl Decision<'_> {
                 (1..=AWAITED_SERVICES_MAX).contains(&awaited.len())
                     && !(request.awaits_start() || request.has_open_switch_back())
             }
-            StartStep::Watch(watch) => {
-                request.awaits_start()
-                    && guard.starts.as_ref().is_some_and(|starts| watch.services.is_subset(&starts.awaited))
-            }
+            // A watch begins again when another service joins it.
+            StartStep::Watch(watch) => guard.starts.as_ref().is_some_and(|starts| {
+                watch.services.is_subset(&starts.awaited)
+                    && starts.watch.as_ref().is_none_or(|old| old.services.len() < watch.services.len())
+            }),
         };
         if !is_in_order || request.rollout.as_ref().is_none_or(|rollout| rollout.stepped != after) {
             return Err(ReviewRefusal::StepOutdated.into());

@@ -46,6 +46,7 @@ fn waiting_guard() {
         "a service that follows it is watched first": mixed().at(100).named("api-1", FailsHealthCheck).end() => Aborted("rejected", 100);
         "but not later": mixed().at(400).named("web-1", Restarts).named("api", FailsHealthCheck).end() => Passed(700);
         "it waits for each service": two().end() => Held("awaiting_restart");
+        "one that starts meanwhile joins the watch": two().at(200).named("api-1", Restarts).end() => Passed(500);
         "and watches the second": two().at(1000).named("api-1", Restarts).named("api-1", FailsHealthCheck).end() => Aborted("rejected", 1000);
     }
     let late = |days| waiting().skip_to(days * DAY);
@@ -59,6 +60,7 @@ fn first_start() {
     let crash_at = |scenario: Scenario, second| scenario.at(second).named("web-1", Crashes);
     let looping =
         crash_at(crash_at(web(3).all(ReadsAtStart).named("web-1", CrashedAt(&[-20, -10])).guard(300), 5), 10);
+    let sick = web(3).all(ReadsAtStart).named("web-1", FailsHealthCheck).guard(300);
     let newer_undone = || restarted().named("web-1", Serves(FAILING)).at(105).stop_other(Some(Undone));
     cases! {
         "it crashes once": crash_at(restarted(), 110).end() => Passed(410);
@@ -68,6 +70,8 @@ fn first_start() {
         "it gets no calls yet": restarted().named("web-1", Serves(IDLE)).end() => Passed(400);
         "a process with the earlier value fails": restarted().with(2, "api").named("web-2", FallsSilent).end() => Passed(400);
         "it was in a crash loop before": crash_at(crash_at(looping, 15), 20).end() => Passed(305);
+        "it never finishes its start": restarted().named("web-1", IsStillStarting).end() => Aborted("rejected", 200);
+        "the earlier value made it fail": sick.at(100).named("web-1", Restarts).named("web-1", Recovers).end() => Passed(400);
         "it has read another change too, which is undone": newer_undone().end() => Held("awaiting_restart");
         "its successor still fails": newer_undone().at(200).named("web-1", Restarts).named("web-1", FailsHealthCheck).end() => Aborted("rejected", 200);
     }
@@ -79,8 +83,9 @@ fn start_in_outage() {
     let crashing = outage().at(120).named("web-1", Crashes).at(140).named("web-1", Crashes);
     let unhealthy = || outage().named("web-1", FailsHealthCheck).at(200).all(Serves(NORMAL));
     cases! {
-        "it crashes until the outage ends": crashing.at(200).all(Serves(NORMAL)).end() => Passed(410);
-        "its health returns with the others'": unhealthy().at(210).named("web-1", Recovers).end() => Passed(410);
+        "it crashes until the outage ends": crashing.at(200).all(Serves(NORMAL)).end() => Passed(420);
+        "its health returns with the others'": unhealthy().at(210).named("web-1", Recovers).end() => Passed(510);
+        "both sides go on failing": outage().end() => Held("awaiting_restart");
         "it does not": unhealthy().end() => Aborted("rejected", 230);
     }
 }

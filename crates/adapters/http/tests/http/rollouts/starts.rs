@@ -174,20 +174,30 @@ async fn a_bad_value_is_undone_at_its_first_use_and_an_earlier_good_one_stays() 
 
 #[tokio::test]
 async fn a_replaced_secret_returns_only_while_processes_work_with_it() {
-    for (restarted, state, password) in [(1, "undone", "old"), (3, "failed", "typo")] {
+    for (passwords, restarted, state, password) in [
+        (&["typo"][..], 1, "undone", "old"),
+        (&["typo"], 3, "failed", "typo"),
+        // No process has ever had the one that would return.
+        (&["leaked", "typo"], 1, "failed", "typo"),
+    ] {
         let mut site = RolloutSite::new().await;
         site.server.test.optional.keyring = Some(Arc::new(FakeKeyring::default()));
         site.server.replace_ports(|_| {});
         let write = |password| with(own(json!({ "password": password })), "secrets", json!(["/password"]));
         site.write(&[write("old")]).await.is(200);
         let mut fleet = StartingFleet::new(site).await;
-        fleet.change(write("typo")).await;
+        for password in passwords {
+            fleet.change(write(password)).await;
+        }
 
         for index in 0..restarted {
             fleet.restart(index).await;
         }
         fleet.pass(200, |document| document["password"] == "typo").await;
-        assert_eq!([&fleet.guard_state(1).await, &fleet.stable().await["password"]], [state, password]);
+        assert_eq!(
+            [&fleet.guard_state(passwords.len() as u64).await, &fleet.stable().await["password"]],
+            [state, password]
+        );
     }
 }
 
@@ -225,6 +235,20 @@ async fn beyond_a_hundred_waiting_guards_the_oldest_ends_untested() {
     }
     let state = async |number| site.get(&format!("/changes/{number}")).await["guard"].take();
     assert_eq!([&state(1).await["untested"], &state(2).await["state"]], [&json!(true), &json!("waiting")]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_guard_of_a_direct_write_survives_a_write_to_another_value() {
+    let site = RolloutSite { server: Server::with_users().await };
+    site.send("POST", "/environments", json!({ "name": "prod" })).await.is(201);
+    site.write(&[own(json!({ "a": 1, "b": 1 }))]).await.is(200);
+    monitor(&site).await;
+    site.get(OWN).await;
+
+    site.write(&[own(json!({ "a": 2, "b": 1 }))]).await.is(200);
+    site.write(&[own(json!({ "a": 2, "b": 2 }))]).await.is(200);
+    assert_eq!(site.fail().await["state"], "undone");
+    assert_eq!(site.get(OWN).await["content"], json!({ "a": 1, "b": 2 }));
 }
 
 #[tokio::test(start_paused = true)]
