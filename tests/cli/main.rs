@@ -20,6 +20,7 @@ mod first_hour;
 mod flags;
 mod folder;
 mod folder_accidents;
+mod folder_offline;
 mod import_sources;
 mod incidents;
 mod inference;

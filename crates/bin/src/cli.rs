@@ -110,6 +110,9 @@ pub enum ProgramCommand {
     /// For a `StatefulSet` with the strategy `OnDelete`. A pod is restarted only while all others are ready.
     #[command(after_help = "Example: guardian restart-members --name guardian")]
     RestartMembers(RestartMembersArgs),
+    /// Serve one command that works on a folder, such as `guardian check`.
+    #[command(hide = true)]
+    TemporaryNode,
     /// Print the `OpenAPI` 3.1 document of the HTTP API.
     #[command(after_help = "Example: guardian openapi > openapi.yaml")]
     Openapi,

@@ -255,8 +255,7 @@ fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<d
 
 impl RunningServer {
     /// The bound address for clients, with the actual port if the settings have port 0.
-    #[cfg(test)]
-    fn http_addr(&self) -> SocketAddr {
+    pub(crate) fn http_addr(&self) -> SocketAddr {
         self.http.addr()
     }
 

@@ -12,6 +12,7 @@ mod http_server;
 mod identity;
 pub mod lifecycle;
 pub mod server;
+pub mod temporary_node;
 mod tips;
 
 pub use exit_codes::{EXIT_FATAL, EXIT_INTERRUPTED, EXIT_SETTINGS};

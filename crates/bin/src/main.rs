@@ -46,6 +46,7 @@ fn main() -> ExitCode {
             Some(args) => database::verify_audit(args.config.as_deref(), &args.overrides),
             None => return command.run(),
         },
+        ProgramCommand::TemporaryNode => guardian::temporary_node::run(),
         ProgramCommand::Openapi => {
             terminal::print(adapter_http::openapi_yaml());
             Ok(())

@@ -107,6 +107,8 @@ pub use instance::{
     InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,
     InstanceStatus, LiveConfig, LiveSnapshot, ObservedRequest, SecretMask, WorkLayer, WorkService,
 };
+#[doc(hidden)]
+pub use instance::{OFFLINE_FILE_VARIABLE, offline_configs};
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;
 pub use project::ProjectClient;

@@ -108,8 +108,11 @@ fn is_unnamed(state: &State, key: &ApiKey, resource: Resource<'_>) -> bool {
         }
     };
     let is_hidden = |id: &EnvironmentId| state.is_abstract(id) && !is_shown(id);
+    // No service writes schemas, and a pipeline needs both them and the bases.
+    let is_pipeline = || state.has_edits() && key.permissions.contains(&Permission::SchemaWrite);
     state.has_abstracts()
         && key.key.project.is_some()
+        && !is_pipeline()
         && match resource {
             Resource::Platform | Resource::Project(_) => false,
             Resource::Environment(id) | Resource::Configs(id, _) => is_hidden(id),

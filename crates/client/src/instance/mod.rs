@@ -51,6 +51,7 @@ pub use layer::{CountedBody, WorkLayer, WorkService};
 pub use live::GuardianProvider;
 pub use live::{
     ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
+    OFFLINE_FILE_VARIABLE, offline_configs,
 };
 #[cfg(feature = "tracing-subscriber")]
 pub use log_layer::LogLayer;

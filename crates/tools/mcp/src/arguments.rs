@@ -24,7 +24,7 @@ impl ToolArguments {
             };
             let rule = match parameter.kind {
                 ArgumentType::Text if !value.is_string() => "a string; pass JSON as text".to_owned(),
-                ArgumentType::Number if !value.is_u64() => "a whole number".to_owned(),
+                ArgumentType::Number if whole_number(value).is_none() => "a whole number".to_owned(),
                 ArgumentType::OneOf(values) if !values.iter().any(|known| value == known) => {
                     format!("one of {}", values.join(", "))
                 }
@@ -45,7 +45,7 @@ impl ToolArguments {
     }
 
     pub(crate) fn number(&self, name: &str) -> Option<u64> {
-        self.0.get(name).and_then(Value::as_u64)
+        self.0.get(name).and_then(whole_number)
     }
 
     pub(crate) fn needed_text(&self, name: &str) -> ToolResult<&str> {
@@ -68,4 +68,22 @@ pub(crate) fn usage(message: impl Into<String>) -> ToolFailure {
 
 fn missing(name: &str) -> ToolFailure {
     usage(format!("the argument {name} is missing"))
+}
+
+/// In JSON Schema, `1.0` is an integer too.
+fn whole_number(value: &Value) -> Option<u64> {
+    // A float with a fraction of zero is printed without one.
+    value.as_u64().or_else(|| value.as_f64()?.to_string().parse().ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fraction_of_zero_is_a_whole_number() {
+        let read = |text| whole_number(&serde_json::from_str(text).expect("JSON"));
+        assert_eq!(["1", "1.0", "1e2"].map(read), [Some(1), Some(1), Some(100)]);
+        assert_eq!(["1.5", "-1", "1e30", "\"1\""].map(read), [None; 4]);
+    }
 }

@@ -7,6 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::ptr;
 
+const KEY_BYTES_MAX: usize = 255;
+
 pub(super) type LiveDocuments = BTreeMap<String, LiveDocument>;
 
 #[derive(Clone)]
@@ -67,4 +69,15 @@ pub(super) fn with_newest_flags(documents: &LiveDocuments, newest: &LiveDocument
     let others = documents.iter().filter(|(key, _)| !is_flag_change(key, documents, newest));
     let flags = newest.iter().filter(|(_, document)| document.is_flag);
     others.chain(flags).map(|(key, document)| (key.clone(), document.clone())).collect()
+}
+
+/// A server refuses a whole report that names anything else as a key.
+pub(super) fn is_key(text: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_alphanumeric();
+    let is_segment = |segment: &str| {
+        segment.starts_with(is_plain)
+            && segment.ends_with(is_plain)
+            && segment.chars().all(|c| is_plain(c) || "._:@+~-".contains(c))
+    };
+    text.len() <= KEY_BYTES_MAX && text.split('/').all(is_segment)
 }

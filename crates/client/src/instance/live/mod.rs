@@ -28,6 +28,7 @@ use super::{InstanceSignals, WorkLayer};
 use crate::error::Error;
 use cache::StableCache;
 use crash::{ConnectionDemand, StopSwitch};
+use document::is_key;
 use follower::FleetLink;
 use parking_lot::Mutex;
 use running::RunningConfigs;
@@ -41,11 +42,10 @@ use values::{AnyValue, BoundType, PublishedValues};
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
+pub use offline::{VARIABLE as OFFLINE_FILE_VARIABLE, offline_configs};
 #[cfg(feature = "open-feature")]
 pub use provider::GuardianProvider;
 pub use status::{ConfigSource, GuardianStatus};
-
-const KEY_BYTES_MAX: usize = 255;
 
 /// An application's configs as typed values that are always current. It takes part in rollouts, and rejects a change
 /// that a type, a check or a callback refuses.
@@ -286,17 +286,6 @@ impl LiveCore {
             cache.write(running, &self.signals);
         }
     }
-}
-
-/// A server refuses a whole report that names anything else as a key.
-fn is_key(text: &str) -> bool {
-    let is_plain = |c: char| c.is_ascii_alphanumeric();
-    let is_segment = |segment: &str| {
-        segment.starts_with(is_plain)
-            && segment.ends_with(is_plain)
-            && segment.chars().all(|c| is_plain(c) || "._:@+~-".contains(c))
-    };
-    text.len() <= KEY_BYTES_MAX && text.split('/').all(is_segment)
 }
 
 impl fmt::Debug for Guardian {

@@ -10,9 +10,11 @@ use crate::{Error, InstanceOptions, InstanceSignals, Selection};
 use guardian_api::{CIPHERTEXT_PREFIX, Document};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
+use std::collections::BTreeMap;
 use std::path::Path;
 
-pub(super) const VARIABLE: &str = "GUARDIAN_OFFLINE_FILE";
+#[doc(hidden)]
+pub const VARIABLE: &str = "GUARDIAN_OFFLINE_FILE";
 const FORMAT: u64 = 1;
 
 /// Unlike the types of an import, these ignore unknown lines and members.
@@ -66,6 +68,12 @@ pub(super) fn open(path: &Path, options: InstanceOptions, selection: Selection) 
     let guardian = Guardian::new(running, signals);
     locked(&guardian.core.fleet).source = ConfigSource::File;
     Ok(guardian)
+}
+
+/// The documents of an export, for `guardian run`.
+#[doc(hidden)]
+pub fn offline_configs(text: &str) -> Result<BTreeMap<String, Document>, String> {
+    Ok(parse(text)?.documents.into_iter().map(|(key, document)| (key, Document::clone(&document))).collect())
 }
 
 /// The error continues a sentence about the file, and quotes nothing from it.

@@ -1,8 +1,7 @@
 //! Decides which documents an application runs. The stable configs and each candidate are tried apart, so that a
 //! failure is blamed on its cause.
 
-use super::document::{LiveDocument, LiveDocuments, is_flag_change};
-use super::is_key;
+use super::document::{LiveDocument, LiveDocuments, is_flag_change, is_key};
 use super::start::StartValues;
 use super::values::{AnyValue, BoundType, BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
 use crate::flag::FLAG_SCHEMA;

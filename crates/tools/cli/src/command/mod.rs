@@ -35,7 +35,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
         ],
     ),
     ("Follow changes", &["agent", "watch", "events", "run"]),
-    ("A folder in Git as desired state", &["plan", "apply", "pull"]),
+    ("A folder in Git as desired state", &["check", "render", "plan", "apply", "pull"]),
     ("Protected environments", &["policy", "alert", "webhook", "mcp"]),
     ("Readers", &["instance", "contract", "join-token", "trust-rule", "enrolment"]),
     ("Projects", &["env", "schema", "member", "export", "import"]),
@@ -141,6 +141,17 @@ enum CommandTree {
     /// failed.
     #[command(after_help = "Example: guardian run --key web --restart -- ./server")]
     Run(process::RunArgs),
+    /// Check a folder without a server: its syntax, layers, schemas and flags
+    ///
+    /// It needs no credential. Policies, contracts and the server's present configs are checked only by `plan`.
+    #[command(after_help = "Example: guardian check -f config")]
+    Check(folder::CheckArgs),
+    /// Print the effective documents of one environment of a folder, without a server
+    ///
+    /// The output is an export, from which an SDK starts with `GUARDIAN_OFFLINE_FILE`. Secrets get their values from the
+    /// folder's .secrets.yaml, which Git must ignore.
+    #[command(after_help = "Example: guardian render -f config --env prod > prod.ndjson")]
+    Render(folder::RenderArgs),
     /// Show how a folder differs from the server
     #[command(after_help = "Examples:\n  guardian plan -f config\n  guardian plan -o markdown > comment.md")]
     Plan(folder::PlanArgs),
@@ -291,6 +302,11 @@ impl CommandTree {
         };
         prints_configs && !io::stdout().is_terminal()
     }
+
+    fn is_offline(&self) -> bool {
+        matches!(self, Self::Check(_) | Self::Render(_))
+            || matches!(self, Self::Run(args) if args.is_offline())
+    }
 }
 
 /// The full name of every client command, such as `schema get`.
@@ -364,7 +380,10 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
     // Scripts call `get` often, and should not pay for a request whose note nobody reads.
     let may_have_reader = !matches!(command, CommandTree::Get(_)) || io::stderr().is_terminal();
     let is_process = matches!(command, CommandTree::Watch(_) | CommandTree::Run(_));
+    let is_offline = command.is_offline();
     match Box::pin(execute(invocation, &options, command)).await {
+        // Both remarks ask the server.
+        done if is_offline => done,
         Ok(status) => {
             if may_have_reader && !is_process {
                 assumed_environment::remark(invocation).await;
@@ -402,6 +421,8 @@ async fn execute(invocation: &Invocation, options: &Options, command: CommandTre
         CommandTree::Move(args) => config::move_config(invocation, args).await,
         CommandTree::Flag(command) => flag::run(invocation, command).await,
         CommandTree::Segment(command) => segment::run(invocation, command).await,
+        CommandTree::Check(args) => folder::check(invocation, args).await,
+        CommandTree::Render(args) => folder::render(invocation, args).await,
         CommandTree::Plan(args) => folder::plan(invocation, args).await,
         CommandTree::Apply(args) => folder::apply(invocation, args).await,
         CommandTree::Pull(args) => folder::pull(invocation, args).await,

@@ -6,6 +6,7 @@ mod evaluate;
 mod heirs;
 mod kill;
 pub mod list;
+mod manifest;
 pub mod object;
 mod obstacles;
 mod segments;
@@ -53,6 +54,9 @@ pub enum FlagVerb {
         after_help = "Example: guardian flag evaluate new-cart --targeting-key user-7 --attribute plan=pro"
     )]
     Evaluate(evaluate::EvaluateArgs),
+    /// Print the manifest from which `OpenFeature`'s generator makes typed accessors
+    #[command(after_help = "Example: guardian flag manifest --env prod > flags.json")]
+    Manifest(manifest::ManifestArgs),
 }
 
 /// Runs the command.
@@ -63,6 +67,7 @@ pub async fn run(invocation: &Invocation, command: FlagVerb) -> Result {
         FlagVerb::On(args) => change::switch(invocation, &args, FlagEdit::switch(true)).await,
         FlagVerb::Off(args) | FlagVerb::Kill(args) => change::kill(invocation, args).await,
         FlagVerb::Disable(args) => change::switch(invocation, &args, FlagEdit::switch(false)).await,
+        FlagVerb::Manifest(args) => manifest::run(invocation, args).await,
         FlagVerb::Evaluate(args) => evaluate::run(invocation, args).await,
     }
 }

@@ -63,6 +63,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.review.allow).await?;
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
+        plan.add_pins(&project).await;
         is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
         if plan.is_empty() {
             marks::mark_unchanged(&project, plan.marks.as_deref().unwrap_or_default()).await;
@@ -123,6 +124,10 @@ impl Plan {
                     .await?,
             );
         }
+        for pins in batch::batches(&self.pins) {
+            let call = batch::transaction(submission.project, pins, submission.message);
+            submission.send(call, |error| batch::failure(error, pins)).await?;
+        }
         for schema in &self.schemas {
             schema.apply(&mut submission).await?;
         }
@@ -181,6 +186,7 @@ _ => return Err(Failure::usage(text).detail("nothing was changed").advise(format
                 .map(EnvironmentDifference::place)
         };
         let steps: Vec<String> = environments(EnvironmentDifference::preparation)
+            .chain(batch::batches(&self.pins).iter().map(|pins| counted(&pins.len(), "pin")))
             .chain(self.schemas.iter().map(|schema| format!("schema {}", schema.name)))
             .chain(self.batches().iter().map(|batch| counted(&batch.len(), "config")))
             .chain(environments(EnvironmentDifference::completion))

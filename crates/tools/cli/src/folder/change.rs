@@ -136,6 +136,33 @@ impl PlannedChange {
         Self { is_after_pending: true, ..Self::new(action, environment, key, before, file, schema) }
     }
 
+    /// Writes a layer again as it is, with another binding.
+    pub(super) fn rebinding(
+        environment: &str,
+        key: &str,
+        stored: &ServerConfig,
+        schema: BindingField,
+    ) -> Self {
+        Self {
+            after: Some(Document::from_checked(stored.content.as_str().into())),
+            mode: Some(stored.mode).filter(|mode| *mode != LayerModeBody::Replace),
+            hidden: Some(BTreeSet::new()),
+            ..Self::new(Action::Update, environment, key, Some(stored), None, schema)
+        }
+    }
+
+    /// Expects the version that a pin is about to write.
+    pub(super) fn follow_pin(&mut self) {
+        if let Some(before) = &mut self.before {
+            before.version += 1;
+        }
+    }
+
+    /// Leaves the binding out. Returns whether there was one.
+    pub(super) fn unbind(&mut self) -> bool {
+        matches!(std::mem::take(&mut self.schema), BindingField::Named(_))
+    }
+
     /// The mark that the config gets. `sealed` has further pointers that the server seals.
     pub(super) fn mark(&self, sealed: &BTreeSet<String>) -> FolderFileBody {
         let mode = self.mode.unwrap_or(LayerModeBody::Replace);

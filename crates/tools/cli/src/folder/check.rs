@@ -174,23 +174,29 @@ impl Plan {
         groups
     }
 
-    fn steps<'a>(&self, group: &[ConfigBatch<'a>], completes: bool) -> Vec<(PlanStepBody, StepSource<'a>)> {
+    fn steps<'a>(
+        &'a self,
+        group: &[ConfigBatch<'a>],
+        completes: bool,
+    ) -> Vec<(PlanStepBody, StepSource<'a>)> {
         let environments = |step: fn(&EnvironmentDifference) -> Option<PlanStepBody>| {
             self.environments.iter().filter_map(move |environment| {
                 Some((step(environment)?, StepSource::Place(environment.place())))
             })
         };
         let mut steps: Vec<_> = environments(EnvironmentDifference::preparation).collect();
+        let transaction = |batch: ConfigBatch<'a>| {
+            let mut step = PlanStepBody::new();
+            step.transaction = Some(batch::body(batch, None));
+            (step, StepSource::Batch(batch))
+        };
+        steps.extend(batches(&self.pins).into_iter().map(transaction));
         for schema in &self.schemas {
             let mut step = PlanStepBody::new();
             step.put_schema = Some(NewSchema::new(&schema.name, schema.after.clone()));
             steps.push((step, StepSource::Place(schema.path.display().to_string())));
         }
-        for batch in group {
-            let mut step = PlanStepBody::new();
-            step.transaction = Some(batch::body(batch, None));
-            steps.push((step, StepSource::Batch(batch)));
-        }
+        steps.extend(group.iter().copied().map(transaction));
         steps.extend(environments(EnvironmentDifference::completion).filter(|_| completes));
         steps
     }

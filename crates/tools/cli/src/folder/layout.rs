@@ -1,7 +1,7 @@
 //! The files of a folder with `guardian.yaml`, by their role: schemas, the layers of each environment, and the rest.
 
 use super::files::{DocumentFile, MODES, find, mode_folder};
-use super::manifest::{FILE, Manifest};
+use super::manifest::{FILE, Manifest, SECRETS_FILE};
 use super::scan::{FolderScan, SkippedEntry, entries, is_present, repeated};
 use super::server::KeyTrace;
 use super::texts::TextPatterns;
@@ -48,7 +48,7 @@ impl FolderLayout {
             let paths = entries(folder)?.into_iter();
             skipped.extend(paths.map(|path| SkippedEntry::new(path, "guardian.yaml does not name it")));
         }
-        let mut read = vec![folder.join(FILE), folder.join(super::pulled::FILE)];
+        let mut read = vec![folder.join(FILE), folder.join(super::pulled::FILE), folder.join(SECRETS_FILE)];
         let mut scan = |path: PathBuf, mode, texts: Option<&TextPatterns>| -> Result<DocumentFolder> {
             let FolderScan { documents, skipped: others } = find(&path, texts)?;
             skipped.extend(others);
@@ -96,6 +96,24 @@ impl FolderLayout {
             }
         }
         Ok(files)
+    }
+
+    /// Warns of the bindings and texts of the manifest that match no file.
+    pub fn note_unused_patterns(&self, manifest: &Manifest) {
+        let keys: Vec<_> =
+            self.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
+        for pattern in manifest.unused_bindings(&keys) {
+            note(&format!(
+                "warning: guardian.yaml: the binding `{}` matches no file, so it checks nothing",
+                inert(pattern)
+            ));
+        }
+        for pattern in manifest.texts.unused(&keys) {
+            note(&format!(
+                "warning: guardian.yaml: `{pattern}` in `texts` matches no file; a pattern is a path inside an \
+                 environment's folder"
+            ));
+        }
     }
 
     /// Names every skipped file and folder on standard error.

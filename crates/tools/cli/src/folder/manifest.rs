@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 pub const FILE: &str = "guardian.yaml";
+/// The local values of secrets, for the commands that work without a server.
+pub const SECRETS_FILE: &str = ".secrets.yaml";
 /// The folder with the schemas, unless the manifest names another one.
 const SCHEMAS: &str = "schemas";
 

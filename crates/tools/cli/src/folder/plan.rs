@@ -7,6 +7,7 @@ use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::marks;
 use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
+use super::pins::SchemaFollower;
 use super::prune::{PruneArgs, require_evidence};
 use super::pulled::PulledVersions;
 use super::report::{CommentedChange, PlanComment};
@@ -20,6 +21,7 @@ use crate::output::{Format, ListTable, coloured, counted, inert, note};
 use clap::Args;
 use guardian_client::api::{BaseField, BindingField, FolderFileBody, LayerModeBody};
 use guardian_client::{Call, Method, ProjectClient};
+use guardian_toolkit::exit;
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,6 +51,10 @@ pub struct Plan {
     pub environments: Vec<EnvironmentDifference>,
     /// Schemas to create or change, before the configs.
     pub schemas: Vec<SchemaDifference>,
+    /// The layers that are pinned to their present schemas before those change.
+    pub(super) pins: Vec<PlannedChange>,
+    /// The layers that may need such a pin.
+    pub(super) followers: Vec<SchemaFollower>,
     /// Configs to change, by environment and key.
     pub configs: Vec<PlannedChange>,
     /// The number of configs that only the server has. Without `--prune` they stay.
@@ -73,6 +79,8 @@ impl Plan {
         Self {
             environments: Vec::new(),
             schemas,
+            pins: Vec::new(),
+            followers: Vec::new(),
             configs: Vec::new(),
             extra: 0,
             outside: Vec::new(),
@@ -92,20 +100,7 @@ impl Plan {
         options: ComparisonArgs,
         allowed: &[String],
     ) -> Result<Self> {
-        let keys: Vec<_> =
-            layout.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
-        for pattern in manifest.unused_bindings(&keys) {
-            note(&format!(
-                "warning: guardian.yaml: the binding `{}` matches no file, so it checks nothing",
-                inert(pattern)
-            ));
-        }
-        for pattern in manifest.texts.unused(&keys) {
-            note(&format!(
-                "warning: guardian.yaml: `{pattern}` in `texts` matches no file; a pattern is a path inside an \
-                 environment's folder"
-            ));
-        }
+        layout.note_unused_patterns(manifest);
         let schemas = schemas::compare(project, &layout.schemas).await?;
         let mut plan = Self { marks: Some(Vec::new()), ..Self::new(schemas) };
         plan.allowed.extend_from_slice(allowed);
@@ -142,7 +137,16 @@ impl Plan {
         let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside, seal } = options;
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
-        let (found, marks) = marks::marked_configs(project, environment, is_based).await?.unzip();
+        let (found, marks) = marks::marked_configs(project, environment, is_based)
+            .await
+            .map_err(|failure| {
+                if failure.status == exit::FORBIDDEN {
+                    failure.during(format_args!("environment {environment}"))
+                } else {
+                    failure
+                }
+            })?
+            .unzip();
         match &found {
             None => self.environments.push(EnvironmentDifference::new(environment, &settings)),
             // Reading an environment needs a separate permission. So read it only if there are settings to compare: a
@@ -158,6 +162,7 @@ impl Plan {
         }
         let configs = found.unwrap_or_default();
         self.trace(&configs);
+        self.add_followers(environment, &configs, manifest)?;
         let mut reader = ConfigReader::new(project);
         reader.seals_suspects = seal;
         for schema in &self.schemas {

@@ -5,7 +5,7 @@ use super::layout::DocumentFolder;
 use super::server::{self, SchemaPin};
 use super::submission::PlanSubmission;
 use crate::built_in;
-use crate::output::{compact, unified};
+use crate::output::{compact, inert, note, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
 use guardian_client::{Call, Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
@@ -50,7 +50,20 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
             differences.push(SchemaDifference { name, path: file.path, before, after: file.content });
         }
     }
-    Ok(differences)
+    Ok(in_order_of_references(differences))
+}
+
+/// Each schema comes after those that it refers to. The server refuses what remains of a circle.
+fn in_order_of_references(mut open: Vec<SchemaDifference>) -> Vec<SchemaDifference> {
+    let mut ordered = Vec::new();
+    while !open.is_empty() {
+        let is_ready = |schema: &SchemaDifference| {
+            let is_open = |name: &str| name != schema.name && open.iter().any(|other| other.name == name);
+            !schema.references().any(|(name, _)| is_open(name))
+        };
+        ordered.push(open.remove(open.iter().position(is_ready).unwrap_or(0)));
+    }
+    ordered
 }
 
 /// Whether a schema, or one that it refers to, mentions `x-secret` or cannot be read. `new` has the planned versions.
@@ -66,11 +79,7 @@ pub async fn may_mark_secrets(project: &ProjectClient, new: &[SchemaDifference],
             if file.after.as_str().contains(KEYWORD) {
                 return true;
             }
-            let references = file.after.as_str().split("\"schema:").skip(1);
-            for reference in references.filter_map(|rest| rest.split(['"', '#']).next()) {
-                let (name, version) = reference.split_once('@').unwrap_or((reference, ""));
-                open.push((name.to_owned(), version.parse().ok()));
-            }
+            open.extend(file.references().map(|(name, version)| (name.to_owned(), version)));
         }
         let call = match version {
             Some(version) => project.call(Method::GET, &["schemas", &name, "versions", &version.to_string()]),
@@ -88,6 +97,33 @@ pub async fn may_mark_secrets(project: &ProjectClient, new: &[SchemaDifference],
 }
 
 impl SchemaDifference {
+    /// The names of the schemas that it refers to, with their versions if it names any.
+    fn references(&self) -> impl Iterator<Item = (&str, Option<u64>)> {
+        let references = self.after.as_str().split("\"schema:").skip(1);
+        references.filter_map(|rest| rest.split(['"', '#']).next()).map(|reference| {
+            let (name, version) = reference.split_once('@').unwrap_or((reference, ""));
+            (name, version.parse().ok())
+        })
+    }
+
+    /// Lets it refer to the files of the folder in place of versions that only the server has, and says so.
+    pub(super) fn drop_versions_of_references(&mut self) {
+        let pinned: BTreeSet<_> =
+            self.references().filter_map(|(name, version)| Some((name, version?))).collect();
+        let mut text = self.after.as_str().to_owned();
+        for (name, version) in pinned {
+            let path = self.path.display();
+            note(&inert(&format!(
+                "warning: {path} refers to {name}@{version}, for which the folder's {name} stands in"
+            )));
+            for end in ['"', '#'] {
+                text = text
+                    .replace(&format!("\"schema:{name}@{version}{end}"), &format!("\"schema:{name}{end}"));
+            }
+        }
+        self.after = Document::from_checked(text.into());
+    }
+
     /// The request that creates the version.
     pub fn call(&self, project: &ProjectClient) -> Call {
         let schema = self.after.clone();

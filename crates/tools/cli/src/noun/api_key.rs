@@ -22,6 +22,16 @@ const ALL_PROJECTS: &str =
 const WITHOUT_REPORTS: &str = "if you lack fleet:instance:report, add --permission config:document:read, for a key whose readers test no rollout";
 /// What an instance needs to take part in rollouts. A key has these unless others are named.
 const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];
+/// What `plan` and `apply` need for a folder whose environments exist.
+const PIPELINE_PERMISSIONS: [&str; 7] = [
+    "change:request:propose",
+    "config:document:delete",
+    "config:document:read",
+    "config:document:write",
+    "config:schema:read",
+    "config:schema:write",
+    "project:environment:read",
+];
 
 /// `guardian api-key`.
 #[derive(Debug, Subcommand)]
@@ -34,7 +44,7 @@ pub enum ApiKeyCommand {
     Get(IdArg),
     /// Create an API key. Its secret is printed once; `-o raw` prints only the secret
     #[command(
-        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'my assistant' --for-assistant\n  guardian api-key create alertmanager --only-env prod --for-monitor\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write\n  guardian api-key create siem --platform --permission audit:record:read"
+        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'my assistant' --for-assistant\n  guardian api-key create alertmanager --only-env prod --for-monitor\n  guardian api-key create pipeline --for-pipeline\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write\n  guardian api-key create siem --platform --permission audit:record:read"
     )]
     Create(CreateArgs),
     /// Add permissions to an API key. Its secret stays valid
@@ -105,6 +115,9 @@ pub struct CreateArgs {
     /// Grant the default permissions beside those of --permission, and print the variables for the application
     #[arg(long)]
     for_instance: bool,
+    /// Grant what `plan` and `apply` need, beside the permissions of --permission. Such a key reaches the whole project
+    #[arg(long, conflicts_with_all = ["platform", "for_instance", "for_assistant", "for_monitor", "environments", "key_prefixes"])]
+    for_pipeline: bool,
     /// Create a key that only reads and proposes, for at most 30 days. A person must confirm what it proposes
     #[arg(long, conflicts_with_all = ["platform", "permissions", "for_instance"])]
     for_assistant: bool,
@@ -269,7 +282,19 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
     if owner.platform && args.permissions == [ALL] {
         args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
     }
-    for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
+    if args.for_pipeline {
+        if !args.environments.is_empty() {
+            return Err(Failure::usage(
+                "--for-pipeline makes a key for the whole project, because schemas belong to it",
+            )
+            .advise("leave out --env"));
+        }
+        if args.permissions == INSTANCE_PERMISSIONS {
+            args.permissions.clear();
+        }
+    }
+    let preset = INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance);
+    for needed in preset.chain(PIPELINE_PERMISSIONS.iter().filter(|_| args.for_pipeline)) {
         if !args.permissions.iter().any(|given| given == needed) {
             args.permissions.push((*needed).to_owned());
         }

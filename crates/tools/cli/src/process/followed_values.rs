@@ -1,5 +1,6 @@
 //! Follows the configs of `guardian run`, with a copy on disk for starting when no node can be reached.
 
+use super::offline_values::offline_state;
 use super::run_args::RunArgs;
 use crate::invocation::Invocation;
 use crate::output::note;
@@ -40,6 +41,12 @@ pub struct FollowedValues {
 impl FollowedValues {
     /// Reads the configs. During an outage, uses the stale configs of a node or the copy in `--state-dir`.
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
+        if let Some(state) = offline_state(invocation, args).await? {
+            let replica = watch::channel(Replica::from_copy(state, Duration::ZERO)).1;
+            let proven = watch::Sender::new(None);
+            return Ok(Self { replica, participant: None, earlier: None, proven, _tasks: JoinSet::new() });
+        }
+
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
         let instance = args.instance(&invocation.target)?;
@@ -147,7 +154,7 @@ impl FollowedValues {
     /// Waits for a change.
     pub async fn changed(&mut self) {
         if self.replica.changed().await.is_err() {
-            // Not expected: the follower keeps the channel open while `self` exists.
+            // Nothing follows the configs of a folder or a file.
             std::future::pending::<()>().await;
         }
     }

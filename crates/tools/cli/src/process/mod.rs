@@ -7,6 +7,7 @@ mod closed_output;
 mod followed_values;
 mod health;
 mod journal;
+mod offline_values;
 mod options;
 mod run;
 mod run_args;

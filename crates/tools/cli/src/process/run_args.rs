@@ -31,6 +31,9 @@ pub struct RunArgs {
     /// Key prefix of several configs. May be repeated
     #[arg(long = "prefix", value_name = "PREFIX")]
     pub prefixes: Vec<String>,
+    /// Take the configs from this folder with guardian.yaml, without a server. The command gets no changes
+    #[arg(short, long, value_name = "DIR", conflicts_with_all = ["fleet", "signal", "state_dir", "accept_cluster"])]
+    pub(super) folder: Option<PathBuf>,
     /// Omit the config key from variable names: `PORT` instead of `WEB_PORT`
     #[arg(long)]
     no_key: bool,
@@ -86,6 +89,11 @@ pub struct RunArgs {
 }
 
 impl RunArgs {
+    /// Whether its configs come from a folder or a file.
+    pub fn is_offline(&self) -> bool {
+        self.folder.is_some() || offline_file().is_some()
+    }
+
     /// Whether the command is restarted or signalled after a change.
     pub fn follows(&self) -> bool {
         self.restarts() || self.signal.is_some()
@@ -145,6 +153,12 @@ impl RunArgs {
         variables.check_total()?;
         Ok(variables)
     }
+}
+
+pub(super) fn offline_file() -> Option<PathBuf> {
+    std::env::var_os(guardian_client::OFFLINE_FILE_VARIABLE)
+        .filter(|path| !path.is_empty())
+        .map(PathBuf::from)
 }
 
 fn unusable(key: &str) -> Failure {
