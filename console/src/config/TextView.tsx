@@ -22,7 +22,7 @@ export function TextView({ text }: { text: string }): ReactElement {
           {marked in lines ? (
             <>
               {part(0, marked)}
-              <mark key={marked} ref={scrollTo}>
+              <mark key={marked} className="found-line" ref={scrollTo}>
                 {part(marked, marked + 1)}
               </mark>
               {part(marked + 1)}
