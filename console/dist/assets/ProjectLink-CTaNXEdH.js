@@ -1,1 +1,0 @@
-import{t,y as e}from"./libraries-Dbb_L5dS.js";import{Nt as n,T as r}from"./states-D6AFZSX9.js";var i=e();function a({project:e}){return n()&&i.jsxs(t,{className:`project-link`,href:`/projects/${e}`,children:[i.jsx(r,{name:`folder`}),e]})}export{a as t};

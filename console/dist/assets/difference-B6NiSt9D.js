@@ -1,3 +1,0 @@
-import{_ as e,h as t}from"./Warnings-DASl21b9.js";import{a}from"./index-B8wJYi8g.js";import{l as r}from"./text-Cj6eqcqS.js";function i(i,n){let[o=``,s=``]=[i,n].map(e=>e?r(e)+`
-`:``),c=e(``,``,...a(o,s),``,``,{context:3,timeout:t});if(!c)throw Error(`The documents differ too much to be compared here. Use guardian diff.`);return c.hunks.flatMap(({oldStart:e,lines:t})=>e>1?[`@@`,...t]:t).join(`
-`)}export{i as t};

@@ -1,2 +1,0 @@
-import{y as e}from"./libraries-Dbb_L5dS.js";import{L as t,b as n}from"./states-D6AFZSX9.js";import{m as r}from"./index-B8wJYi8g.js";var i=e();function a(){return r(t().get(`q`).trim(),150)}function o({searched:e}){let{get:r,set:a}=t();return i.jsx(n,{label:`Filter`,type:`search`,size:30,placeholder:e,value:r(`q`),onChange:e=>a({q:e.target.value})})}var s=e=>e.toLowerCase().replaceAll(`ς`,`σ`);function c(e,t){let n=s(t.join(`
-`));return s(e).split(/\s+/).every(e=>n.includes(e))}export{o as n,a as r,c as t};
