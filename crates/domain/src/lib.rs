@@ -118,14 +118,15 @@ pub use entities::rollout::findings::{
     SignalResult, SignalVerdict, StageFindings, StartReaders, TimedValue, UntestedGuard,
 };
 
-pub use entities::rollout::first_start::{AwaitedService, StartStep, StartWait, StartWatch};
 pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
-pub use entities::rollout::order::EnvironmentOrder;
-pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
+pub use entities::rollout::plan::{
+    EnvironmentOrder, MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule,
+};
 pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
 };
 pub use entities::rollout::route::{FailedRoute, RouteId, RouteName, RouteVariant, RunKind};
+pub use entities::rollout::start_wait::{AwaitedService, StartStep, StartWait, StartWatch};
 pub use entities::rollout::stop_code::StopCode;
 pub use entities::rollout::switch_back::{SwitchBack, SwitchStep};
 pub use entities::rules::{

@@ -20,14 +20,20 @@ pub(crate) struct ReturnProgress {
     pub(super) unready: BTreeSet<InstanceName>,
     /// The instances that no longer run the change, but whose work still fails or hangs.
     pub(super) not_recovered: Vec<CohortMember>,
+    /// Whether a config of the change has been written since its guard ended.
+    pub(super) is_rewritten: bool,
     /// Whether a running instance may not have reported to this node yet.
     pub(super) is_partial: bool,
 }
 
 impl ReturnProgress {
-    /// Empty for a change that is in force.
+    /// It names no instance unless the change was aborted or undone.
     pub(super) fn of(cohorts: &Cohorts, state: &State, request: &ChangeRequest) -> Self {
-        let Some(change) = RecalledChange::of(request) else { return Self::default() };
+        let Some(change) = RecalledChange::of(request) else {
+            let ended = request.guard().map(|guard| guard.revision);
+            let is_rewritten = request.changed_layers().any(|layer| state.layer_changed(layer) > ended);
+            return Self { is_rewritten, ..Self::default() };
+        };
         let mut progress =
             Self { is_partial: cohorts.has_partial_fleet(state, &request.id.project), ..Self::default() };
         let now = cohorts.clock.now();

@@ -215,7 +215,8 @@ impl ConfigUses {
         known.inspect_err(|error| tracing::debug!(%error, "last uses of configs cannot be read")).ok()
     }
 
-    /// Whether a program has read one of these keys today or yesterday. If the database does not answer, one may have.
+    /// Whether a program has read one of these keys today or yesterday. If the database does not answer, one may have. Without a
+    /// database, that is assumed where a monitor watches.
     pub(crate) async fn were_read_lately(
         &self,
         ctx: &RequestContext,
@@ -224,14 +225,16 @@ impl ConfigUses {
         keys: &BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>,
     ) -> bool {
         let all = || keys.values().flatten();
-        let Some((first, last)) = all().min().zip(all().max()).filter(|_| self.is_recording()) else {
-            return false;
-        };
+        let Some((first, last)) = all().min().zip(all().max()) else { return false };
+        let environment =
+            |name: &EnvironmentName| EnvironmentId { project: project.clone(), name: name.clone() };
+        if !self.is_recording() {
+            return keys.keys().any(|name| state.is_monitored(&environment(name), self.replica.now()));
+        }
         let Some(known) = self.known(ctx, project, first, last).await else { return true };
 
         keys.iter().any(|(name, keys)| {
-            let environment = EnvironmentId { project: project.clone(), name: name.clone() };
-            keys.iter().any(|key| known.was_read_lately(state, &environment.config(key)))
+            keys.iter().any(|key| known.was_read_lately(state, &environment(name).config(key)))
         })
     }
 

@@ -1,5 +1,6 @@
 //! The survey of all environments that a rollout changes.
 
+use super::UNTESTED_MAX;
 use super::forecast::add_cohort_sizes;
 use super::grouping::service_groups;
 use super::instance::ClassifiedInstance;
@@ -10,7 +11,7 @@ use super::pace::{EnvironmentPace, PaceRoom};
 use super::readership::Readership;
 use super::service_group::ServiceGroup;
 use super::starts::{outage_ends, service_of, start_readers, start_roles};
-use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
+use super::untested::{KeyCoverage, untested_keys, unused_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
 use crate::time::SteadyTime;
 use domain::{AwaitedService, ConfigId, ConfigKey, EnvironmentName, InstanceName, RolloutPlan, StartReaders};

@@ -40,3 +40,6 @@ pub use service_group::{ServiceGroup, count};
 pub(crate) use starts::{StartRole, service_of};
 pub use status::StatusCause;
 pub(crate) use workload::{Workload, Workloads};
+
+/// Maximum number of untested configs that are named.
+const UNTESTED_MAX: usize = 100;

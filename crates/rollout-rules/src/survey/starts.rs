@@ -1,7 +1,7 @@
 //! Tells the processes that have started with a change from those that still run the earlier value, in the services that
 //! read it only at their start. The former are the cohort of the guard, and the latter its control.
 
-use super::untested::UNTESTED_MAX;
+use super::UNTESTED_MAX;
 use crate::observations::{
     EndKind, EnvironmentReports, InstanceHistory, InstanceReport, ProcessSpan, RolloutMoment, ServiceKey,
 };

@@ -1,13 +1,11 @@
 //! Finds the changed configs that no instance reads or uses.
 
+use super::UNTESTED_MAX;
 use super::instance::ClassifiedInstance;
 use super::service_group::ServiceGroup;
 use crate::observations::{EnvironmentReports, InstanceHistory, RolloutMoment};
 use domain::{ConfigId, ConfigKey, EnvironmentId};
 use std::collections::BTreeSet;
-
-/// Maximum number of untested configs that are named.
-pub(super) const UNTESTED_MAX: usize = 100;
 
 /// Which of the changed keys of one environment have a reader.
 pub(super) struct KeyCoverage<'a> {

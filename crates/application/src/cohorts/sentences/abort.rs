@@ -14,7 +14,8 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
         return failure;
     }
     format!(
-        "at the first start with the change, {failure}; if new code came with that start, either may be the cause"
+        "at the first start with the change, {failure}; if new code or an outage came with that start, either may be the \
+         cause; a process that has started with the change keeps it until it restarts"
     )
 }
 

@@ -39,10 +39,15 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
                 after_stop(request, returning)
             )
         }
+        GuardState::Failed if returning.is_rewritten => {
+            format!("The guard could not undo the change{reason}. Its configs have been changed since.")
+        }
         GuardState::Failed => {
             format!(
-                "The guard could not undo the change{reason}. It is still in force, so write good documents yourself, with \
-                 `guardian set KEY DOCUMENT`. A protected environment also needs --emergency."
+                "The guard could not undo the change{reason}. It is still in force, so take it back with {} if the earlier \
+                 values are good, or write good documents yourself, with `guardian set KEY DOCUMENT`. A protected environment \
+                 also needs --emergency.",
+                command(request, "change undo")
             )
         }
         GuardState::Passed | GuardState::Watching | GuardState::Untested if reason.is_empty() => {

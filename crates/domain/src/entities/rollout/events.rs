@@ -91,6 +91,11 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
         let guard = |state, reason, ends_at, starts| {
             Some(RolloutGuard { state, reason, ends_at, revision: committed.revision, starts })
         };
+        // A guard needs a cohort, which it lacks after skipped bakes, and when it begins again after its end.
+        let everyone = || {
+            let environments = self.label.environments.clone();
+            Arc::new(Cohort { environments, opened_at: Some(committed.at), ..Cohort::default() })
+        };
         state.edit_change(&self.label.id, |request| {
             let records_pauses = request.era().records_pauses();
             let rollout = request.rollout.get_or_insert_with(|| {
@@ -151,11 +156,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                 RolloutStep::GuardStarted { ends_at } => {
                     rollout.guard = guard(GuardState::Watching, Message::default(), *ends_at, None);
                     if rollout.stages.is_empty() {
-                        // It has skipped its bakes, so any instance that turns up has the change.
-                        let environments = self.label.environments.clone();
-                        let cohort =
-                            Cohort { environments, opened_at: Some(committed.at), ..Cohort::default() };
-                        rollout.cohort = Some(Arc::new(cohort));
+                        rollout.cohort = Some(everyone());
                     }
                 }
                 RolloutStep::StartAwaited { step, ends_at } => {
@@ -163,6 +164,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                         guard.take(step, *ends_at, committed.at);
                         guard.revision = committed.revision;
                     }
+                    rollout.cohort.get_or_insert_with(everyone);
                 }
                 RolloutStep::GuardEnded { state, reason } => {
                     let starts = rollout.guard.take().and_then(|guard| guard.starts);

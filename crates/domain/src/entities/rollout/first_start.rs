@@ -5,55 +5,20 @@
 
 use super::events::RolloutStep;
 use super::findings::UntestedGuard;
-use super::progress::RolloutGuard;
+use super::progress::{GuardState, RolloutGuard};
+use super::start_wait::{AwaitedService, StartStep, StartWait};
 use crate::entities::rules::Decision;
 use crate::limits::{AWAITED_SERVICES_MAX, START_WAIT_MS, WAITING_GUARDS_PER_PROJECT_MAX};
-use crate::{
-    ChangeRequest, EnvironmentName, Event, LabelValue, Rejection, ReviewRefusal, Revision, StageFindings,
-    Timestamp,
-};
-use serde::{Deserialize, Serialize};
+use crate::{ChangeRequest, Event, Message, Rejection, ReviewRefusal, Revision, StageFindings, Timestamp};
 use std::collections::BTreeSet;
 
 /// Watches are ordered only this finely, because one process can begin several.
 const ORDER_PRECISION_MS: i64 = 10_000;
 
-#[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
-pub struct AwaitedService {
-    pub environment: EnvironmentName,
-    /// Its label `service`. All instances without one count as one service.
-    pub label: Option<LabelValue>,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct StartWait {
-    /// The services that have not tested the change yet.
-    pub awaited: BTreeSet<AwaitedService>,
-    /// When the guard last began to wait.
-    pub since: Timestamp,
-    /// `None` while it waits.
-    pub watch: Option<StartWatch>,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct StartWatch {
-    /// The awaited services in which a process has started with the change.
-    pub services: BTreeSet<AwaitedService>,
-    /// When the service that has joined last had its first such process.
-    pub began_at: Timestamp,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum StartStep {
-    Wait(BTreeSet<AwaitedService>),
-    Watch(StartWatch),
-}
-
 impl RolloutGuard {
     /// Takes a step that was committed at this time.
     pub fn take(&mut self, step: &StartStep, ends_at: Timestamp, at: Timestamp) {
-        self.ends_at = ends_at;
+        (self.state, self.reason, self.ends_at) = (GuardState::Watching, Message::default(), ends_at);
         match (step, &mut self.starts) {
             (StartStep::Wait(awaited), starts) => {
                 *starts = Some(StartWait { awaited: awaited.clone(), since: at, watch: None });
@@ -147,6 +112,22 @@ impl Decision<'_> {
         let ends_at = request.start_deadline().unwrap_or(deadline_after(self.proposal.at));
         events.push(request.stepped(RolloutStep::StartAwaited { step: StartStep::Wait(awaited), ends_at }));
         events
+    }
+
+    /// The events that let the guards wait again whose values this request has replaced before any process had tested them.
+    /// Its undo brings those values back.
+    pub(super) fn wait_again_after(&self, undone: &ChangeRequest) -> Vec<Event> {
+        let was_replaced = |request: &&ChangeRequest| {
+            request.guard().is_some_and(|guard| {
+                guard.has_ended_early() && Some(guard.revision) == undone.ended_revision()
+            }) && request.start_deadline() > Some(self.proposal.at)
+        };
+        let replaced = self.state.changes(&undone.id.project).filter(was_replaced);
+        let waits = replaced.filter_map(|request| {
+            let step = StartStep::Wait(request.start_wait()?.awaited.clone());
+            Some(request.stepped(RolloutStep::StartAwaited { step, ends_at: request.start_deadline()? }))
+        });
+        waits.collect()
     }
 
     /// The events that end a waiting guard before its time.

@@ -146,6 +146,8 @@ impl Decision<'_> {
             }
         }
 
+        events.extend(self.wait_again_after(request));
+
         let message = format!("change request {} was undone", undo.id.number);
         self.alert_about(request, AlertKind::ChangeUndone, with_reason(message, &undo.reason), &mut events);
         // The end of the guard comes last: that is how `undone` recognises an undo for the gate and the locks.

@@ -1,12 +1,9 @@
 //! The order in which one change takes several environments (ADR 0061). It is written into the stages of the change's
 //! plan, so the controller, the policies and the reviews need no other notion of it.
 
-use super::plan::{PlanStage, RolloutPlan};
+use super::plan::{EnvironmentOrder, PlanStage, RolloutPlan};
 use crate::{ChangeRequest, EnvironmentId, EnvironmentName, ProjectName, State};
 use std::collections::BTreeSet;
-
-/// The environments of each item get a change together, after those of the item before.
-pub type EnvironmentOrder = Vec<BTreeSet<EnvironmentName>>;
 
 impl State {
     /// The order of a change with this plan; empty if all environments get it together, or if the plan has its own.

@@ -9,6 +9,9 @@ use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName, Route
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// The environments of each item get a change together, after those of the item before.
+pub type EnvironmentOrder = Vec<BTreeSet<EnvironmentName>>;
+
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct RolloutPlan {
     /// How many instances of the cohort must fail for the rollout to abort.

@@ -204,14 +204,7 @@ impl IdArg {
 pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result {
     let out = &invocation.out;
     match command {
-        ChangeRequestVerb::List(ListArgs { state, limit }) => {
-            let what = if state == "open" { "open change requests" } else { "change requests" };
-            let call = invocation.project()?.call(Method::GET, &["changes"]);
-            let call = call.query_if("state", (state != "all").then_some(state));
-            let requests =
-                first(call.query_if("environment", invocation.target.explicit_environment()), limit).await?;
-            out.list(&requests, &table(what, false))
-        }
+        ChangeRequestVerb::List(args) => list(invocation, args).await,
         ChangeRequestVerb::Inbox => {
             let call = invocation.call(Method::GET, &["changes"])?;
             let mut requests = call.clone().pages().all().await?;
@@ -269,6 +262,24 @@ fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> 
         .minor_column("BY", |request| actor_name(&request.names, &request.created_by))
         .minor_column("WHEN", |request| ago(&request.created_at))
         .column("MESSAGE", |request| inert(&request.message))
+}
+
+async fn list(invocation: &Invocation, ListArgs { state, limit }: ListArgs) -> Result {
+    let call = invocation.project()?.call(Method::GET, &["changes"]);
+    let call = call.query_if("environment", invocation.target.explicit_environment());
+    let what = if state == "open" { "open change requests" } else { "change requests" };
+    let requests = first(call.another().query_if("state", (state != "all").then_some(&state)), limit).await?;
+    invocation.out.list(&requests, &table(what, false))?;
+
+    // These are not open, but nothing has tested them yet.
+    if state == "open" && invocation.out.is_text() {
+        let waiting = call.query("state", "awaiting_restart").pages::<ChangeRequestBody>().all().await;
+        if let Some(waiting) = waiting.ok().filter(|waiting| !waiting.is_empty()) {
+            let count = waiting.len();
+            invocation.hint(&format!("Applied, and waiting for a restart: {count}. To list them: guardian change list --state awaiting_restart"));
+        }
+    }
+    Ok(())
 }
 
 /// The state, and for an open request what it waits for.

@@ -101,16 +101,17 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
             ));
         }
     }
-    lines.extend(readers.order.iter().flat_map(order_lines));
+    let has_bakes = !(readers.only_at_start && impact.automatic);
+    lines.extend(readers.order.iter().flat_map(|order| order_lines(order, has_bakes)));
     lines.extend(untested_line(&readers.untested).filter(|_| needs_plan || !lines.is_empty()));
     lines.extend(at_start_line(&readers.at_start));
-    if readers.only_at_start && impact.automatic {
+    if has_bakes {
+        lines.extend(detection_lines(&readers.detection));
+    } else {
         lines.push(
             "No running instance can test the change, so its stages only check it, and skip their bakes."
                 .to_owned(),
         );
-    } else {
-        lines.extend(detection_lines(&readers.detection));
     }
     lines.extend(unstaged_lines(readers));
     lines.extend(unpermitted_line(readers));
@@ -122,11 +123,11 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
     lines
 }
 
-fn order_lines(order: &OrderBody) -> Vec<String> {
+fn order_lines(order: &OrderBody, has_bakes: bool) -> Vec<String> {
     let steps: Vec<_> = order.environments.iter().map(|names| names.join(" and ")).collect();
-    let duration = span(order.bake_seconds);
-    let ordered = (steps.len() > 1)
-        .then(|| format!("It goes to {}. Its stages take at least {duration}.", steps.join(", then to ")));
+    let duration = has_bakes.then(|| format!(" Its stages take at least {}.", span(order.bake_seconds)));
+    let duration = duration.unwrap_or_default();
+    let ordered = (steps.len() > 1).then(|| format!("It goes to {}.{duration}", steps.join(", then to ")));
     let skipped = named(order.skipped.iter().cloned()).map(|names| {
         format!("note: no instance reads the change in {names}, so it is not tested there before production")
     });

@@ -158,7 +158,10 @@ async fn a_bad_value_is_undone_at_its_first_use_and_an_earlier_good_one_stays() 
     fleet.pass(45, |document| document["host"] == "typo").await;
     assert_eq!(fleet.stable().await, json!({ "host": "db", "pool": 2 }));
     let request = fleet.site.get("/changes/2").await;
-    assert_says(&request["guard"]["reason"], "if new code came with that start, either may be the cause");
+    assert_says(
+        &request["guard"]["reason"],
+        "if new code or an outage came with that start, either may be the cause",
+    );
     assert_says(&request["rollout"]["detail"], "restart web-0");
 
     // That process goes on failing, but not for the older change.
@@ -170,6 +173,19 @@ async fn a_bad_value_is_undone_at_its_first_use_and_an_earlier_good_one_stays() 
         (fleet.guard_state(1).await, fleet.stable().await),
         (json!("passed"), json!({ "host": "db", "pool": 2 }))
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_untested_value_that_an_undo_brings_back_is_guarded_again() {
+    let mut fleet = StartingFleet::new(RolloutSite::new().await).await;
+    fleet.change(put("prod/own", 2)).await;
+    fleet.change(put("prod/own", 3)).await;
+
+    for restored in [2, 1] {
+        fleet.restart(0).await;
+        fleet.pass(90, |document| document["n"] != 1).await;
+        assert_eq!(fleet.stable().await["n"], restored);
+    }
 }
 
 #[tokio::test]
@@ -235,6 +251,19 @@ async fn beyond_a_hundred_waiting_guards_the_oldest_ends_untested() {
     }
     let state = async |number| site.get(&format!("/changes/{number}")).await["guard"].take();
     assert_eq!([&state(1).await["untested"], &state(2).await["state"]], [&json!(true), &json!("waiting")]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_a_database_of_reads_any_write_beside_a_monitor_gets_a_guard() {
+    let site = RolloutSite { server: Server::new().await };
+    site.send("POST", "/environments", json!({ "name": "prod" })).await.is(201);
+    site.write(&[put("prod/own", 1)]).await.is(200);
+    let bearer = monitor(&site).await;
+    site.write(&[put("prod/own", 2)]).await.is(200);
+
+    raise_alarm(&site, &bearer, "WrongPrices").await;
+    site.settle(1).await;
+    assert_eq!(site.get(OWN).await["content"]["n"], 1);
 }
 
 #[tokio::test(start_paused = true)]
