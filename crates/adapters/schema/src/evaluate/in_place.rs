@@ -1,7 +1,7 @@
 //! Keywords that apply sub-schemas to the same value.
 
 use super::{EvaluatedItems, Evaluation, Stop};
-use crate::program::{Anchor, KeywordCheck, KeywordRule};
+use crate::program::{Anchor, KeywordCheck, KeywordRule, SubSchemaContent, TypeName};
 use crate::value::{Json, member};
 
 impl<'a> Evaluation<'a> {
@@ -79,6 +79,16 @@ impl<'a> Evaluation<'a> {
         value: &Json,
         mut seen: Option<&mut EvaluatedItems>,
     ) -> Result<bool, Stop> {
+        // Generators write an optional value like this. Its own violations say more than that of `anyOf`.
+        match *all {
+            [schema, null] | [null, schema]
+                if !matches!(value, Json::Null) && self.allows_only_null(null) =>
+            {
+                return self.apply(schema, value, seen);
+            }
+            _ => {}
+        }
+
         let mut valid = false;
         for schema in all {
             valid |= self.quietly(*schema, value, seen.as_deref_mut())?;
@@ -92,6 +102,11 @@ impl<'a> Evaluation<'a> {
             self.report(node, "anyOf", format_args!("{value} {message}"));
         }
         Ok(valid)
+    }
+
+    fn allows_only_null(&self, schema: usize) -> bool {
+        let is_null = |rule: &KeywordRule| matches!(&rule.check, KeywordCheck::Type(types) if types[..] == [TypeName::Null]);
+        matches!(&self.program.nodes[schema].content, SubSchemaContent::Rules(rules) if rules.iter().any(is_null))
     }
 
     fn one_of(

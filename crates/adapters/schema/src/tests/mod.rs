@@ -126,6 +126,18 @@ async fn violations_have_a_place_and_a_message() {
 }
 
 #[tokio::test]
+async fn an_optional_object_has_its_own_violations() {
+    let object = r#"{"properties":{"host":{"pattern":"^db"}}}"#;
+    for alternatives in [format!(r#"{object},{{"type":"null"}}"#), format!(r#"{{"type":"null"}},{object}"#)] {
+        let schema = format!(r#"{{"anyOf":[{alternatives}]}}"#);
+        let found = violations(&schema, r#"{"host":"x"}"#).await;
+        let places: Vec<_> = found.iter().map(|one| (one.pointer.as_str(), one.keyword.as_str())).collect();
+        assert_eq!(places, [("/host", "pattern")]);
+        check(&schema, "null", true).await;
+    }
+}
+
+#[tokio::test]
 async fn formats_are_asserted() {
     for dialect in ["draft-04", "draft-07"] {
         let schema =
