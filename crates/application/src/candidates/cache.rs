@@ -90,8 +90,9 @@ pub(crate) fn differing_keys(
     let after = View { state: after, archive, stale_for_ms: None };
     for (name, keys) in &mut changed {
         let environment = domain::EnvironmentId { project: project.clone(), name: name.clone() };
-        // Without a base, a new layer is a new document.
+        // Without a base, a new layer is a new document, unless it only sets or lifts the pin of its schema.
         if !crate::layers::is_based(before, &environment) {
+            keys.retain(|key| !only_changes_pin(&before.state, &after.state, &environment.config(key)));
             continue;
         }
         keys.retain(|key| {
@@ -103,6 +104,13 @@ pub(crate) fn differing_keys(
     }
     changed.retain(|_, keys| !keys.is_empty());
     changed
+}
+
+fn only_changes_pin(before: &State, after: &State, id: &domain::ConfigId) -> bool {
+    let Some((old, new)) = before.config(id).zip(after.config(id)) else { return false };
+    let bindings = old.binding.as_ref().zip(new.binding.as_ref());
+    old.digest == new.digest
+        && bindings.is_some_and(|(old, new)| old.schema == new.schema && old.pinned != new.pinned)
 }
 
 /// The effective documents whose layers or binding differ after these events.

@@ -13,6 +13,7 @@ use crate::change::{ReviewArgs, WithRollout};
 use crate::invocation::Invocation;
 use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
+use crate::proposal::{RequestWait, WaitGoal, brief_request};
 use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
 use crate::staging::require_plan;
@@ -59,12 +60,14 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     }
     crate::proposal::warn_of_earlier_steps(&project, &args.review).await;
     let is_behind = Cell::new(false);
+    let changes_schemas = Cell::new(false);
     let attempt = async || {
         let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.review.allow).await?;
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
         plan.add_pins(&project).await;
         is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
+        changes_schemas.set(!plan.schemas.is_empty());
         if plan.is_empty() {
             marks::mark_unchanged(&project, plan.marks.as_deref().unwrap_or_default()).await;
             warn_of_rollouts(invocation, &project).await;
@@ -92,10 +95,49 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     for _ in 1..COMPARISONS_MAX {
         match Box::pin(attempt()).await {
             Err(failure) if is_behind.get() && failure.code == Some(Code::VersionConflict) => {}
+            Err(failure) if changes_schemas.get() && failure.code == Some(Code::RolloutInProgress) => {
+                Box::pin(await_rollout(invocation, &project, &args.review, failure)).await?;
+            }
+            Err(failure) if changes_schemas.get() => return Err(with_advice_on_schemas(failure)),
             done => return done,
         }
     }
     Box::pin(attempt()).await
+}
+
+fn with_advice_on_schemas(failure: Failure) -> Failure {
+    match failure.code {
+        Some(Code::ChangeRepeated) => failure.advise(
+            "the schema has changed since, so that request cannot be retried. Correct a value; after a person's abort, you can \
+             also give other stages, such as --stages 10%",
+        ),
+        Some(Code::Forbidden) => failure.advise(
+            "a schema could test guesses of a secret, so changing that of a config with secrets needs config:secret:read. To \
+             grant a permission: guardian api-key grant ID PERMISSION",
+        ),
+        _ => failure,
+    }
+}
+
+/// A schema cannot wait in the queue, so the command waits for the rollout that has refused it. Returns the refusal if that
+/// rollout does not end by itself.
+async fn await_rollout(
+    invocation: &Invocation,
+    project: &ProjectClient,
+    review: &ReviewArgs,
+    refusal: Failure,
+) -> Result {
+    let id = refusal.problem.as_ref().and_then(|problem| problem.other.get("change_request")?.as_u64());
+    let Some(id) = id else { return Err(refusal) };
+    let request = brief_request(project, id).await?;
+    if !review.wait && (review.only_proposes() || !request.impact.automatic) {
+        return Err(refusal);
+    }
+
+    note(&format!("A schema changes, so this waits for the rollout of change request {id}."));
+    RequestWait::new(invocation, project.clone(), request, review.rollout.wait_timeout)
+        .until(WaitGoal::Applied)
+        .await
 }
 
 /// For a folder that equals the stable configs: warns of the rollouts that are about to change them.

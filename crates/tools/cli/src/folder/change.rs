@@ -151,6 +151,24 @@ impl PlannedChange {
         }
     }
 
+    /// Whether it is a [rebinding](Self::rebinding). Its document comes from no file, so the config keeps its mark.
+    pub(super) fn is_rebinding(&self) -> bool {
+        self.path.is_none() && self.after.is_some()
+    }
+
+    /// Whether it deletes the layer, or says which schema that has.
+    pub(super) fn ends_binding(&self) -> bool {
+        self.action == Action::Delete || self.schema != BindingField::Missing
+    }
+
+    /// Whether it leaves the document as it is, and lifts a pin.
+    pub(super) fn only_lifts_pin(&self) -> bool {
+        let Some((before, after)) = self.before.as_ref().zip(self.after.as_ref()) else { return false };
+        matches!(&before.binding, Some((name, Some(_))) if is_bound(Some(&(name.clone(), None)), &self.schema))
+            && compact(before.content.as_str()) == after.as_str()
+            && before.mode == self.mode.unwrap_or(LayerModeBody::Replace)
+    }
+
     /// Expects the version that a pin is about to write.
     pub(super) fn follow_pin(&mut self) {
         if let Some(before) = &mut self.before {

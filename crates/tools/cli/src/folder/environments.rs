@@ -171,14 +171,19 @@ impl EnvironmentDifference {
 impl Manifest {
     /// The names of the environments, each after its base.
     pub fn bases_first(&self) -> Vec<&String> {
-        let below = |name: &&String| match &self.environments.get(*name)?.base {
-            BaseField::Named(base) => self.environments.get_key_value(base).map(|(name, _)| name),
+        let mut names: Vec<&String> = self.environments.keys().collect();
+        names.sort_by_key(|name| self.chain(name).count());
+        names
+    }
+
+    /// The environment and its bases in the manifest, the nearest first.
+    pub fn chain<'a>(&'a self, environment: &'a str) -> impl Iterator<Item = &'a str> {
+        let below = |name: &&str| match &self.environments.get(*name)?.base {
+            BaseField::Named(base) => self.environments.contains_key(base).then_some(base.as_str()),
             BaseField::Missing | BaseField::Null => None,
         };
-        let mut names: Vec<&String> = self.environments.keys().collect();
         // `take` ends the walk if the bases form a cycle. The server refuses such a cycle later.
-        names.sort_by_key(|name| successors(Some(*name), below).take(self.environments.len()).count());
-        names
+        successors(Some(environment), below).take(self.environments.len())
     }
 }
 

@@ -49,6 +49,7 @@ impl FolderLayout {
             skipped.extend(paths.map(|path| SkippedEntry::new(path, "guardian.yaml does not name it")));
         }
         let mut read = vec![folder.join(FILE), folder.join(super::pulled::FILE), folder.join(SECRETS_FILE)];
+        read.extend([".git", ".gitignore"].map(|name| folder.join(name)));
         let mut scan = |path: PathBuf, mode, texts: Option<&TextPatterns>| -> Result<DocumentFolder> {
             let FolderScan { documents, skipped: others } = find(&path, texts)?;
             skipped.extend(others);

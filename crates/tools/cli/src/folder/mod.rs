@@ -8,6 +8,7 @@ mod check;
 mod comments;
 mod environments;
 pub mod files;
+mod follower;
 mod impact;
 pub mod kills;
 mod layout;

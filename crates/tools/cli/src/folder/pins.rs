@@ -6,33 +6,16 @@
 
 use super::batch::check_call;
 use super::change::PlannedChange;
+use super::follower::SchemaFollower;
 use super::manifest::Manifest;
 use super::plan::Plan;
-use super::server::{ServerConfig, ServerConfigs};
+use super::server::ServerConfigs;
 use crate::output::{counted, note};
 use guardian_client::ProjectClient;
-use guardian_client::api::{BindingBody, BindingField, Code, LayerModeBody};
+use guardian_client::api::{BindingField, Code, LayerModeBody};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
 use std::collections::BTreeSet;
-
-/// A layer that follows the newest version of a schema which the plan changes, and that the folder binds in the same way.
-#[derive(Debug)]
-pub(super) struct SchemaFollower {
-    environment: String,
-    key: String,
-    stored: ServerConfig,
-    schema: String,
-    has_base: bool,
-}
-
-impl SchemaFollower {
-    fn rebinding(&self, version: Option<u64>) -> PlannedChange {
-        let binding = BindingField::Named(BindingBody { name: self.schema.clone(), version });
-        let change = PlannedChange::rebinding(&self.environment, &self.key, &self.stored, binding);
-        if self.has_base { change.in_layers() } else { change }
-    }
-}
 
 impl Plan {
     pub(super) fn add_followers(
@@ -43,15 +26,15 @@ impl Plan {
     ) -> Result {
         for (key, stored) in configs.own.iter().filter(|(_, stored)| stored.mode != LayerModeBody::Hide) {
             let Some((name, None)) = &stored.binding else { continue };
-            // Only a binding in the folder lifts the pin again.
-            let is_bound = matches!(manifest.binding(key)?, BindingField::Named(named) if named.name == *name && named.version.is_none());
-            if is_bound && self.schemas.iter().any(|schema| schema.name == *name) {
+            let stays_bound = matches!(manifest.binding(key)?, BindingField::Named(named) if named.name == *name && named.version.is_none());
+            if self.schemas.iter().any(|schema| schema.name == *name) {
                 self.followers.push(SchemaFollower {
                     environment: environment.to_owned(),
                     key: key.clone(),
                     stored: stored.clone(),
                     schema: name.clone(),
                     has_base: configs.has_base,
+                    stays_bound,
                 });
             }
         }
@@ -62,31 +45,37 @@ impl Plan {
     pub(super) async fn add_pins(&mut self, project: &ProjectClient) {
         let changed: BTreeSet<String> = self.configs.iter().map(|config| config.key.clone()).collect();
         for schema in &self.schemas {
+            // A layer gets no pin that the plan would not lift again.
             let is_concerned = |follower: &&SchemaFollower| {
-                follower.schema == schema.name && changed.contains(&follower.key)
+                let ends_binding =
+                    |config: &PlannedChange| follower.is_changed_by(config) && config.ends_binding();
+                follower.schema == schema.name
+                    && changed.contains(&follower.key)
+                    && (follower.stays_bound || self.configs.iter().any(ends_binding))
             };
             let followers: Vec<_> = self.followers.iter().filter(is_concerned).collect();
             let Some(present) = schema.before.as_ref().filter(|_| !followers.is_empty()) else { continue };
 
-            // The check of the whole plan reports any other refusal.
-            let tried = check_call(self.allowing(schema.call(project)).query("dry_run", true));
-            let tried = warnings::silently(Box::pin(tried)).await;
-            if tried.err().and_then(|error| error.code()) != Some(Code::SchemaBreaksDocuments) {
-                continue;
+            // A dry run cannot show the effect of another schema that is not registered yet. The check of the whole plan reports
+            // any other refusal.
+            if !schema.follows_any(&self.schemas) {
+                let tried = check_call(self.allowing(schema.call(project)).query("dry_run", true));
+                let tried = warnings::silently(Box::pin(tried)).await;
+                if tried.err().and_then(|error| error.code()) != Some(Code::SchemaBreaksDocuments) {
+                    continue;
+                }
             }
 
             let version = present.item.version;
             note(&format!(
-                "The present documents do not fit the new schema {}, so `apply` first pins {} to its version {version}.",
+                "The present documents may not fit the new schema {}, so the plan first pins {} to its version {version}.",
                 schema.name,
                 counted(&followers.len(), "config")
             ));
             for follower in followers {
                 self.pins.push(follower.rebinding(Some(version)));
-                let is_same = |config: &PlannedChange| {
-                    config.environment == follower.environment && config.key == follower.key
-                };
-                let at = self.configs.iter().position(is_same).unwrap_or_else(|| {
+                let planned = self.configs.iter().position(|config| follower.is_changed_by(config));
+                let at = planned.unwrap_or_else(|| {
                     self.configs.push(follower.rebinding(None));
                     self.configs.len() - 1
                 });

@@ -2,12 +2,12 @@
 
 use super::change::{Action, PlannedChange};
 use super::environments::EnvironmentDifference;
+use super::follower::SchemaFollower;
 use super::kills::{keep_kills, keeps_layer};
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::marks;
 use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
-use super::pins::SchemaFollower;
 use super::prune::{PruneArgs, require_evidence};
 use super::pulled::PulledVersions;
 use super::report::{CommentedChange, PlanComment};
@@ -109,6 +109,7 @@ impl Plan {
             plan.add(project, layout, manifest, environment, options).await?;
         }
         outside::report(project, &plan.outside).await?;
+        plan.keep_pins_of_undone_keys();
         if !options.prune.allow_missing {
             require_evidence(&plan.configs, layout, manifest)?;
         }
@@ -239,6 +240,17 @@ impl Plan {
             }
         }
         Ok(())
+    }
+
+    /// An undo brings back documents that fit only their pinned schema, and those are left alone. The other layers of their
+    /// keys then keep the pin too, until a file changes.
+    fn keep_pins_of_undone_keys(&mut self) {
+        let left_alone = self.outside.iter().filter(|change| change.drift == FolderDrift::Config);
+        let mut keys: BTreeSet<_> = left_alone.map(|change| change.key.clone()).collect();
+        for config in self.configs.iter().filter(|config| !config.only_lifts_pin()) {
+            keys.remove(&config.key);
+        }
+        self.configs.retain(|config| !keys.contains(&config.key));
     }
 
     /// The number of configs that are left alone, because they were changed outside the folder.

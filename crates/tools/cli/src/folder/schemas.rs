@@ -9,7 +9,7 @@ use crate::output::{compact, inert, note, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
 use guardian_client::{Call, Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 /// A schema that differs from the one on the server.
@@ -28,12 +28,14 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
     if folder.documents.is_empty() {
         return Ok(Vec::new());
     }
-    let existing: Vec<String> = server::schemas(project).await?.into_iter().map(|item| item.name).collect();
+    let existing: BTreeMap<String, u64> =
+        server::schemas(project).await?.into_iter().map(|item| (item.name, item.version)).collect();
     let mut differences = Vec::new();
+    let mut equal = Vec::new();
     for (name, path) in &folder.documents {
         let name = name.clone();
         let file = DocumentFile::read(path, folder.mode, false)?;
-        let before: Option<SchemaVersionBody> = if existing.contains(&name) {
+        let before: Option<SchemaVersionBody> = if existing.contains_key(&name) {
             Some(project.call(Method::GET, &["schemas", &name]).json().await?)
         } else {
             let registrable = built_in::require_other(project, &name).await;
@@ -46,9 +48,22 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
         };
         let same =
             |schema: &SchemaVersionBody| compact(schema.schema.as_str()) == compact(file.content.as_str());
-        if !before.as_ref().is_some_and(same) {
-            differences.push(SchemaDifference { name, path: file.path, before, after: file.content });
-        }
+        let list = if before.as_ref().is_some_and(same) { &mut equal } else { &mut differences };
+        list.push(SchemaDifference { name, path: file.path, before, after: file.content });
+    }
+
+    // The server resolves a reference when a version is registered. So an equal file needs a new version too, if it refers to
+    // a file that has changed.
+    let is_behind = |schema: &SchemaDifference| {
+        let used = schema.before.iter().flat_map(|before| &before.uses);
+        let mut followed = schema.followed().filter(|name| folder.documents.contains_key(*name));
+        followed.any(|name| {
+            !used.clone().any(|used| used.name == name && Some(&used.version) == existing.get(name))
+        })
+    };
+    while let Some(at) = equal.iter().position(|schema| is_behind(schema) || schema.follows_any(&differences))
+    {
+        differences.push(equal.remove(at));
     }
     Ok(in_order_of_references(differences))
 }
@@ -106,6 +121,17 @@ impl SchemaDifference {
         })
     }
 
+    /// The other schemas that it refers to without a version.
+    fn followed(&self) -> impl Iterator<Item = &str> {
+        let newest = self.references().filter(|(name, version)| version.is_none() && *name != self.name);
+        newest.map(|(name, _)| name)
+    }
+
+    /// Whether it refers to the newest version of one of these schemas.
+    pub(super) fn follows_any(&self, schemas: &[Self]) -> bool {
+        self.followed().any(|name| schemas.iter().any(|schema| schema.name == name))
+    }
+
     /// Lets it refer to the files of the folder in place of versions that only the server has, and says so.
     pub(super) fn drop_versions_of_references(&mut self) {
         let pinned: BTreeSet<_> =
@@ -152,6 +178,7 @@ impl SchemaDifference {
 
     /// The unified diff.
     pub fn diff(&self) -> String {
-        unified(self.before.as_ref().map(|schema| &schema.schema), Some(&self.after))
+        let diff = unified(self.before.as_ref().map(|schema| &schema.schema), Some(&self.after));
+        if diff.is_empty() { "(a schema that it refers to has changed)\n".to_owned() } else { diff }
     }
 }

@@ -185,7 +185,8 @@ impl Plan {
         let sealed = |config: &PlannedChange| {
             dry_runs.sealed.get(&config.name()).into_iter().flatten().cloned().collect()
         };
-        batch.iter().map(|config| config.mark(&sealed(config))).collect()
+        let from_files = batch.iter().filter(|config| !config.is_rebinding());
+        from_files.map(|config| config.mark(&sealed(config))).collect()
     }
 
     /// Names the instances that would lose a config, before a plan is applied.

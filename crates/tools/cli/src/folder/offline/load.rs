@@ -14,6 +14,13 @@ use guardian_client::{Client, Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
 
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum LoadPurpose {
+    /// The warnings of a preview are printed too.
+    Check,
+    Render,
+}
+
 pub(super) struct LoadedFolder {
     /// The number of config files.
     pub(super) files: usize,
@@ -24,6 +31,7 @@ pub(super) async fn load(
     client: &Client,
     layout: &FolderLayout,
     manifest: &Manifest,
+    purpose: LoadPurpose,
 ) -> Result<LoadedFolder> {
     let project = create_project(client, manifest).await?;
     for mut schema in schemas::compare(&project, &layout.schemas).await? {
@@ -38,6 +46,10 @@ pub(super) async fn load(
     // The layers of a key are judged together.
     configs.sort_by(|left, right| left.key.cmp(&right.key));
     for batch in batches(&configs) {
+        if purpose == LoadPurpose::Check {
+            // The write reports a refusal.
+            _ = batch::transaction(&project, batch, None).query("dry_run", true).send().await;
+        }
         write(&project, batch.to_vec(), &placeholders).await?;
     }
     Ok(LoadedFolder { files: configs.len(), placeholders })

@@ -12,9 +12,10 @@ use crate::invocation::Invocation;
 use crate::output::{counted, inert, note};
 use clap::Args;
 use guardian_client::Method;
+use guardian_client::api::LayerModeBody;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use load::load;
+use load::{LoadPurpose, load};
 use node::TemporaryNode;
 use secrets::LocalSecrets;
 use std::path::{Path, PathBuf};
@@ -51,9 +52,11 @@ pub async fn check(invocation: &Invocation, args: CheckArgs) -> Result {
         let layout = FolderLayout::scan(&args.folder, &manifest)?;
         layout.note_skipped();
         layout.note_unused_patterns(&manifest);
+        note_unmerged_layers(&layout, &manifest);
+        LocalSecrets::read(&args.folder, &manifest).await?;
 
         let node = TemporaryNode::start().await?;
-        let loaded = load(&node.client, &layout, &manifest).await;
+        let loaded = load(&node.client, &layout, &manifest, LoadPurpose::Check).await;
         node.stop().await;
         Ok((loaded?.files, manifest.environments.len()))
     };
@@ -90,7 +93,7 @@ pub async fn rendered(folder: &Path, environment: &str) -> Result<RenderedEnviro
 
     let node = TemporaryNode::start().await?;
     let exported = async {
-        let loaded = load(&node.client, &layout, &manifest).await;
+        let loaded = load(&node.client, &layout, &manifest, LoadPurpose::Render).await;
         let loaded = loaded.map_err(|failure| {
             let faults = FileFault::behind(&failure, folder);
             located(failure, &faults)
@@ -102,6 +105,25 @@ pub async fn rendered(folder: &Path, environment: &str) -> Result<RenderedEnviro
     let exported = Box::pin(exported).await;
     node.stop().await;
     exported
+}
+
+/// A layer that changes or hides nothing usually has a misspelt name, and the application then gets the values of the base.
+fn note_unmerged_layers(layout: &FolderLayout, manifest: &Manifest) {
+    for (environment, folders) in &layout.environments {
+        let is_inherited = |key: &String| {
+            let mut below = manifest.chain(environment).skip(1).flat_map(|base| layout.layers(base));
+            below.any(|folder| folder.documents.contains_key(key))
+        };
+        let overriding = folders.iter().filter(|folder| folder.mode != LayerModeBody::Replace);
+        for (key, path) in
+            overriding.flat_map(|folder| &folder.documents).filter(|(key, _)| !is_inherited(key))
+        {
+            note(&inert(&format!(
+                "warning: {} overrides nothing, because no base has {key}",
+                path.display()
+            )));
+        }
+    }
 }
 
 fn require_concrete(manifest: &Manifest, name: &str) -> Result {
@@ -126,6 +148,9 @@ fn located(failure: Failure, faults: &[FileFault]) -> Failure {
     }
 
     let summary = Failure::new(exit::INVALID, format!("the folder has {}", counted(&faults.len(), "error")));
-    let line = |fault: &FileFault| inert(&format!("{}:{}: {}", fault.path, fault.line, fault.message));
+    let line = |FileFault { path, line, message, quote, .. }: &FileFault| {
+        let quote = quote.as_ref().map_or_default(|quote| format!(": {quote}"));
+        inert(&format!("{path}:{line}: {message}{quote}"))
+    };
     faults.iter().map(line).fold(summary, Failure::detail)
 }

@@ -6,12 +6,11 @@ use crate::folder::manifest::{Manifest, SECRETS_FILE as FILE};
 use crate::folder::scan::is_present;
 use crate::secret::is_within;
 use crate::secret::mask::sealed_pointers;
-use guardian_client::api::{BaseField, Document};
+use guardian_client::api::Document;
 use guardian_toolkit::document::{at, file};
 use guardian_toolkit::failure::{Failure, Result};
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::iter::successors;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use tokio::process::Command;
@@ -135,14 +134,8 @@ impl<'a> LocalSecrets<'a> {
 
     /// As compact JSON, from the environment or else its nearest base.
     fn value(&self, environment: &str, key: &str, pointer: &str) -> Option<String> {
-        let environments = &self.manifest.environments;
-        let chain = successors(Some(environment), |name| match &environments.get(*name)?.base {
-            BaseField::Named(base) => Some(base.as_str()),
-            BaseField::Missing | BaseField::Null => None,
-        });
-        let value = chain
-            .take(environments.len())
-            .find_map(|name| at(self.documents.get(name)?.get(key)?, pointer))?;
+        let mut chain = self.manifest.chain(environment);
+        let value = chain.find_map(|name| at(self.documents.get(name)?.get(key)?, pointer))?;
         Some(crate::output::compact(value.as_str()))
     }
 }

@@ -39,14 +39,14 @@ impl AnnotationArgs {
 }
 
 /// See <https://docs.github.com/actions/reference/workflow-commands-for-github-actions>.
-fn workflow_command(FileFault { path, line, check, message }: &FileFault) -> String {
+fn workflow_command(FileFault { path, line, check, message, .. }: &FileFault) -> String {
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     format!("error file={},line={line},title={}::{}", property(path), property(check), data(&inert(message)))
 }
 
 /// See <https://docs.gitlab.com/ci/testing/code_quality/>. GitLab shows one issue for each fingerprint.
-fn code_quality_issue(FileFault { path, line, check, message }: &FileFault) -> Value {
+fn code_quality_issue(FileFault { path, line, check, message, .. }: &FileFault) -> Value {
     let fingerprint = digest(&SHA256, format!("{path}\0{message}").as_bytes());
     json!({
         "description": inert(message),

@@ -3,16 +3,16 @@
 use super::wording::{unexpected_member, without_value};
 use crate::folder::layout::{DocumentFolder, FolderLayout};
 use crate::folder::manifest::{FILE, Manifest};
-use guardian_client::api::{BaseField, Code, LayerModeBody, ProblemBody, ViolationBody};
+use guardian_client::api::{Code, LayerModeBody, ProblemBody, ViolationBody};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Failure;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::iter::{once, successors};
+use std::iter::once;
 use std::path::{Path, PathBuf};
 use user_files::{ReadError, Syntax, lines_along, read_text};
 
-/// One error of a plan. It quotes no value of a config.
+/// One error of a plan. Its message quotes no value of a config.
 #[derive(Debug)]
 pub struct FileFault {
     /// The path from the root of the repository.
@@ -22,6 +22,8 @@ pub struct FileFault {
     /// The kind of the error, as a title.
     pub check: String,
     pub message: String,
+    /// What is wrong with a flag. It quotes values, so it is only for a terminal.
+    pub quote: Option<String>,
 }
 
 impl FileFault {
@@ -52,7 +54,13 @@ impl FileFault {
     }
 
     fn new(path: &Path, line: Option<usize>, check: &str, message: String) -> Self {
-        Self { path: in_repository(path), line: line.unwrap_or(1), check: check.to_owned(), message }
+        Self {
+            path: in_repository(path),
+            line: line.unwrap_or(1),
+            check: check.to_owned(),
+            message,
+            quote: None,
+        }
     }
 }
 
@@ -103,7 +111,8 @@ impl FaultSources {
             let nearest =
                 files.iter().map(|path| (*path, lines(path))).min_by_key(|(_, lines)| Reverse(lines.len()));
             let (path, lines) = nearest.unwrap_or((named, Vec::new()));
-            FileFault::new(path, lines.last().copied(), &problem.title, message)
+            let quote = (error.keyword == "flag").then(|| error.message.clone());
+            FileFault { quote, ..FileFault::new(path, lines.last().copied(), &problem.title, message) }
         };
         let mut faults = Vec::new();
         let files = match (&problem.environment, &problem.key) {
@@ -148,18 +157,9 @@ impl FaultSources {
 
     /// The files that make the document of a config, from its environment down.
     fn layers(&self, environment: &str, key: &str) -> Vec<&Path> {
-        let environments = &self.manifest.environments;
-        let chain = successors(Some(environment), |name| match &environments.get(*name)?.base {
-            BaseField::Named(base) => Some(base.as_str()),
-            BaseField::Missing | BaseField::Null => None,
-        });
         let mut files = Vec::new();
-        // The bases of a manifest may form a cycle.
-        for folder in chain
-            .take(environments.len())
-            .filter_map(|name| Some(self.layout.as_ref()?.layers(name)))
-            .flatten()
-        {
+        let chain = self.manifest.chain(environment);
+        for folder in chain.filter_map(|name| Some(self.layout.as_ref()?.layers(name))).flatten() {
             let Some(path) = folder.documents.get(key) else { continue };
             files.push(path.as_path());
             if folder.mode != LayerModeBody::Merge {
