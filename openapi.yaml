@@ -228,7 +228,6 @@ paths:
       description: |-
         Newest first. With `Accept: application/x-ndjson` or `text/csv` the response is a file with every matching
         record, at most 100,000. In CSV, cells that a spreadsheet would read as a formula begin with an apostrophe.
-        Files have no `actor_email`.
       operationId: search_audit
       parameters:
       - $ref: '#/components/parameters/ActorQuery'
@@ -1134,7 +1133,7 @@ paths:
     get:
       tags: [users]
       summary: List open invitations
-      description: Newest first, without tokens.
+      description: Newest first, without tokens. A caller who may not read users gets those to the projects in which they may grant roles.
       operationId: list_invitations
       responses:
         '200':
@@ -3318,7 +3317,8 @@ paths:
         line. Every document is validated. The file is processed in parts of 16 MiB: each part is checked and then committed
         in transactions of at most 128 documents. After the first refused line nothing more is committed, and the rest is
         only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
-        needs the `end` line. It also deletes items that the file lacks, within the scope of the export.
+        needs the `end` line. It also deletes items that the file lacks, within the scope of the export. Contracts and
+        policies are added last, and only where the project has none.
       operationId: import_project
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -5268,7 +5268,10 @@ components:
       properties:
         action: {type: string, description: What was done., example: auth.login}
         actor: {type: string, description: 'The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'}
-        actor_email: {type: string, description: 'The actor''s email; only in paged lists, if the caller may see it.'}
+        actor_email: {type: string, description: 'The actor''s email, if the caller may see it.'}
+        actor_name:
+          type: string
+          description: The name of the actor if that is an API key that still exists, and that the caller may read.
         address: {type: string, description: The client address.}
         created_at: {type: string, format: date-time, description: When the action happened.}
         detail: {type: object, description: Further details.}
@@ -6208,6 +6211,28 @@ components:
         suspended: false
         updated_at: 2026-11-21T09:30:00.125Z
         updated_by: api-key:0198c0de
+    ContractLine:
+      type: object
+      description: A contract in an export. An import adds it if the project lacks it.
+      required: [environment, key, consumer, permanent, schema]
+      properties:
+        consumer: {type: string, description: The name of the consumer.}
+        environment:
+          type: string
+          description: The environment in which it was set.
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        key:
+          type: string
+          description: The config key.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+        permanent: {type: boolean, description: Whether it stays without a live instance.}
+        schema: {description: Its JSON Schema.}
+        suspended:
+          type: boolean
+          description: Whether the exported document breaks it. An import then leaves it out, with a warning.
+      additionalProperties: false
     ContractList:
       type: object
       description: A page of a list.
@@ -6506,7 +6531,7 @@ components:
         unbound: {type: boolean, description: '`true` if the config loses its inherited schema.'}
     EndLine:
       type: object
-      description: The counts of an export.
+      description: The counts of an export. Contracts and policies are not counted.
       required: [environments, schemas, configs]
       properties:
         configs: {type: integer, format: int64, description: Configs., minimum: 0}
@@ -6709,6 +6734,12 @@ components:
           $ref: '#/components/schemas/SchemaLine'
           description: A version of a schema; the versions of a schema follow each other, oldest first.
         config: {$ref: '#/components/schemas/ConfigLine', description: A config.}
+        contract:
+          $ref: '#/components/schemas/ContractLine'
+          description: A contract. Only the export of a project has them.
+        policy:
+          $ref: '#/components/schemas/PolicyLine'
+          description: A policy that somebody has set. Only the export of a project has them.
         end: {$ref: '#/components/schemas/EndLine', description: 'The counts; the last line.'}
       minProperties: 1
       maxProperties: 1
@@ -7134,8 +7165,10 @@ components:
       required: [project, mode, revision, environments, schemas, configs]
       properties:
         configs: {$ref: '#/components/schemas/ImportCounts', description: Configs.}
+        contracts: {$ref: '#/components/schemas/ImportCounts', description: Contracts.}
         environments: {$ref: '#/components/schemas/ImportCounts', description: Environments.}
         mode: {type: string, description: '`create`, `merge` or `replace`.'}
+        policies: {$ref: '#/components/schemas/ImportCounts', description: Policies.}
         project: {type: string}
         revision:
           type: integer
@@ -7151,8 +7184,10 @@ components:
           description: The warnings about its changes.
       example:
         configs: {created: 2, deleted: 0, unchanged: 39, updated: 1}
+        contracts: {created: 0, deleted: 0, unchanged: 0, updated: 0}
         environments: {created: 0, deleted: 0, unchanged: 1, updated: 0}
         mode: merge
+        policies: {created: 1, deleted: 0, unchanged: 0, updated: 0}
         project: demo
         revision: 1042
         schemas: {created: 1, deleted: 0, unchanged: 0, updated: 0}
@@ -9451,6 +9486,18 @@ components:
           type: [string, 'null']
           description: It matches only configs that have this schema before and after the change.
           x-omitempty: true
+      additionalProperties: false
+    PolicyLine:
+      type: object
+      description: A policy in an export. An import sets it unless somebody has set one in that environment.
+      required: [environment, rules]
+      properties:
+        environment:
+          type: string
+          description: The protected environment.
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        rules: {$ref: '#/components/schemas/PolicyPut'}
       additionalProperties: false
     PolicyList:
       type: object

@@ -368,7 +368,7 @@ fn the_page_shows_every_client_command() {
 fn each_task_of_the_cookbook_needs_at_most_three_lines() {
     let page = read("docs/cookbook.md");
     let tasks: Vec<&str> = page.split("\n## ").skip(1).collect();
-    assert_eq!(tasks.len(), 15);
+    assert_eq!(tasks.len(), 16);
     for task in tasks {
         let blocks = task.split("```sh\n").skip(1).filter_map(|block| block.split("```").next());
         let lines = blocks.flat_map(str::lines).count();

@@ -58,6 +58,12 @@ fn check_names_the_file_and_the_line_of_each_error() {
         let message = shell.run_line("check -f f").fails(5);
         assert!(message.contains(place), "{file}: {message}");
     }
+
+    write_folder(&shell, "shop");
+    shell.write("f/dev/.merge/bd.yaml", "pool: 2\n");
+    shell.write("f/common/new.yaml", "state: ENABLED\nvariants: {a: 1}\ndefaultVariant: a\n");
+    let warnings = shell.run_line("check -f f").err;
+    assert!(warnings.contains("no base has bd") && warnings.contains("looks like a flag"), "{warnings}");
     assert_eq!(fs::read_dir(temporary).expect("a folder").count(), 0, "the nodes leave nothing behind");
 }
 
@@ -92,6 +98,7 @@ async fn render_and_run_give_what_the_server_does_and_never_ask_it() {
 
     assert!(offline.command("git".as_ref(), &["init", "--quiet"]).status().expect("Git").success());
     assert!(line("render -f DIR -e prod").fails(2).contains("Git does not ignore it"));
+    assert!(line("check -f DIR").fails(5).contains("Git does not ignore it"));
     offline.write(".gitignore", ".secrets.yaml\n");
     line("render -f DIR -e prod").ok();
 }
@@ -126,4 +133,51 @@ async fn the_key_of_a_pipeline_changes_a_schema_and_its_documents_in_one_commit(
     assert_eq!(db("prod")["address"], "db-2.internal");
     pipeline.run_line("plan -f f --exit-code").ok();
     pipeline.run_line(r#"set db "x" --pointer /host -e dev"#).fails(5);
+}
+
+#[tokio::test]
+async fn a_schema_commit_follows_references_and_respects_hotfixes_and_deletions() {
+    let shell = Shell::new().await;
+    write_folder(&shell, shell.variable("GUARDIAN_PROJECT"));
+    shell.run_line("apply -f f --yes").ok();
+    let prod = |pointer: &str| shell.run_line(&format!("get db -e prod --pointer {pointer} -o raw")).ok();
+
+    // Only the schema that `db` refers to changes, and the present documents fail it.
+    shell.run_line(r#"set db "failover" --pointer /host -e prod"#).ok();
+    shell.write("f/schemas/size.yaml", "minimum: 10");
+    shell.write("f/common/db.yaml", "pool: 10\n");
+    for _ in 0..2 {
+        shell.run_line("apply -f f --yes").ok();
+        assert_eq!(prod("/host"), r#""failover""#);
+    }
+    shell.run_line("set db 9 --pointer /pool -e dev").fails(5);
+
+    // The documents that fail the next version go away with the same commit.
+    shell.write("f/schemas/db.json", r#"{"required": ["address"]}"#);
+    for file in ["common/db.yaml", "dev/.merge/db.yaml", "prod/.merge/db.yaml"] {
+        fs::remove_file(shell.path(&format!("f/{file}"))).expect("a file");
+    }
+    shell.write("f/common/store.yaml", "address: a\n");
+    let project = shell.variable("GUARDIAN_PROJECT");
+    shell
+        .write("f/guardian.yaml", format!("project: {project}\n{}", MANIFEST.replace("db: db", "store: db")));
+    shell.run_line("apply -f f --yes --prune --allow-missing --overwrite --allow in_use").ok();
+    shell.run_line("get db -e prod").fails(3);
+}
+
+#[tokio::test]
+async fn one_user_deletes_a_project_with_its_configs_after_all_checks() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    write_folder(&shell, project);
+    shell.run_line("apply -f f --yes").ok();
+    shell.run_line("api-key create web").ok();
+    shell.run_line("policy set prod --approvals 1").ok();
+    let delete = |options: &str| shell.run_line(format!("project delete {project} {options}").trim());
+
+    assert!(delete("").fails(4).contains("API keys that depend on it: web"));
+    assert!(delete("--with-configs --yes").fails(4).contains("needs 1 approval for prod"));
+    shell.run_line("get db -e dev").ok();
+    delete("--with-configs --yes --emergency alone").ok();
+    shell.run_line(&format!("project get {project}")).fails(3);
 }

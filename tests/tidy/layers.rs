@@ -28,8 +28,8 @@ const ORDER: &[&[&str]] = &[
     &["api_keys", "backups", "cluster", "drop_in", "overview", "warnings", "watch", "webhooks"],
     &["configs", "contracts", "enrolment", "housekeeping", "offboarding", "projects", "schemas"],
     &["key_rotation", "transactions"],
-    &["plans", "review", "transfer"],
-    &["rollouts"],
+    &["plans", "review"],
+    &["rollouts", "transfer"],
     // Wiring.
     &["services"],
     &["testing"],

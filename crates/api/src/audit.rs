@@ -21,9 +21,12 @@ pub struct AuditRecordBody {
     pub created_at: String,
     /// The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
     pub actor: String,
-    /// The actor's email; only in paged lists, if the caller may see it.
+    /// The actor's email, if the caller may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub actor_email: Option<String>,
+    /// The name of the actor if that is an API key that still exists, and that the caller may read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub actor_name: Option<String>,
     /// The client address.
     pub address: String,
     /// The user agent.

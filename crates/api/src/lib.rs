@@ -198,8 +198,8 @@ pub use transaction::{
     TransactionOperationBody, TransactionOperationKind, TransactionOperationResultBody,
 };
 pub use transfer::{
-    BindingLine, ConfigLine, EndLine, ExportLineBody, HeaderLine, ImportCountsBody, ImportReportBody,
-    RefusedLine, SchemaLine,
+    BindingLine, ConfigLine, ContractLine, EndLine, ExportLineBody, HeaderLine, ImportCountsBody,
+    ImportReportBody, PolicyLine, RefusedLine, SchemaLine,
 };
 pub use trust_warning::trust_warning;
 pub use user::{

@@ -1,7 +1,8 @@
 //! The lines of export files, and the report of an import. Documents are passed unchanged, byte for byte.
 
 use crate::{
-    Document, DocumentFailureBody, LayerModeBody, NewEnvironment, ProblemCode, SchemaModeBody, ViolationBody,
+    Document, DocumentFailureBody, LayerModeBody, NewEnvironment, PolicyPut, ProblemCode, SchemaModeBody,
+    ViolationBody,
 };
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "openapi")]
@@ -21,6 +22,10 @@ pub enum ExportLineBody {
     Schema(SchemaLine),
     /// A config.
     Config(ConfigLine),
+    /// A contract. Only the export of a project has them.
+    Contract(ContractLine),
+    /// A policy that somebody has set. Only the export of a project has them.
+    Policy(Box<PolicyLine>),
     /// The counts; the last line.
     End(EndLine),
 }
@@ -117,7 +122,43 @@ pub struct BindingLine {
     pub version: Option<u64>,
 }
 
-/// The counts of an export.
+/// A contract in an export. An import adds it if the project lacks it.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ContractLine {
+    /// The environment in which it was set.
+    #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
+    pub environment: String,
+    /// The config key.
+    #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
+    pub key: String,
+    /// The name of the consumer.
+    pub consumer: String,
+    /// Whether it stays without a live instance.
+    pub permanent: bool,
+    /// Whether the exported document breaks it. An import then leaves it out, with a warning.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub suspended: bool,
+    /// Its JSON Schema.
+    #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
+    pub schema: Document,
+}
+
+/// A policy in an export. An import sets it unless somebody has set one in that environment.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct PolicyLine {
+    /// The protected environment.
+    #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
+    pub environment: String,
+    /// Its rules.
+    pub rules: PolicyPut,
+}
+
+/// The counts of an export. Contracts and policies are not counted.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(deny_unknown_fields)]
@@ -135,7 +176,9 @@ pub struct EndLine {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"project": "demo", "mode": "merge", "revision": 1042,
     "environments": {"created": 0, "updated": 0, "unchanged": 1, "deleted": 0},
     "schemas": {"created": 1, "updated": 0, "unchanged": 0, "deleted": 0},
-    "configs": {"created": 2, "updated": 1, "unchanged": 39, "deleted": 0}})))]
+    "configs": {"created": 2, "updated": 1, "unchanged": 39, "deleted": 0},
+    "contracts": {"created": 0, "updated": 0, "unchanged": 0, "deleted": 0},
+    "policies": {"created": 1, "updated": 0, "unchanged": 0, "deleted": 0}})))]
 pub struct ImportReportBody {
     /// The project.
     pub project: String,
@@ -149,13 +192,19 @@ pub struct ImportReportBody {
     pub schemas: ImportCountsBody,
     /// Configs.
     pub configs: ImportCountsBody,
+    /// Contracts.
+    #[serde(default)]
+    pub contracts: ImportCountsBody,
+    /// Policies.
+    #[serde(default)]
+    pub policies: ImportCountsBody,
     /// The warnings about its changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warning_details: Vec<crate::WarningBody>,
 }
 
 /// The counts of one kind of item.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct ImportCountsBody {
     /// Items that did not exist before.

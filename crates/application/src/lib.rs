@@ -123,9 +123,10 @@ pub use transactions::{
     StepKind, StepResult, Transact, TransactionResult, Transactions,
 };
 pub use transfer::{
-    ConfigRecord, Counts, EnvironmentRecord, Export, ExportHeader, ExportLine, ExportRecord,
+    ConfigRecord, ContractRecord, Counts, EnvironmentRecord, Export, ExportHeader, ExportLine, ExportRecord,
     IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
-    Import, ImportFailure, ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
+    Import, ImportFailure, ImportMode, ImportReport, ImportRequest, PolicyRecord, ProtectionRecord,
+    SchemaRecord, Totals, Transfer,
 };
 pub use warnings::{OverdueSecret, ProjectWarnings, SecretPolicy};
 pub use watch::{

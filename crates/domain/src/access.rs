@@ -129,7 +129,7 @@ permissions! {
     EmergencyWrite = "change:emergency:write" since 3,
     /// Set and delete policies.
     PolicyWrite = "project:policy:write" since 3,
-    /// Acknowledge alerts.
+    /// Acknowledge alerts. That of a user's own abort or undo needs no permission.
     AlertAcknowledge = "project:alert:acknowledge" since 3,
     /// Read and manage webhooks.
     WebhookWrite = "project:webhook:write" since 3,

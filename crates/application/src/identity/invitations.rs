@@ -1,7 +1,7 @@
 //! Use cases for administering invitations.
 
 use super::audit_trail::{AuditTrail, AuditedAction};
-use super::callers::AuthorizedCaller;
+use super::callers::{AuthorizedCaller, refuse_dry_run};
 use super::durations::later;
 use super::issuer_rights::has_ended_with_secret;
 use super::projector::Projector;
@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::ports::identity::{AdmissionStore, Invitation, OpaqueTokens, RoleScope, TokenKind, UniqueField};
 use crate::request::RequestContext;
 use domain::access::Scope;
-use domain::{Digest, Email, Permission, Resource, ResourceKind, RoleName};
+use domain::{Digest, Email, Permission, ProjectName, Resource, ResourceKind, RoleName};
 use secrecy::SecretString;
 use std::sync::Arc;
 
@@ -98,22 +98,29 @@ impl Invitations {
         Ok(CreatedInvitation { invitation, token: token.secret })
     }
 
-    /// The open invitations, the newest first.
+    /// The open invitations, the newest first. Without the permission to read users, only those to the projects in which the
+    /// caller may grant roles.
     pub async fn list(&self, ctx: &RequestContext) -> Result<Vec<Invitation>, Error> {
-        let caller = self.checks.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
+        let (caller, refusal) = self.administrator(ctx, Permission::UserRead).await?;
         let limit = u32::try_from(INVITATIONS_MAX).unwrap_or(u32::MAX);
         let mut open = self.admissions.invitations(self.checks.callers.now(), limit).await?;
         open.retain(|invitation| {
             !has_ended_with_secret(invitation, &invitation.invited_by, &caller.view.state)
+                && (refusal.is_none() || self.is_to_own_project(&caller, invitation))
         });
         Ok(open)
     }
 
     /// Revokes an invitation. The caller must have all rights that the invitation grants.
     pub async fn revoke(&self, ctx: &RequestContext, invitation: &Digest) -> Result<(), Error> {
-        let caller =
-            self.checks.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;
+        refuse_dry_run(ctx)?;
+        let (caller, refusal) = self.administrator(ctx, Permission::UserWrite).await?;
         let found = self.admissions.invitation(invitation).await?;
+        if let Some(refusal) = refusal
+            && !found.as_ref().is_some_and(|found| self.is_to_own_project(&caller, found))
+        {
+            return Err(refusal);
+        }
         let found = found.ok_or_else(|| Error::not_found(ResourceKind::Invitation, invitation))?;
         self.check_holds_invitation(&caller, &found).await?;
         if !self.admissions.revoke(invitation).await? {
@@ -122,6 +129,33 @@ impl Invitations {
         self.projector.epochs.record_revoked_invitation().await;
         self.audit.audit_action(ctx, AuditedAction::done(AuditAction::UserUninvite, invitation)).await;
         Ok(())
+    }
+
+    /// A caller who has this permission on the platform, or may grant roles in a project. The second comes with the refusal
+    /// that applies outside those projects.
+    async fn administrator(
+        &self,
+        ctx: &RequestContext,
+        permission: Permission,
+    ) -> Result<(AuthorizedCaller, Option<Error>), Error> {
+        let callers = &self.checks.callers;
+        let caller = callers.authenticate(ctx).await?;
+        let Err(refusal) = caller.ctx.require(&caller.view, permission, Resource::Platform, callers.now())
+        else {
+            return Ok((caller, None));
+        };
+        let has_project =
+            caller.view.state.projects_after(None).any(|project| self.may_grant_in(&caller, &project.name));
+        if has_project { Ok((caller, Some(refusal))) } else { Err(refusal) }
+    }
+
+    fn may_grant_in(&self, caller: &AuthorizedCaller, project: &ProjectName) -> bool {
+        let now = self.checks.callers.now();
+        caller.ctx.require(&caller.view, Permission::MemberWrite, Resource::Project(project), now).is_ok()
+    }
+
+    fn is_to_own_project(&self, caller: &AuthorizedCaller, invitation: &Invitation) -> bool {
+        matches!(&invitation.role, Some((_, RoleScope::Project(project))) if self.may_grant_in(caller, project))
     }
 
     /// Checks that the caller may replace an earlier invitation for the same address and scope. The caller must have

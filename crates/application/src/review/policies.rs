@@ -139,17 +139,7 @@ impl Policies {
 
         self.refuse_hidden_exception(ctx, &view, &id, old_rules, &rules).await?;
 
-        let known = old_rules.approvers.clone().unwrap_or_default();
-        let added: BTreeSet<_> =
-            rules.approvers.iter().flatten().filter(|user| !known.contains(user)).cloned().collect();
-        // `decide` refuses a longer list, so it is not looked up.
-        if !added.is_empty() && added.len() <= domain::limits::APPROVERS_MAX {
-            self.users
-                .as_ref()
-                .ok_or(Error::IdentityUnavailable(None))?
-                .require_users("approvers", &added)
-                .await?;
-        }
+        self.require_approvers(old_rules, &rules).await?;
 
         let command = Command::Policy(PolicyCommand { id: id.clone(), rules: Some(rules.clone()), expected });
         self.writer.commit(ctx, command).await?.and_then(|changed| {
@@ -166,6 +156,18 @@ impl Policies {
                 _ => Err(Error::unexpected_receipt()),
             })
         })
+    }
+
+    /// Fails unless the approvers that the new rules add are users.
+    pub(crate) async fn require_approvers(&self, old: &PolicyRules, new: &PolicyRules) -> Result<(), Error> {
+        let known = old.approvers.clone().unwrap_or_default();
+        let added: BTreeSet<_> =
+            new.approvers.iter().flatten().filter(|user| !known.contains(user)).cloned().collect();
+        // `decide` refuses a longer list, so it is not looked up.
+        if added.is_empty() || added.len() > domain::limits::APPROVERS_MAX {
+            return Ok(());
+        }
+        self.users.as_ref().ok_or(Error::IdentityUnavailable(None))?.require_users("approvers", &added).await
     }
 
     /// Refuses an exception that an earlier one keeps from applying, unless the present policy has it just so.

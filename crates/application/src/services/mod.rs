@@ -161,6 +161,20 @@ impl Application {
             schemas: schemas.clone(),
             transactions: transactions.clone(),
         };
+        let policies = Policies {
+            replica: replica.clone(),
+            writer: writer.clone(),
+            users: identity.as_ref().map(|identity| Arc::new(identity.emails.clone())),
+        };
+        let contracts = Contracts {
+            replica: replica.clone(),
+            committer: committer.clone(),
+            writer: writer.clone(),
+            checks: contracts,
+            fleet: fleet.clone(),
+            candidates: candidates.clone(),
+            secrets: secrets.clone(),
+        };
         Self {
             projects: Projects::new(writer.clone()),
             configs: Configs {
@@ -179,11 +193,7 @@ impl Application {
                 cohorts,
                 metrics,
             }),
-            policies: Policies {
-                replica: replica.clone(),
-                writer: writer.clone(),
-                users: identity.as_ref().map(|identity| Arc::new(identity.emails.clone())),
-            },
+            policies: policies.clone(),
             secret_keys: Box::new(SecretKeys {
                 replica: replica.clone(),
                 committer: committer.clone(),
@@ -203,15 +213,7 @@ impl Application {
                 key_uses: identity.as_ref().map(|identity| identity.key_uses.clone()),
                 projector: identity.as_ref().map(|identity| identity.projector.clone()),
             }),
-            contracts: Box::new(Contracts {
-                replica: replica.clone(),
-                committer: committer.clone(),
-                writer: writer.clone(),
-                checks: contracts,
-                fleet: fleet.clone(),
-                candidates: candidates.clone(),
-                secrets: secrets.clone(),
-            }),
+            contracts: Box::new(contracts.clone()),
             fleet: Box::new(Fleet {
                 replica: replica.clone(),
                 committer: committer.clone(),
@@ -255,7 +257,7 @@ impl Application {
                 replica: replica.clone(),
                 holders: identity.as_ref().map(|identity| identity.holders.clone()),
             }),
-            transfer: Box::new(Transfer::new(writer, secrets.clone(), engine.clone())),
+            transfer: Box::new(Transfer::new(writer, secrets.clone(), engine.clone(), contracts, policies)),
             access: Access {
                 replica: replica.clone(),
                 committer: committer.clone(),

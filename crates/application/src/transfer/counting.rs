@@ -20,6 +20,7 @@ impl Import {
             ExportRecord::Environment(_) => &mut self.report.environments,
             ExportRecord::Schema(_) => &mut self.report.schemas,
             ExportRecord::Config(_) => &mut self.report.configs,
+            ExportRecord::Protection(_) => return,
         };
         counts.unchanged += 1;
     }

@@ -1,5 +1,6 @@
 //! Exporting a view, record by record. Keeps names in memory, but never more than one document at a time.
 
+use super::protection_records::UnwrittenProtections;
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::candidates::StagedConfigs;
 use crate::error::{Error, SecretError};
@@ -49,6 +50,7 @@ pub struct Export {
     after: Option<ConfigKey>,
     /// The layers of the key `after` that are not exported yet.
     layers: VecDeque<ConfigId>,
+    protections: UnwrittenProtections,
     totals: Totals,
     done: bool,
     /// The receiver, whose rights are checked again during the export.
@@ -92,7 +94,9 @@ impl Export {
         };
         let schemas: VecDeque<_> = schemas.iter().flat_map(versions).collect();
 
+        let protections = only.is_none().then(|| UnwrittenProtections::of(&view, &project));
         Self {
+            protections: protections.unwrap_or_default(),
             is_effective: !header.own,
             header: Some(header),
             only,
@@ -147,7 +151,10 @@ impl Export {
             Some(environment) => Some(ExportRecord::Environment(environment)),
             None => match self.schema().await? {
                 Some(record) => Some(ExportRecord::Schema(record)),
-                None => self.served_config().await?.map(ExportRecord::Config),
+                None => match self.served_config().await? {
+                    Some(record) => Some(ExportRecord::Config(record)),
+                    None => self.protections.next(&self.view)?.map(ExportRecord::Protection),
+                },
             },
         };
         if let Some(record) = record {

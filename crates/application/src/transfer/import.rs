@@ -4,8 +4,9 @@
 //! the remaining records are only checked, so that one report lists all problems.
 
 use super::plan::ImportAction;
+use super::protection_records::MissingProtections;
 use super::series::ImportIndex;
-use super::{ExportHeader, ExportRecord, ImportReport, SchemaRecord, Totals, Transfer};
+use super::{ExportHeader, ExportRecord, ImportReport, ProtectionRecord, SchemaRecord, Totals, Transfer};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::projects::{BaseChange, UpdateEnvironment};
@@ -83,6 +84,7 @@ pub struct Import {
     /// New environments that are temporarily marked abstract, because their documents may be incomplete until all
     /// layers are imported. Each comes with its line number in the file.
     pub(super) unfinished: Vec<(u64, EnvironmentId)>,
+    pub(super) missing_protections: MissingProtections,
     /// What the changes so far concern; environments stand for their configs.
     pub(super) subjects: BTreeSet<domain::ChangeSubject>,
     /// The truncated digests of all configs that were read.
@@ -145,6 +147,7 @@ impl Transfer {
             configs_to_keep: BTreeSet::new(),
             bound_schemas: BTreeSet::new(),
             unfinished: Vec::new(),
+            missing_protections: MissingProtections::default(),
             subjects: BTreeSet::new(),
             seen: HashSet::new(),
             window: Vec::new(),
@@ -187,7 +190,8 @@ impl Import {
         }
 
         let bytes = match &record {
-            ExportRecord::Environment(_) => 0,
+            ExportRecord::Environment(_) | ExportRecord::Protection(ProtectionRecord::Policy(_)) => 0,
+            ExportRecord::Protection(ProtectionRecord::Contract(contract)) => contract.schema.as_str().len(),
             ExportRecord::Schema(schema) => schema.schema.as_str().len(),
             ExportRecord::Config(config) => config.content.as_str().len(),
         };
@@ -239,6 +243,12 @@ impl Import {
         }
 
         self.finish_window(true).await;
+        self.report.read = self.totals;
+        if self.report.proposed.is_some() {
+            self.note_later_steps();
+            return self.report;
+        }
+
         Box::pin(self.finish_environments()).await;
         let may_delete =
             self.mode == ImportMode::Replace && !self.report.has_failures() && !self.is_proposal();
@@ -248,8 +258,7 @@ impl Import {
         {
             self.report.fail(line, error);
         }
-
-        self.report.read = self.totals;
+        Box::pin(self.add_protections()).await;
         self.report
     }
 
@@ -263,7 +272,7 @@ impl Import {
             let base = BaseChange::Keep;
             let description = None;
             let complete = UpdateEnvironment { id, expected, base, is_abstract: Some(false), description };
-            let updated = self.tools.projects.update_environment(&self.ctx, complete).await;
+            let updated = self.tools.projects.update_environment(&self.direct_context(), complete).await;
             match updated.and_then(WriteOutcome::changed) {
                 Ok(made) => self.report.revision = made.revision,
                 Err(error) => self.report.fail(line, error),
@@ -336,6 +345,9 @@ impl Import {
                         Ok(()) => self.plan_config(view, config).await,
                         Err(error) => Err(error),
                     }
+                }
+                ExportRecord::Protection(protection) => {
+                    Box::pin(self.plan_protection(view, line, protection)).await.map(|()| None)
                 }
             };
             match action {

@@ -9,6 +9,8 @@ mod engine;
 mod export;
 mod import;
 mod plan;
+mod protection;
+mod protection_records;
 mod replace;
 mod report;
 mod review;
@@ -19,14 +21,17 @@ pub use import::{
     IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
     Import, ImportMode, ImportRequest,
 };
+pub use protection_records::{ContractRecord, PolicyRecord, ProtectionRecord};
 pub use report::{Counts, ImportFailure, ImportReport};
 
+use crate::contracts::Contracts;
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::{Freshness, SchemaEngine, View};
 use crate::projects::Projects;
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
+use crate::review::Policies;
 use crate::schemas::Schemas;
 use crate::secrets::SecretValues;
 use crate::transactions::Transactions;
@@ -49,6 +54,8 @@ pub struct Transfer {
     projects: Projects,
     schemas: Schemas,
     transactions: Transactions,
+    contracts: Contracts,
+    policies: Policies,
 }
 
 debug_by_name!(Transfer);
@@ -66,7 +73,7 @@ pub struct ExportHeader {
     pub own: bool,
 }
 
-/// The number of records of each kind.
+/// The number of records of each kind. Contracts and policies are not counted, so that a user can delete their lines.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct Totals {
     pub environments: u64,
@@ -84,6 +91,8 @@ pub enum ExportRecord {
     Schema(SchemaRecord),
     /// A config with its document.
     Config(ConfigRecord),
+    /// A contract or a policy. Only the export of a project has them.
+    Protection(ProtectionRecord),
 }
 
 #[derive(Clone, Debug)]
@@ -93,7 +102,7 @@ pub struct EnvironmentRecord {
     pub base: Option<EnvironmentName>,
     pub is_abstract: bool,
     pub description: Description,
-    /// See [`CreateEnvironment`](crate::projects::CreateEnvironment). An export has no policies, and never sets it.
+    /// See [`CreateEnvironment`](crate::projects::CreateEnvironment). An export never sets it.
     pub is_unprotected: bool,
 }
 
@@ -165,6 +174,7 @@ impl Totals {
             ExportRecord::Environment(_) => self.environments += 1,
             ExportRecord::Schema(_) => self.schemas += 1,
             ExportRecord::Config(_) => self.configs += 1,
+            ExportRecord::Protection(_) => {}
         }
     }
 }
@@ -174,6 +184,8 @@ impl Transfer {
         writer: Arc<Writer>,
         secrets: Arc<SecretValues>,
         engine: Arc<dyn SchemaEngine>,
+        contracts: Contracts,
+        policies: Policies,
     ) -> Self {
         let engine: Arc<dyn SchemaEngine> = Arc::new(engine::ImportEngine::new(engine));
         Self {
@@ -184,6 +196,8 @@ impl Transfer {
             writer,
             secrets,
             engine,
+            contracts,
+            policies,
         }
     }
 

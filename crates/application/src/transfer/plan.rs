@@ -21,6 +21,7 @@ use domain::{
     EnvironmentName, LayerMode, Permission, Precondition, Rejection, Resource, Schema, SchemaId, SchemaUse,
     SealTerms, SecretForm, SecretPlace,
 };
+use std::ops::Bound;
 
 /// The change that a record requires.
 #[derive(Debug)]
@@ -76,7 +77,7 @@ impl Import {
     }
 
     /// Fails if the record is outside of the environment that the import is limited to.
-    fn within_scope(&self, name: &EnvironmentName) -> Result<(), Error> {
+    pub(super) fn within_scope(&self, name: &EnvironmentName) -> Result<(), Error> {
         match &self.scope {
             Some(scope) if scope != name => {
                 let message = format!("is {name}, but the file is an export of the environment {scope}");
@@ -107,7 +108,10 @@ impl Import {
             present.base() == base.as_ref() && (present.is_abstract() == *is_abstract || is_unfinished)
         };
         let is_moved = present.is_some_and(|present| self.scope.is_none() && !is_same(present));
-        if is_moved && !self.change_bases {
+        // A new project has empty environments. Giving them their first base takes nothing away.
+        let is_blank = present.is_some_and(|present| present.base().is_none() && !present.is_abstract())
+            && view.state.layer_keys(&view.state.subtree(&id), Bound::Unbounded).next().is_none();
+        if is_moved && !is_blank && !self.change_bases {
             let message = "differs from the base or the abstract flag of the existing environment; make them \
                            equal, or import with bases=change";
             return Err(Error::Invalid { field: "base", message: message.to_owned() });

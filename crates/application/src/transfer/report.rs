@@ -41,6 +41,8 @@ pub struct ImportReport {
     /// Schema versions.
     pub schemas: Counts,
     pub configs: Counts,
+    pub contracts: Counts,
+    pub policies: Counts,
     /// In a dry run: the first changes, without their content.
     pub effects: Vec<Effect>,
     /// In a dry run: what the policies demand.

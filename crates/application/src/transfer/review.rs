@@ -1,14 +1,15 @@
-//! Imports and policies. A change request is one command, so a proposed import must be one transaction of documents.
+//! Imports under policies. A change request is one command, so a proposed import must be one transaction of documents. The
+//! new environments and schemas that these need are created before it.
 
 use super::import::{Import, ImportMode, PlannedRecord};
 use super::plan::{ImportAction, imported_write};
 use crate::candidates::keys_above;
 use crate::change_warnings::{EditedLayer, LayerEdits, WarningOccasion, examine_documents, freeze_warnings};
-use crate::commit::{add_warnings, require_first_step, stop_warning};
+use crate::commit::{ChangeWarning, WarningCode, add_warnings, require_first_step, stop_warning};
 use crate::error::Error;
 use crate::ports::View;
 use crate::projects::{BaseChange, UpdateEnvironment};
-use crate::request::ChangeRoute;
+use crate::request::{ChangeRoute, RequestContext};
 use crate::transactions::Transact;
 use crate::write::{WriteOutcome, visible_impact};
 use domain::{
@@ -31,6 +32,45 @@ fn relinks(view: &View, new: &UpdateEnvironment) -> bool {
 }
 
 impl Import {
+    /// Whether the action adds an environment or a schema, or gives an empty environment an empty base. That changes nothing
+    /// that anybody reads.
+    fn is_addition(&self, view: &View, action: &ImportAction) -> bool {
+        match action {
+            ImportAction::Environment(_) => true,
+            ImportAction::Schema { id, .. } => view.state.schema(id).is_none(),
+            ImportAction::Rebase(UpdateEnvironment { id, base: BaseChange::Set(base), .. }) => {
+                view.state.is_free_to_rebase(id, base.as_ref(), self.tools.replica.now())
+            }
+            ImportAction::Rebase(_) | ImportAction::Config { .. } => false,
+        }
+    }
+
+    /// Whether these changes can become a change request.
+    fn can_be_proposed(&self, view: &View, planned: &[PlannedRecord]) -> bool {
+        let fits = |action| matches!(action, &ImportAction::Config { .. }) || self.is_addition(view, action);
+        planned.iter().all(|record| fits(&record.action))
+    }
+
+    /// Warns of the steps that have to wait for the proposed documents. A policy would change what the request needs.
+    pub(super) fn note_later_steps(&mut self) {
+        let has_more = !self.unfinished.is_empty() || !self.missing_protections.records.is_empty();
+        let Some(request) = self.report.proposed.as_mut().filter(|_| has_more) else { return };
+        let message = "the import is complete only if it is repeated once this request is applied: it then adds the \
+                       contracts and policies, and new environments with a base stop being abstract";
+        let warning = ChangeWarning::new(WarningCode::Incomplete, message);
+        add_warnings(&mut request.item.warnings, [warning.clone()]);
+        add_warnings(&mut request.warnings, [warning]);
+    }
+
+    /// The context of the steps that are made at once, also if the documents are proposed.
+    pub(super) fn direct_context(&self) -> RequestContext {
+        let mut ctx = self.ctx.with_write_options(|options| options.turn = None);
+        if ctx.route.is_proposal() {
+            ctx.route = ChangeRoute::Direct;
+        }
+        ctx
+    }
+
     /// Whether the import ends in a change request.
     pub(super) fn is_proposal(&self) -> bool {
         self.ctx.route.is_proposal() && !self.ctx.dry_run
@@ -73,8 +113,8 @@ impl Import {
         let written = keys_above(&view.state, &layers);
         let mut impact = self.tools.writer.impact_on_readers(&self.ctx, &view.state, impact, &written);
         // An environment stands for its configs here, so the impact cannot tell that only documents change.
-        impact.is_automatic = view.state.are_stages_automatic(&impact.demands)
-            && planned.iter().all(|record| matches!(record.action, ImportAction::Config { .. }));
+        impact.is_automatic =
+            view.state.are_stages_automatic(&impact.demands) && self.can_be_proposed(view, planned);
         if let Some(refusal) = impact.refusal(false).filter(|_| is_plain) {
             self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }
@@ -98,15 +138,10 @@ impl Import {
         let asked = self.ctx.clone();
         self.ctx = asked.with_write_options(|options| options.turn = None);
 
-        let layer = |record: &PlannedRecord| match &record.action {
-            ImportAction::Config { record, .. } => Some(self.config_id(record)),
-            _ => None,
-        };
-        let Some(layers) =
-            planned.iter().map(layer).collect::<Option<Vec<_>>>().filter(|_| is_last && !asked.dry_run)
-        else {
+        if !is_last || asked.dry_run || !self.can_be_proposed(view, planned) {
             return;
-        };
+        }
+        let layers: Vec<_> = self.planned_layers(planned).map(|(id, _)| id).collect();
         let pending = view.state.pending_on(&view.state.layers_near(&layers), self.tools.replica.now());
         let queued = pending.last().map(|last| Error::Rejected(ReviewRefusal::Queued(last.id.number).into()));
         let Some(obstacle) = self.report.stopped.as_ref().or(queued.as_ref()) else { return };
@@ -214,18 +249,19 @@ impl Import {
             }
         }
 
-        let mut steps = Vec::new();
-        for PlannedRecord { line, action } in planned {
-            let step = match action {
-                ImportAction::Config { record, expected } => self.step(&record, expected),
-                _ => Err(not_one_transaction("this line changes an environment or a schema")),
-            };
-            match step {
-                Ok(step) => steps.push(step),
-                Err(error) => self.report.fail(line, error),
+        let (additions, changes): (Vec<_>, Vec<_>) =
+            planned.into_iter().partition(|record| self.is_addition(view, &record.action));
+        let mut documents = Vec::new();
+        for PlannedRecord { line, action } in changes {
+            match action {
+                ImportAction::Config { record, expected } => documents.push((line, record, expected)),
+                _ => self
+                    .report
+                    .fail(line, not_one_transaction("this line changes an environment or a schema")),
             }
         }
 
+        let mut deletions = Vec::new();
         if self.mode == ImportMode::Replace {
             let scope = self.environments_in_scope(view);
             let lacks_some = scope.iter().any(|id| !self.known.has_environment(&id.name))
@@ -234,13 +270,27 @@ impl Import {
                 self.report
                     .fail(0, not_one_transaction("the mode replace would delete an environment or a schema"));
             }
-            let deletions = scope.iter().flat_map(|id| self.deletions(view, id));
+            let all = scope.iter().flat_map(|id| self.deletions(view, id));
             // One operation over the limit is enough for the transaction to be refused.
-            steps.extend(deletions.take(domain::limits::TRANSACTION_OPERATIONS_MAX + 1));
+            deletions.extend(all.take(domain::limits::TRANSACTION_OPERATIONS_MAX + 1));
         }
-        if !self.unfinished.is_empty() {
-            self.report.fail(0, not_one_transaction("the file makes an abstract environment complete"));
+
+        // The steps come after the additions, because they need the numbers of the new schema versions.
+        let direct = self.direct_context();
+        let proposing = std::mem::replace(&mut self.ctx, direct);
+        Box::pin(self.execute(additions)).await;
+        self.ctx = proposing;
+        if self.report.has_failures() {
+            return;
         }
+        let mut steps = Vec::new();
+        for (line, record, expected) in documents {
+            match self.step(&record, expected) {
+                Ok(step) => steps.push(step),
+                Err(error) => self.report.fail(line, error),
+            }
+        }
+        steps.extend(deletions);
 
         if !steps.is_empty() && !self.report.has_failures() {
             let request = Transact { steps, message: self.message.clone() };

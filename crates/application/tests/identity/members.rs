@@ -40,6 +40,24 @@ async fn a_project_administrator_cannot_manage_another_project() {
 }
 
 #[tokio::test]
+async fn a_project_administrator_sees_and_revokes_only_the_invitations_of_that_project() {
+    let world = World::new().await;
+    let (_, of_a) = world.member("ann", "admin", in_project("a")).await;
+    let (_, of_b) = world.member("bob", "admin", in_project("b")).await;
+    let (_, editor) = world.member("cid", "editor", in_project("a")).await;
+    let invitations = &world.identity().invitations;
+    let invite = CreateInvitation { email: email("x"), role: Some((role("viewer"), in_project("a"))) };
+    let token = invitations.create(&of_a, invite).await.expect("an invitation").invitation.token;
+
+    assert_eq!(invitations.list(&of_a).await.expect("a list").len(), 1);
+    assert_eq!(invitations.list(&of_b).await.expect("a list").len(), 0);
+    assert_eq!(refused(invitations.list(&editor).await), "Forbidden");
+    assert_eq!(refused(invitations.revoke(&of_b, &token).await), "Forbidden");
+    invitations.revoke(&of_a, &token).await.expect("the project's own invitation");
+    assert_eq!(invitations.list(&of_a).await.expect("a list").len(), 0);
+}
+
+#[tokio::test]
 async fn viewers_and_editors_cannot_manage_members() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;

@@ -6,8 +6,8 @@ use crate::entities::change::review_outcome;
 use crate::entities::rollout::guard::undone;
 use crate::planted::planted;
 use crate::{
-    Actor, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Policy, Project,
-    ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
+    Actor, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, EnvironmentName, Event, Impact,
+    Policy, Project, ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -95,12 +95,16 @@ impl State {
                 let old = self.environment(&new.id)?;
                 let is_same = (old.base(), old.is_abstract()) == (new.base.as_ref(), new.is_abstract)
                     && old.inherits_secrets() == new.inherits_secrets;
-                (!is_same).then(|| ChangeSubject::Environment(new.id.clone()))
+                let is_free = self.is_free_to_delete(&new.id, proposal.at)
+                    && self.is_free_to_rebase(&new.id, new.base.as_ref(), proposal.at);
+                (!is_same && !is_free).then(|| ChangeSubject::Environment(new.id.clone()))
             }
             Event::EnvironmentDeleted { id } => {
                 (!self.is_free_to_delete(id, proposal.at)).then(|| ChangeSubject::Environment(id.clone()))
             }
-            Event::ProjectDeleted { name } => Some(project(name)),
+            Event::ProjectDeleted { name } => {
+                (!self.can_end_alone(self.policies(name), proposal.at)).then(|| project(name))
+            }
             Event::SchemaRegistered(new) => Some(ChangeSubject::Schema(new.id.clone())),
             Event::ProjectBounded(new) => shortens(self.project(&new.name)?, new).then(|| project(&new.name)),
             Event::PurgePolicySet { project: name, after_ms } => {
@@ -160,14 +164,41 @@ impl State {
         }
     }
 
-    /// Whether the deletion of a protected environment changes no document, and ends only a policy that its author could
-    /// end alone.
+    /// Whether the deletion of an environment changes no document, and meets only policies that its author could end alone. It
+    /// has heirs only if the whole project is deleted.
     fn is_free_to_delete(&self, id: &EnvironmentId, at: Timestamp) -> bool {
-        let needs_nobody =
-            |policy: &Policy| policy.rules.most_approvals() == 0 && policy.rules.freeze_at(at).is_none();
+        self.can_end_alone(self.subtree(id).iter().filter_map(|id| self.policy(id)), at)
+            && self.has_no_documents(id)
+    }
+
+    /// Whether the environment has no documents before and after it gets this base, and no policy needs another user for that.
+    pub fn is_free_to_rebase(
+        &self,
+        id: &EnvironmentId,
+        base: Option<&EnvironmentName>,
+        at: Timestamp,
+    ) -> bool {
+        let heirs = self.subtree(id);
+        let mut policies = heirs.iter().filter_map(|id| self.policy(id)).peekable();
+        (policies.peek().is_none() || self.can_end_alone(policies, at))
+            && heirs
+                .iter()
+                .cloned()
+                .chain(base.map(|base| id.sibling(base)))
+                .all(|id| self.has_no_documents(&id))
+    }
+
+    fn has_no_documents(&self, id: &EnvironmentId) -> bool {
+        self.chain(id).iter().all(|below| self.layer_totals(below).live == 0)
+    }
+
+    /// Whether there are policies, and none of them demands an approval or is frozen.
+    fn can_end_alone<'a>(&self, policies: impl Iterator<Item = &'a Policy>, at: Timestamp) -> bool {
+        let mut policies = policies.peekable();
         self.era().frees_empty_environments()
-            && self.policy(id).is_some_and(needs_nobody)
-            && self.chain(id).iter().all(|below| self.layer_totals(below).live == 0)
+            && policies.peek().is_some()
+            && policies
+                .all(|policy| policy.rules.most_approvals() == 0 && policy.rules.freeze_at(at).is_none())
     }
 
     /// The environments whose policies apply to changes of these subjects.

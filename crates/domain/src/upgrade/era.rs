@@ -72,7 +72,7 @@ rules! { Era:
     has_edits since 7,
     /// A config that gets another key takes a stricter exception of a policy with it.
     follows_moves since 7,
-    /// A policy that demands no approval lets its environment be deleted while that has no configs.
+    /// A policy that demands no approval lets its environment be deleted, or get an empty base, while that has no configs.
     frees_empty_environments since 7,
     /// A permanent contract also holds in the environments that inherit from its own.
     inherits_contracts since 7,
@@ -80,6 +80,8 @@ rules! { Era:
     ends_work_with_secret since 7,
     /// A plan gets the stages of a minimum plan that it lacks.
     completes_plans since 7,
+    /// Whoever aborts or undoes a change may acknowledge its alert.
+    acknowledges_own_stops since 7,
 }
 
 impl Era {

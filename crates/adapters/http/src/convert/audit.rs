@@ -12,6 +12,7 @@ pub(crate) fn audit_record_body(stored: &AuditRecord) -> AuditRecordBody {
         created_at: rfc3339(record.at),
         actor: record.actor.to_string(),
         actor_email: None,
+        actor_name: None,
         address: record.address.clone(),
         user_agent: record.user_agent.clone(),
         action: record.action.to_string(),
@@ -36,7 +37,7 @@ pub(crate) fn verified_body(found: ChainVerification) -> AuditVerificationBody {
 }
 
 /// The header row.
-pub(crate) const CSV_HEAD: &str = "number,created_at,actor,address,user_agent,action,resource,project,outcome,request_id,trace_id,revision,detail,head\r\n";
+pub(crate) const CSV_HEAD: &str = "number,created_at,actor,address,user_agent,action,resource,project,outcome,request_id,trace_id,revision,detail,head,actor_email,actor_name\r\n";
 
 /// Appends the record as a row (RFC 4180).
 pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
@@ -58,6 +59,8 @@ pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
         &revision,
         &detail,
         &body.head,
+        body.actor_email.as_deref().unwrap_or_default(),
+        body.actor_name.as_deref().unwrap_or_default(),
     ];
     for (at, cell) in cells.into_iter().enumerate() {
         if at > 0 {

@@ -1,6 +1,7 @@
 //! The lines of export files, and the report of an import. Documents are passed unchanged, byte for byte.
 
 use super::config::{layer_content, layer_mode};
+use super::policy::{policy_rules, rules_body};
 use super::schema::{mode_body, schema_mode};
 use super::warning::warning_bodies;
 use super::{document, invalid};
@@ -8,17 +9,17 @@ use crate::layer::layer_mode_body;
 use crate::problem::{Code, Problem};
 use crate::strict;
 use application::{
-    ConfigRecord, Counts, EnvironmentRecord, ExportHeader, ExportLine, ExportRecord, ImportMode,
-    ImportReport, SchemaRecord, Totals, compact,
+    ConfigRecord, ContractRecord, Counts, EnvironmentRecord, ExportHeader, ExportLine, ExportRecord,
+    ImportMode, ImportReport, PolicyRecord, ProtectionRecord, SchemaRecord, Totals, compact,
 };
-use domain::limits::{SCHEMA_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
+use domain::limits::{CONTRACT_BYTES_MAX, SCHEMA_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{
-    Binding, ConfigKey, Content, Description, EnvironmentName, LayerMode, ProjectName, Revision, SchemaName,
-    SchemaVersion, SecretForm, SecretPlace,
+    Binding, ConfigKey, ConsumerName, Content, Description, EnvironmentName, LayerMode, ProjectName,
+    Revision, SchemaName, SchemaVersion, SecretForm, SecretPlace,
 };
 use guardian_api::{
-    BindingLine, ConfigLine, Document, EndLine, ExportLineBody, HeaderLine, ImportCountsBody,
-    ImportReportBody, NewEnvironment, SchemaLine,
+    BindingLine, ConfigLine, ContractLine, Document, EndLine, ExportLineBody, HeaderLine, ImportCountsBody,
+    ImportReportBody, NewEnvironment, PolicyLine, SchemaLine,
 };
 
 /// The supported version of the file format.
@@ -65,6 +66,7 @@ fn line(item: &ExportLine) -> ExportLineBody {
             newest: record.newest,
         }),
         ExportLine::Record(ExportRecord::Config(record)) => ExportLineBody::Config(config_line(record)),
+        ExportLine::Record(ExportRecord::Protection(record)) => protection_line(record),
         ExportLine::End(totals) => ExportLineBody::End(EndLine {
             environments: totals.environments,
             schemas: totals.schemas,
@@ -91,6 +93,39 @@ fn config_line(record: &ConfigRecord) -> ConfigLine {
             LayerMode::Replace | LayerMode::Merge => document(&record.content.clone().with_secrets(secrets)),
         },
     }
+}
+
+fn protection_line(record: &ProtectionRecord) -> ExportLineBody {
+    match record {
+        ProtectionRecord::Contract(record) => ExportLineBody::Contract(ContractLine {
+            environment: record.environment.as_str().into(),
+            key: record.key.as_str().into(),
+            consumer: record.consumer.to_string(),
+            permanent: record.is_permanent,
+            suspended: record.is_suspended,
+            schema: document(&record.schema),
+        }),
+        ProtectionRecord::Policy(record) => ExportLineBody::Policy(Box::new(PolicyLine {
+            environment: record.environment.as_str().into(),
+            rules: rules_body(&record.rules),
+        })),
+    }
+}
+
+fn contract_record(line: &ContractLine) -> Result<ProtectionRecord, Problem> {
+    Ok(ProtectionRecord::Contract(ContractRecord {
+        environment: EnvironmentName::parse(&line.environment)?,
+        key: ConfigKey::parse(&line.key)?,
+        consumer: ConsumerName::parse(&line.consumer)?,
+        schema: compact("schema", line.schema.as_str(), CONTRACT_BYTES_MAX)?,
+        is_permanent: line.permanent,
+        is_suspended: line.suspended,
+    }))
+}
+
+fn policy_record(line: &PolicyLine) -> Result<ProtectionRecord, Problem> {
+    let environment = EnvironmentName::parse(&line.environment)?;
+    Ok(ProtectionRecord::Policy(Box::new(PolicyRecord { environment, rules: policy_rules(&line.rules)? })))
 }
 
 /// The document of a line, with its secrets and its seals.
@@ -149,6 +184,10 @@ pub(crate) fn read_line(text: &[u8]) -> Result<LineContent, Problem> {
                 content: line_content(&line, mode)?,
             }))
         }
+        ExportLineBody::Contract(line) => {
+            LineContent::Record(ExportRecord::Protection(contract_record(&line)?))
+        }
+        ExportLineBody::Policy(line) => LineContent::Record(ExportRecord::Protection(policy_record(&line)?)),
         ExportLineBody::End(EndLine { environments, schemas, configs }) => {
             LineContent::End(Totals { environments, schemas, configs })
         }
@@ -185,6 +224,8 @@ pub(crate) fn import_answer(
         environments: counts_body(report.environments),
         schemas: counts_body(report.schemas),
         configs: counts_body(report.configs),
+        contracts: counts_body(report.contracts),
+        policies: counts_body(report.policies),
         warning_details: warning_bodies(&report.warnings),
     }
 }

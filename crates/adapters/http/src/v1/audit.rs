@@ -21,6 +21,7 @@ use domain::ProjectName;
 use guardian_api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody, List};
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode, Uri};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::io;
 use utoipa_axum::router::OpenApiRouter;
@@ -57,7 +58,6 @@ refusals! {
 ///
 /// Newest first. With `Accept: application/x-ndjson` or `text/csv` the response is a file with every matching
 /// record, at most 100,000. In CSV, cells that a spreadsheet would read as a formula begin with an apostrophe.
-/// Files have no `actor_email`.
 #[utoipa::path(get, path = "/api/v1/audit", tag = "audit", params(AuditSearch, PageQuery),
     responses((status = 200, description = "A page of audit records, or a file", content(
         (List<AuditRecordBody> = "application/json"), (AuditRecordBody = "application/x-ndjson"),
@@ -141,8 +141,7 @@ async fn events(
             .record_bulk_read(ctx, BulkRead::Audit(uri.query().unwrap_or_default().to_owned()), project)
             .await;
     }
-    let mut items: Vec<AuditRecordBody> = batch.records.iter().map(audit_record_body).collect();
-    add_emails(api, ctx, project, Freshness::LINEARIZABLE, &mut items).await;
+    let items = named_bodies(api, ctx, project, &batch.records).await;
     let body = AuditEventsBody { items, cursor: batch.cursor.to_string(), has_more: batch.has_more };
     Ok(Reply::json(StatusCode::OK, &body)?.compressible().done())
 }
@@ -194,7 +193,12 @@ async fn answer(
         audit
             .record_bulk_read(&ctx, BulkRead::AuditFile(uri.query().unwrap_or_default().to_owned()), project)
             .await;
-        return Ok(file(form, slot, AuditExport { audit, ctx, query, next: Some(first), sent: 0 }));
+        let (api, project) = (api.clone(), project.cloned());
+        return Ok(file(
+            form,
+            slot,
+            AuditExport { api, audit, project, ctx, query, next: Some(first), sent: 0 },
+        ));
     }
 
     let list = Listing::new(uri.path(), &format!("{query:?}"));
@@ -208,14 +212,41 @@ async fn answer(
             .await;
     }
 
-    let mut items: Vec<AuditRecordBody> = records.items.iter().map(audit_record_body).collect();
-    add_emails(api, &ctx, project, Freshness::LINEARIZABLE, &mut items).await;
+    let items = named_bodies(api, &ctx, project, &records.items).await;
     list.plain_answer(items, records.next.map(|cursor| cursor.to_string()).as_deref())
+}
+
+/// The records with the addresses and names of their actors, as far as the caller may see them.
+async fn named_bodies(
+    api: &Api,
+    ctx: &RequestContext,
+    project: Option<&ProjectName>,
+    records: &[AuditRecord],
+) -> Vec<AuditRecordBody> {
+    let mut items: Vec<AuditRecordBody> = records.iter().map(audit_record_body).collect();
+    add_emails(api, ctx, project, Freshness::LINEARIZABLE, &mut items).await;
+
+    // In the audit of the platform, an API key is looked up in the project of its record.
+    let mut actors: BTreeMap<Option<String>, Vec<&mut AuditRecordBody>> = BTreeMap::new();
+    for item in &mut items {
+        actors.entry(item.project.clone()).or_default().push(item);
+    }
+    for (project, items) in actors {
+        let project = project.and_then(|name| ProjectName::parse(&name).ok());
+        let actors = items.iter().map(|item| item.actor.as_str()).collect();
+        let names = api.app.overview.key_names(ctx, project.as_ref(), Freshness::LINEARIZABLE, actors).await;
+        for item in items {
+            item.actor_name = names.get(&item.actor).cloned();
+        }
+    }
+    items
 }
 
 /// The state of a file export.
 struct AuditExport {
+    api: Api,
     audit: Audit,
+    project: Option<ProjectName>,
     ctx: RequestContext,
     query: AuditQuery,
     /// The batch to send next; `None` at the end.
@@ -232,8 +263,7 @@ fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
         if form == AuditFormat::Csv && export.sent == 0 {
             text.push_str(CSV_HEAD);
         }
-        for record in &batch.items {
-            let body = audit_record_body(record);
+        for body in named_bodies(&export.api, &export.ctx, export.project.as_ref(), &batch.items).await {
             if form == AuditFormat::Csv {
                 write_csv(&body, &mut text);
             } else {

@@ -43,7 +43,8 @@ refusals! {
 /// line. Every document is validated. The file is processed in parts of 16 MiB: each part is checked and then committed
 /// in transactions of at most 128 documents. After the first refused line nothing more is committed, and the rest is
 /// only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
-/// needs the `end` line. It also deletes items that the file lacks, within the scope of the export.
+/// needs the `end` line. It also deletes items that the file lacks, within the scope of the export. Contracts and
+/// policies are added last, and only where the project has none.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/import", tag = "transfer",
     extensions(("x-handling" = json!("import"))),
     params(ProjectPath, ImportQuery, MessageQuery),

@@ -159,16 +159,24 @@ async fn the_history_waits_at_most_a_second_for_addresses() {
 }
 
 #[tokio::test]
-async fn stale_responses_and_files_have_no_addresses() {
+async fn stale_responses_have_no_addresses() {
     let server = Server::with_users().await;
     written(&server).await;
     let stale = async |path: &str| server.get(&format!("{path}?consistency=stale")).await;
     check(stale, &in_project()[..3], false).await;
+}
+
+#[tokio::test]
+async fn files_of_the_audit_name_users_and_api_keys() {
+    let server = Server::with_users().await;
+    written(&server).await;
+    let key = server.get("/api/v1/api-keys").await.is(200).json()["items"][0]["name"].to_string();
     for kind in ["text/csv", "application/x-ndjson"] {
         let headers = [("accept", kind)];
-        let file = server.send("GET", "/api/v1/audit?action=config.*", &headers, "").await.is(200);
+        let file = server.send("GET", "/api/v1/audit", &headers, "").await.is(200);
         let text = String::from_utf8(file.body.clone()).expect("UTF-8");
-        assert!(text.contains("user:") && !text.contains('@'), "{text}");
+        let is_named = |line: &&str| line.contains("config.") && line.contains("user:") && line.contains('@');
+        assert!(text.lines().any(|line| is_named(&line)) && text.contains(&key), "{text}");
     }
 }
 

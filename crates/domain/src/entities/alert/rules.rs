@@ -53,7 +53,14 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
         let alert = decision.state.alert(id);
         let environment = alert.and_then(Alert::environment);
         let resource = environment.as_ref().map_or(Resource::Project(&id.project), Resource::Environment);
-        decision.require(Permission::AlertAcknowledge, resource)?;
+        let is_own_stop = |alert: &Alert| {
+            matches!(alert.cause.kind, AlertKind::RolloutAborted | AlertKind::ChangeUndone)
+                && (&alert.actor, alert.count) == (&decision.proposal.actor, 1)
+                && decision.state.era().acknowledges_own_stops()
+        };
+        if !alert.is_some_and(is_own_stop) {
+            decision.require(Permission::AlertAcknowledge, resource)?;
+        }
         decision.require(Permission::EnvironmentRead, resource)?;
         decision.existing_project(&id.project)?;
         let alert = alert.ok_or(ReviewRefusal::NoAlert(id.number))?;

@@ -57,10 +57,8 @@ impl State {
         is_permanent && self.era().inherits_contracts()
     }
 
-    pub(crate) fn project_contracts(
-        &self,
-        project: &ProjectName,
-    ) -> impl Iterator<Item = &Contract> + use<'_> {
+    /// The contracts of all environments of a project.
+    pub fn project_contracts(&self, project: &ProjectName) -> impl Iterator<Item = &Contract> + use<'_> {
         let first = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
         self.contracts_from(first.config(&ConfigKey::min()))
             .take_while(move |contract| contract.id.config.project == first.project)

@@ -155,7 +155,7 @@ impl PolicyRules {
     }
 
     /// Whether these rules refuse every change that `old` would refuse from the time `at` on.
-    pub(crate) fn is_as_strict_as(&self, old: &Self, environment: &EnvironmentName, at: Timestamp) -> bool {
+    pub fn is_as_strict_as(&self, old: &Self, environment: &EnvironmentName, at: Timestamp) -> bool {
         let place = PlanPlace { environment, is_alone: false, era: self.era() };
         let has_no_new_approver = match (&self.approvers, &old.approvers) {
             (_, None) => true,

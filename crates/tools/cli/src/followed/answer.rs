@@ -37,7 +37,11 @@ pub async fn direct_answer(
             read(&[kind, &applied.targets.first()?.name]).send().await.ok()?
         }
         [kind @ ("environments" | "schemas"), name] => read(&[kind, name]).send().await.ok()?,
-        ["import"] => response(&import_report(call, &versions(project, revision).await?, revision).await?)?,
+        // The status tells the command that the steps after the request are still to be made.
+        ["import"] => {
+            let report = import_report(call, &versions(project, revision).await?, revision).await?;
+            ApiResponse { status: 202, ..response(&report)? }
+        }
         ["copies" | "folder" | "promotions" | "transactions"]
         | ["environments", _, "bindings" | "rollback"] => {
             let results =

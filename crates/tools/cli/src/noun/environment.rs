@@ -1,5 +1,7 @@
 //! `guardian env`.
 
+use super::dependants::DeletionTarget;
+use super::project_deletion::with_advice_for_one_user;
 use super::protection::{self, ProtectArgs};
 use super::whole;
 use crate::change::ChangeArgs;
@@ -142,27 +144,18 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
                 Confirmation::new(&name, format!("Changed the environment {name}.{effect}"))
             };
             let changed = invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await;
-            changed.map_err(|failure| with_approval_advice(explain_needed_base(failure, &name)))
+            changed.map_err(|failure| with_advice_for_one_user(explain_needed_base(failure, &name)))
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;
             let call = project.call(Method::DELETE, &["environments", &name]);
             let call = call.query_if("inherited", inherited.then_some(true));
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the environment {name}."));
-            invocation.change(call, &change, done).await.map_err(with_approval_advice)
+            let target = DeletionTarget { project: &project, environment: Some(&name) };
+            let deleted = Box::pin(target.explained(&change, invocation.change(call, &change, done)));
+            deleted.await.map_err(with_advice_for_one_user)
         }
     }
-}
-
-/// Such a change cannot have stages, so even a policy without approvals demands one, which a single user cannot get.
-fn with_approval_advice(failure: Failure) -> Failure {
-    if failure.code != Some(Code::ApprovalRequired) {
-        return failure;
-    }
-    failure.advise(
-        "to ask for approval, repeat the command with --propose; add --wait to wait for it. If nobody else can approve, \
-         use --emergency REASON",
-    )
 }
 
 /// The server describes the state after the removal of a base, as if it were gone already.

@@ -1,13 +1,13 @@
 //! `guardian project`.
 
-use super::{NameArg, keeping, project_init, purge, secret_policy, whole};
+use super::{NameArg, keeping, project_deletion, project_init, purge, secret_policy, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
-    NewProject, NoBody, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
+    NewProject, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
     SuspensionPut,
 };
 use guardian_toolkit::failure::{Failure, Result};
@@ -62,9 +62,9 @@ pub enum ProjectCommand {
         #[command(flatten)]
         change: DirectChangeArgs,
     },
-    /// Delete a project that has no configs
-    #[command(after_help = "Example: guardian project delete shop")]
-    Delete(DeleteArgs),
+    /// Delete a project
+    #[command(after_help = "Example: guardian project delete shop --with-configs")]
+    Delete(project_deletion::DeleteArgs),
 }
 
 /// `guardian project init` and `guardian project create`.
@@ -77,15 +77,6 @@ pub struct CreateArgs {
     pub(super) display_name: Option<String>,
     #[command(flatten)]
     pub(super) change: DirectChangeArgs,
-}
-
-/// `guardian project delete`.
-#[derive(Args, Debug)]
-pub struct DeleteArgs {
-    /// Name of the project
-    name: String,
-    #[command(flatten)]
-    change: ChangeArgs,
 }
 
 /// `guardian project update`.
@@ -177,11 +168,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
             let done = |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is active."));
             invocation.change(call, &change.into(), done).await
         }
-        ProjectCommand::Delete(DeleteArgs { name, change }) => {
-            let call = invocation.call(Method::DELETE, &["projects", &name])?;
-            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the project {name}."));
-            invocation.change(call, &change, done).await
-        }
+        ProjectCommand::Delete(args) => Box::pin(project_deletion::run(invocation, args)).await,
     }
 }
 

@@ -12,8 +12,8 @@ use crate::secret::{SuspectReport, withheld};
 use clap::{Args, ValueEnum};
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
 use guardian_client::{Method, ProjectClient};
-use guardian_toolkit::document;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::{document, exit, warnings};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::io::{self, IsTerminal as _};
@@ -143,9 +143,14 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     } else {
         invocation.submit_change(&call, &args.review, &Failure::from).await?
     };
+    let was_applied = sent.as_ref().map_or(args.review.wait, |sent| sent.status == 202);
+    let completed = if was_applied { Box::pin(complete(&call, &args.review)).await? } else { None };
     let Some(sent) = sent else { return Ok(()) };
 
-    let answer = sent.json::<ImportReportBody>()?;
+    let mut answer = sent.json::<ImportReportBody>()?;
+    if let Some(ImportReportBody { environments, contracts, policies, .. }) = completed {
+        answer = ImportReportBody { environments, contracts, policies, ..answer };
+    }
     let impact = sent.impact()?;
     let demands: String =
         impact.iter().flat_map(impact_lines).flat_map(|line| ["\n".to_owned(), line]).collect();
@@ -156,7 +161,10 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
             ("schema versions", &answer.schemas),
             ("configs", &answer.configs),
         ];
-        let lines = kinds.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts)));
+        let protections = [("contracts", &answer.contracts), ("policies", &answer.policies)];
+        let protections = protections.into_iter().filter(|(_, counts)| counts.created + counts.unchanged > 0);
+        let lines = kinds.into_iter().chain(protections);
+        let lines: Vec<_> = lines.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts))).collect();
         format!("{verb} into the project {}:{}{demands}", answer.project, lines.concat())
     });
     if secrets.has_new && answer.configs.updated > 0 {
@@ -169,6 +177,22 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         return printed;
     }
     invocation.await_readers(&args.review, &ChangedConfigs::any(answer.revision), printed).await
+}
+
+/// Makes the steps that follow the change request of an import, if there are any.
+async fn complete(call: &ChangeCall, review: &ReviewArgs) -> Result<Option<ImportReportBody>> {
+    let direct = ReviewArgs { allow: review.allow.clone(), ..ReviewArgs::default() };
+    let rest: ImportReportBody = warnings::silently(Box::pin(call.preview(&direct))).await?.json()?;
+    if rest.environments.updated + rest.contracts.created + rest.policies.created == 0 {
+        return Ok(None);
+    }
+    if rest.configs.created + rest.configs.updated + rest.configs.deleted > 0 {
+        let changed = Failure::new(exit::CONFLICT, "configs have changed since the import's change request");
+        return Err(changed.advise("import the file again, to add its contracts and policies"));
+    }
+
+    note("Importing the file again, to complete it.");
+    Ok(Some(call.send(&direct).await?.json()?))
 }
 
 /// The text of the file, if it is a whole export.

@@ -27,7 +27,7 @@ refusals! {
 
 /// List open invitations
 ///
-/// Newest first, without tokens.
+/// Newest first, without tokens. A caller who may not read users gets those to the projects in which they may grant roles.
 #[utoipa::path(get, path = "/api/v1/invitations", tag = "users",
     responses((status = 200, description = "The invitations", body = List<InvitationBody>), ListRefusals))]
 async fn list_invitations(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {

@@ -164,3 +164,22 @@ async fn an_undo_aborts_only_the_later_rollout_that_locks_its_key() {
     assert_eq!(site.open_alerts().await, json!(["change_undone", "rollout_aborted"]));
     assert!(!site.write(&[put("prod/own", 3)]).await.is(200).headers.contains_key("guardian-warning"));
 }
+
+#[tokio::test]
+async fn an_editor_acknowledges_the_alert_of_their_own_abort_and_no_other() {
+    let site = RolloutSite::new().await;
+    site.roll(&[put("prod/own", 2)], quick()).await;
+    let mut editors = Vec::new();
+    for email in ["ann@example.com", "bob@example.com"] {
+        site.server.new_user(email, Some(("editor", "projects/demo"))).await;
+        editors.push(site.server.login(email).await);
+    }
+    let post = async |editor: usize, path: &str, body: &str| {
+        site.server.as_user(&editors[editor], "POST", &format!("{PROJECT}{path}"), body).await
+    };
+
+    post(0, "/changes/1/abort", r#"{"reason":"not now"}"#).await.is(200);
+    post(1, "/alerts/1/acknowledge", "").await.is(403);
+    post(0, "/alerts/1/acknowledge", "").await.is(200);
+    assert_eq!(site.open_alerts().await, json!([]));
+}

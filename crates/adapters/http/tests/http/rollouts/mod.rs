@@ -23,6 +23,7 @@ mod switch_back;
 mod unsealing;
 mod warnings;
 mod weekly_freezes;
+mod whole_projects;
 
 use crate::support::{Answer, PROJECT, Server};
 use application::jobs::{Job, JobBoard, JobTime};
@@ -146,12 +147,17 @@ impl RolloutSite {
         job.run(time, &JobBoard::default().add("test")).await.expect("the job succeeds");
     }
 
-    /// Runs the controller for two minutes, and returns the request.
-    async fn settle(&self, number: u64) -> Value {
+    /// Runs the controller for two minutes.
+    async fn settle_jobs(&self) {
         let mut job = self.server.test.application.rollouts.job();
         for _ in 0..60 {
             self.run(&mut *job, 2000).await;
         }
+    }
+
+    /// Runs the controller for two minutes, and returns the request.
+    async fn settle(&self, number: u64) -> Value {
+        self.settle_jobs().await;
         self.get(&format!("/changes/{number}")).await
     }
 
