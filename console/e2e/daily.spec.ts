@@ -168,3 +168,37 @@ test('a project is changed, searched by author and day, suspended, and deleted',
   await expect(page).toHaveURL(/\/ui\/$/);
   await expect(demo.api('GET', config('prod', 'db'))).rejects.toThrow('404');
 });
+
+test('a project moves into a new one, which one user then deletes', async ({ page, demo }) => {
+  const source = await createProject(demo, 'source');
+  const min_plan = { stages: [{ bake_seconds: 0 }], untested: 'allow' };
+  await demo.api('PUT', `${source.root}/environments/prod/policy`, { approvals: 0, min_plan });
+  const exported = await demo.text('GET', `${source.root}/export?reveal=true`);
+
+  const root = '/projects/moved';
+  await openAs(page, demo, ADMIN, '/');
+  await button(page, 'New project').click();
+  await field(page.getByRole('dialog'), 'Name').fill('moved');
+  await button(page.getByRole('dialog'), 'Create project').click();
+  await expect(page.locator('.steps .environment')).toHaveText(['dev', 'prod']);
+  await page.goto(`${demo.url}/ui${root}/import`);
+  await drop(page, { 'all.ndjson': exported });
+  await expect(page.getByRole('list', { name: 'Changes' })).toContainText('policy prod new');
+  await expectAnnounced(page, 'all.ndjson is imported.', () => button(page, 'Import').click());
+  expect((await demo.api('GET', `${root}/environments/prod/configs/db?reveal=true`)).content).toEqual({
+    pool: 5,
+    tls: true,
+    password: 'stored-one',
+  });
+  expect(await demo.api('GET', `${root}/environments/prod/policy`)).not.toHaveProperty('by_name');
+
+  await demo.api('POST', `${root}/api-keys`, { name: 'web', permissions: ['config:document:read'] });
+  await page.goto(`${demo.url}/ui${root}/settings`);
+  await button(page, 'Delete the project').click();
+  await expect(page.getByRole('list', { name: 'What depends on it' })).toContainText('API keys: web');
+  await field(page, 'Type moved to confirm').fill('moved');
+  await button(page, 'Review the deletion').click();
+  await button(page, 'Delete 2 configs').click();
+  await confirm(page, 'Delete the project');
+  await expect(demo.api('GET', root)).rejects.toThrow('404');
+});

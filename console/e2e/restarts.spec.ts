@@ -35,6 +35,8 @@ test('a change waits for a restart, is found everywhere, and is watched once a p
   await expect(dialog).toContainText('The instances read limits in prod only at their start.');
   await expect(dialog).toContainText('It skips the bakes, because only a restart tests the change.');
   await expect(dialog).not.toContainText('It should take');
+  // A report of the new revision without this would say that the process has started with the change.
+  report({ needs_restart: ['limits'] });
   await expectAnnounced(
     page,
     'The rollout of #1 has started. It skips the bakes, because only a restart tests the change.',
@@ -42,7 +44,6 @@ test('a change waits for a restart, is found everywhere, and is watched once a p
   );
 
   await expect(heading).toHaveText('Applied, and waiting for a restart');
-  report({ needs_restart: ['limits'] });
   await expect(stages(page)).toHaveText([/Passed.*no bake/, /Passed.*no bake/, /Guard Waits for a restart/]);
   await expect(group(page, 'web in prod')).toContainText('2 on the earlier config');
   const awaited = group(page, 'Awaited restarts');

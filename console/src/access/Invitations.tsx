@@ -43,11 +43,10 @@ export function invite(project?: string): void {
 }
 
 export function Invitations({ project }: { project?: string }): ReactElement {
-  const noReader = useRefusals()('platform:user:read');
-  const list = useRead(noReader ? undefined : request('get', '/invitations'));
   const refusals = useRefusals({ project });
-  const noRevoker = useRefusals()('platform:user:write');
+  const reading = project ? 'project:member:write' : 'platform:user:read';
   const permission = project ? 'project:member:write' : 'platform:user:write';
+  const list = useRead(refusals(reading) ? undefined : request('get', '/invitations'));
   return (
     <Section
       title="Open invitations"
@@ -58,7 +57,7 @@ export function Invitations({ project }: { project?: string }): ReactElement {
         </Button>
       }
     >
-      <Allowed needs="platform:user:read" what="the open invitations">
+      <Allowed project={project} needs={reading} what="the open invitations">
         <Loaded query={list}>
           {({ body }) => (
             <Table
@@ -85,7 +84,7 @@ export function Invitations({ project }: { project?: string }): ReactElement {
                     verb="Revoke"
                     what={`the invitation of ${email}`}
                     consequence="Its link stops working."
-                    refusal={noRevoker}
+                    refusal={refusals(permission)}
                     call={request('delete', '/invitations/{invitation}', { path: { invitation: id } })}
                   />
                 ),

@@ -55,7 +55,7 @@ export function ScopeFields({ project, limits = {}, isCredential }: Props): Reac
                 That includes later ones.
                 {isCredential &&
                   bases.length > 0 &&
-                  ` To read ${bases.join(', ')} itself, choose environments by name.`}
+                  ` To read ${bases.join(', ')} itself, a key that may not write schemas needs environments by name.`}
               </small>
             )
           }

@@ -57,12 +57,13 @@ export function Acknowledge({ project, alert }: AlertProps): ReactElement {
   const isAutomatic = useAutomaticEnvironments(isBrief ? undefined : project).includes(alert.environment ?? '');
   // Without the policies, the server's answer tells.
   const needsOther = alert.kind === 'emergency_change' && alert.actor === actor && !isAutomatic && !isBrief;
+  const isOwnStop = ['rollout_aborted', 'change_undone'].includes(alert.kind) && alert.actor === actor;
   return (
     <Button
       aria-label={`Acknowledge alert ${alert.id}${isBrief ? ` of ${project}` : ''}`}
       aria-busy={sending.isPending}
       refusal={
-        refusals('project:alert:acknowledge') ??
+        (isOwnStop ? undefined : refusals('project:alert:acknowledge')) ??
         (needsOther && 'Another user has to acknowledge your emergency change.')
       }
       onClick={() => sending.mutate()}

@@ -30,6 +30,7 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
   const { project, environment, key } = place;
   const refusals = useReviewRefusals(place);
   const isOverride = useIsOverride(place, source);
+  const isText = effective?.text.startsWith('"');
   const removal = own?.meta.mode === 'hide' ? 'Stop hiding' : isOverride ? 'Remove own layer' : 'Delete';
   const change = (submit: string, call: Parameters<typeof review>[0]['call']): void =>
     review({
@@ -40,7 +41,10 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
     });
   return (
     <>
-      <CopyAs call={request('get', CONFIG, { path: place })} command={['get', key, '-p', project, '-e', environment]} />
+      <CopyAs
+        call={request('get', CONFIG, { path: place })}
+        command={['get', key, '-p', project, '-e', environment, ...(isText ? ['--string'] : [])]}
+      />
       {isFlag(effective?.meta.schema) && <Button to={flagHref(place)}>Open the flag</Button>}
       {isSegment(effective?.meta.schema) && <Button to={segmentHref(place)}>Open the segment</Button>}
       {effective && <CopyAndMove place={place} />}

@@ -2,20 +2,24 @@
 // of their own that can be undone.
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
-import { CHECKING, pagesOf, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { CHECKING, allOf, pagesOf, useRefusals } from '../api/queries';
+import { request, type ApiRequest, type Schemas } from '../api/request';
+import { hasCode } from '../api/transport';
+import { dryRun } from '../review/dryRun';
 import { review, type Change } from '../review/Review';
 import { href } from '../shell/links';
 import { tell } from '../ui/dialogs';
-import { counted } from '../ui/format';
+import { absolute, counted } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
 import { confirmName } from './confirmName';
+import { Dependants } from './Dependants';
 import { LeftBehind } from './LeftBehind';
 
 /** The limit of a transaction. */
 const OPERATIONS_MAX = 2000;
 
-interface Target extends Pick<Change, 'call' | 'onDone'> {
+interface Target extends Pick<Change, 'onDone'> {
+  call: () => ApiRequest;
   project: string;
   kind: 'environment' | 'project';
   name: string;
@@ -40,6 +44,28 @@ async function layerDeletions({ project, environments }: Target): Promise<Schema
     }
   }
   return operations;
+}
+
+/** Fails if the last step is refused for more than the configs, so that no config is deleted in vain. */
+async function checkLastStep(target: Target): Promise<void> {
+  try {
+    await dryRun(target.call());
+  } catch (error) {
+    if (!hasCode(error, `${target.kind}_not_empty`)) throw error;
+    // The server looks at the policies only once the configs are gone.
+    await refuseFreeze(target);
+  }
+}
+
+async function refuseFreeze({ project, environments }: Target): Promise<void> {
+  const policies = await allOf(request('get', '/projects/{project}/policies', { path: { project } })).queryFn();
+  const isInForce = ({ from, until }: Schemas['Freeze']): boolean =>
+    Date.parse(from) <= Date.now() && Date.now() < Date.parse(until);
+  for (const { environment, freezes, next_weekly_freeze } of policies) {
+    const freeze = freezes.concat(next_weekly_freeze ?? []).find(isInForce);
+    if (freeze && environments.some(({ name }) => name === environment))
+      throw new Error(`${environment} is frozen until ${absolute(freeze.until)}: ${freeze.reason}`);
+  }
 }
 
 function reviewLast({ kind, name, lost, call, onDone }: Target): void {
@@ -97,19 +123,21 @@ function CopyOffer({ project, environment }: { project: string; environment?: st
 function remove(target: Target): void {
   const { project, kind, name, lost } = target;
   const fail = (error: Error): void => tell(`The ${kind} ${name} is not deleted`, <Failure error={error} />);
-  layerDeletions(target).then(
-    (operations) =>
+  const environment = kind === 'environment' ? name : undefined;
+  Promise.all([layerDeletions(target), checkLastStep(target)]).then(
+    ([operations]) =>
       confirmName({
         kind,
         name,
         content: (
           <>
             <Notice tone="warn">{lost}</Notice>
+            <Dependants project={project} environment={environment} />
             {kind === 'environment' && <LeftBehind project={project} environment={name} />}
             {operations.length > 0 && (
               <p>
                 It has {counted(operations.length, 'config')} of its own. You review their deletion first, and then that
-                of the {kind}. <CopyOffer project={project} environment={kind === 'environment' ? name : undefined} />
+                of the {kind}. <CopyOffer project={project} environment={environment} />
               </p>
             )}
           </>

@@ -41,7 +41,8 @@ export function Export({ project }: { project: string }): ReactElement {
   return (
     <>
       <p className="muted">
-        An export has the present configs and their schemas. It has no history, members, API keys, policies or webhooks.
+        An export has the present configs and their schemas. That of the whole project also has its contracts and
+        policies. It has no history, members, API keys or webhooks.
       </p>
       <div className="filters">
         <Select

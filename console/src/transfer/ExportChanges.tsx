@@ -85,12 +85,16 @@ export function Counts({ report, reached }: { report: Schemas['ImportReport']; r
     Object.entries({ new: created, replaced: updated, deleted, unchanged })
       .flatMap(([word, count]) => (count > 0 ? `${count.toLocaleString('en')} ${word}` : []))
       .join(', ') || 'None';
+  const protections = Object.entries({ Contracts: report.contracts, Policies: report.policies }).flatMap(
+    ([kind, counts]) => (counts && counts.created + counts.unchanged > 0 ? [[kind, words(counts)] as const] : []),
+  );
   return (
     <Facts
       facts={{
         Configs: words(report.configs),
         Environments: words(report.environments),
         'Schema versions': words(report.schemas),
+        ...Object.fromEntries(protections),
         ...(reached.length > 0 && { 'It reaches': <EnvironmentBadges names={reached} /> }),
       }}
     />

@@ -187,7 +187,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
             {effects.length === 0
               ? `Nothing would change: ${project} has all of this already.`
               : isGated
-                ? 'This is what the change request would do. It can change only configs, not environments or schemas.'
+                ? 'This is what the import would do. It creates new environments and schemas at once, and the configs become a change request. It cannot change existing environments or schemas.'
                 : 'This is what the import would do. It is made in steps: if one is refused, the earlier ones stay. Configs of environments with bases meet their schemas only then.'}
           </Notice>
           <Counts report={report} reached={verdict?.result.impact?.environments ?? []} />
@@ -203,7 +203,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           <Refusal error={importing.error} />
           {![OVERTAKEN, NEWLY_WARNED].includes(importing.error) && (
             <Notice tone="warn">
-              {importing.variables
+              {importing.variables && !(importing.error instanceof ApiError && importing.error.problem?.body.report)
                 ? 'The proposal may have been made. Look at the change requests before you try again.'
                 : 'A part of the file may have been imported. Importing it again changes only the rest.'}
             </Notice>
