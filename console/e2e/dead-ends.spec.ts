@@ -48,7 +48,7 @@ test('two clicks make one API key', async ({ page, demo }) => {
 });
 
 test('the copy before a deletion has its secrets, and what is deleted has no page', async ({ page, demo }) => {
-  const { root } = await createDatabase(demo, 'copied', DATABASE, { host: 'a', password: 'hunter2' });
+  const { root } = await createDatabase(demo, 'kept-as-copy', DATABASE, { host: 'a', password: 'hunter2' });
   await openAs(page, demo, ADMIN, `${root}/settings`);
   await button(page, 'Delete the project').click();
   await link(page, 'export it').click();
@@ -118,7 +118,7 @@ test('a second rotation says what it ends, and the audit names the key', async (
 });
 
 test('an undo from Home names the project and the values', async ({ page, demo, instances }) => {
-  const { root, config, items } = await createProject(demo, 'guarded');
+  const { root, config, items } = await createProject(demo, 'undone-from-home');
   await instances.start(demo, root, 2);
   const plan = encodeURIComponent(JSON.stringify({ stages: [{ bake_seconds: 0 }], guard_seconds: 600 }));
   const change = { content: { items: 20 }, message: 'Guard the groups' };
@@ -128,7 +128,7 @@ test('an undo from Home names the project and the values', async ({ page, demo, 
   await openAs(page, demo, ADMIN, '/');
   const rows = page.getByRole('region', { name: 'Last changes' }).getByRole('listitem');
   await button(rows.filter({ hasText: change.message }), 'Undo').click();
-  await expect(dialog(page)).toHaveAccessibleName('guarded: Undo #1?');
+  await expect(dialog(page)).toHaveAccessibleName('undone-from-home: Undo #1?');
   await expect(dialog(page).locator('.diff :is(.removed, .added)')).toHaveText([/20/, /10/]);
   await button(dialog(page), 'Undo').click();
   await expect.poll(items).toBe(10);
@@ -155,7 +155,7 @@ test('the form marks a value in an optional object, and saves no untyped secret'
   await expect(button(page, 'Review')).toHaveAccessibleDescription('Type the secret of /replica/password first.');
   await button(page, 'Set /replica/port').click();
   await field(page, 'port').fill('70000');
-  await expect(field(page, 'port')).toHaveAccessibleDescription(/^It has to be at most 65535/);
+  await expect(field(page, 'port')).toHaveAccessibleDescription(/^fails `maximum`.*At most 65535/);
   await expect(field(page, 'host')).toHaveAttribute('aria-invalid', 'false');
   await field(page, 'port').fill('5432');
   await field(page, 'password').fill('hunter2');

@@ -114,7 +114,7 @@ test('the form has controls for optional values, dates and new items', async ({ 
 
   await field(page, 'Pick the time of /moved, in UTC+05:30').fill('2027-02-28T23:59');
   await button(page, 'Set /ends').click();
-  await expect(field(page, 'ends')).toHaveAccessibleDescription(/^The schema refuses .* date-time/);
+  await expect(field(page, 'ends')).toHaveAccessibleDescription(/is not a "date-time"/);
   await field(page, 'ends').fill('2027-03-01 10:00');
   await expect(field(page, 'ends')).toHaveAccessibleDescription(/^Will be saved as 2027-03-01T10:00:00Z\./);
   await button(page, 'Set /day').click();

@@ -2,10 +2,11 @@
 
 use crate::fixture::{everywhere, project};
 use crate::fleet_fixture::Farm;
+use crate::protection_paths::put;
 use adapter_telemetry::MetricInfo;
 use serde_json::{Value, json};
 use std::time::Duration;
-use testkit::{Metrics, within};
+use testkit::{EVENTUALLY, Metrics, until, within};
 
 /// Longer than the intervals of checkpoints, heartbeats and measurements.
 const MOVED_WITHIN: Duration = Duration::from_secs(30);
@@ -65,6 +66,24 @@ fn live_samples() -> Vec<String> {
     samples
 }
 
+/// Applies a change that its only reader uses after a restart.
+async fn apply_for_next_start() {
+    let farm = Farm::spread().await;
+    let host = farm.host("web", "a");
+    let at_start = json!({ "at_start": ["own"], "needs_restart": ["own"] });
+    farm.join(&[&host]).await;
+    host.report(at_start.clone()).await;
+    let plan = json!({ "stages": [{ "bake_seconds": 0 }], "guard_seconds": 300, "untested": "allow" });
+    let request = farm.roll(&[put("prod", "own", 2)], plan).await;
+
+    until("the guard waits", EVENTUALLY, async || {
+        host.follows_with(at_start.clone()).await;
+        let request = farm.desk.get(&format!("/changes/{}", request["id"])).await.is(200).json();
+        (request["guard"]["state"] == "waiting").then_some(())
+    })
+    .await;
+}
+
 #[tokio::test]
 async fn metrics_change_with_the_work_of_the_cluster() {
     let project = project().await;
@@ -92,6 +111,7 @@ async fn metrics_change_with_the_work_of_the_cluster() {
     let contract =
         farm.desk.set("/environments/prod/configs/own/contracts/proxy", &json!({ "schema": true }));
     contract.send().await.is(200);
+    apply_for_next_start().await;
     let samples = live_samples();
     let mut still = Vec::new();
     let mut leaders = 0;
