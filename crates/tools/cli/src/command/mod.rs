@@ -363,7 +363,9 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         }
         _ => {}
     }
+
     let mut invocation = Invocation::new(&options).map_err(|mut failure| {
+        // Any other status could be taken for that of the command that `guardian run` starts.
         if matches!(command, CommandTree::Run(_)) {
             failure.status = exit::RUN_FAILED;
         }

@@ -193,6 +193,7 @@ impl FlagChange<'_> {
                 "choose another key. If its document defines a flag: guardian schema bind {FLAG_SCHEMA} --key {key}"
             )));
         }
+
         let content = update.config.content.clone();
         let before = content.as_str();
         let sealed = || {
@@ -206,10 +207,12 @@ impl FlagChange<'_> {
         if is_ciphertext(before) {
             return Err(sealed());
         }
+
         let present = TextObject::parse(before).unwrap_or_default();
         let layer = update.own_layer().await?;
         let layer = layer.and_then(|layer| TextObject::parse(layer.as_str())).unwrap_or_default();
         let has_copy = update.is_merged() && KillSwitch::of(&layer).is_some_and(|kill| kill.is_inherited);
+        // A merge patch cannot make a layer inherit its rule again, so the end of such a kill rewrites the layer.
         if self.edit.ends_kill()
             && update.is_merged()
             && let Some(kill) = KillSwitch::of(&layer)
@@ -219,6 +222,7 @@ impl FlagChange<'_> {
                 return self.revive(&update, layer, &kill, base.unwrap_or_default()).await;
             }
         }
+
         let inherits_rule = has_copy || (update.is_merged() && layer.get(TARGETING).is_none());
         let EditedFlag { definition, given } = self.edit.apply(Some(&present), inherits_rule)?;
         let named = given.names().into_iter().filter(|name| *name != TARGETING || of_kill.is_none());
@@ -228,18 +232,21 @@ impl FlagChange<'_> {
         if present.members().any(loses_secret) {
             return Err(sealed());
         }
+
         let loses_rule = loses_rule(present, definition.clone());
         let writes_kill = KillSwitch::of(&given).is_some();
         let after = definition.text();
         let given = given.text();
         self.warn(&after);
         let wanted = tree(&after)?;
+
         if !update.is_merged() {
             if self.send_with_heirs(&update, &after, &definition).await? {
                 return Ok(());
             }
             return self.send(update.replace(&wanted)?, loses_rule).await;
         }
+
         let unmergeable =
             || Failure::usage(format!("the layer of {key} cannot express this change")).advise(REPLACE);
         let mut patch = layer_patch(&tree(before)?, &wanted, &tree(&given)?).ok_or_else(unmergeable)?;
@@ -247,6 +254,7 @@ impl FlagChange<'_> {
             // The base can then get percentages while the flag is killed here.
             patch = compose(patch, tree(r#"{"targeting":{"fractional":null}}"#)?).ok_or_else(unmergeable)?;
         }
+
         if matches!(&patch, JsonNode::Object(members) if members.is_empty()) {
             if self.args.change.review.at.is_some() {
                 note("Nothing is scheduled: the flag will already have this definition at that time.");
@@ -255,6 +263,7 @@ impl FlagChange<'_> {
             let config = ConfigBody { unchanged: Some(true), ..update.config.clone() };
             return self.invocation.out.value(&config, key, || confirmation(&config, false).text);
         }
+
         let own = layer.text();
         if let Some(own) = compose(tree(&own)?, patch.clone())
             && self.send_with_heirs(&update, &own.text(), &definition).await?
@@ -311,6 +320,7 @@ impl FlagChange<'_> {
         } else {
             return Ok(false);
         };
+
         let project = self.invocation.project()?;
         let key = &self.args.key;
         // A scheduled change builds on the layers as they will be at its time.
@@ -321,6 +331,7 @@ impl FlagChange<'_> {
         if operations.is_empty() {
             return Ok(false);
         }
+
         let names =
             operations.iter().map(|operation| operation.environment.as_str()).collect::<Vec<_>>().join(", ");
         operations.insert(0, heirs::put(update, layer));
@@ -330,7 +341,9 @@ impl FlagChange<'_> {
         let done = |_: &TransactionAnswer| {
             Confirmation::new(key, format!("{key} is {state} in {}, {names}.", self.environment.name()))
         };
+
         match Box::pin(self.invocation.change_config(key, call, &self.args.change, done)).await {
+            // A caller who may not write the other environments can still change this one.
             Err(failure) if failure.code == Some(Code::Forbidden) => Ok(false),
             sent => sent.map(|()| true),
         }

@@ -124,6 +124,7 @@ impl FlagEditArgs {
             }
             added.set(name, value.map_err(|failure| failure.during(format_args!("--variant {name}")))?);
         }
+
         let segments = rule.segments;
         let first_segment = rule.first_segment;
         let removed_segments = rule.removed_segments;
@@ -133,11 +134,13 @@ impl FlagEditArgs {
             (None, None) if rule.no_targeting => RuleEdit::Remove,
             (None, None) => RuleEdit::Keep,
         };
+
         let definition = definition.map(|text| TextObject::argument("--definition", &text)).transpose()?;
         if definition.as_ref().is_some_and(|whole| whole.get("flags").is_some()) {
             return Err(Failure::usage("--definition takes one flag, and this is a whole file of flagd")
                 .advise("import its flags: guardian import --from flagd FILE"));
         }
+
         Ok(FlagEdit {
             is_on: on.then_some(true),
             definition,
@@ -198,10 +201,14 @@ impl FlagEdit {
             (None, Some(present)) => EditedFlag { definition: present.clone(), ..EditedFlag::default() },
             (None, None) => self.new_flag(),
         };
+
+        // The options edit the rule that a kill keeps, so the kill is taken off first and put back last.
         let killed = KillSwitch::take(&mut flag.definition).or_else(|| present.and_then(KillSwitch::of));
         if let Some(is_on) = self.is_on {
             flag.set(STATE, &quoted(if is_on { ENABLED } else { DISABLED }));
         }
+
+        // The variants come first, because the percentages and the segments name them.
         self.change_variants(&mut flag)?;
         match &self.rule {
             RuleEdit::Keep => {}
@@ -212,6 +219,7 @@ impl FlagEdit {
         if self.names_segments() {
             self.change_segments(&mut flag)?;
         }
+
         let earlier = killed.as_ref().map(|kill| kill.variant.as_str());
         match (&self.kill, &killed) {
             (KillEdit::Begin { variant }, _) => {

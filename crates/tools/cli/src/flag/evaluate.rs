@@ -36,6 +36,7 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
     let context = args.context()?;
     let evaluated = environment.evaluate_flag(key, &context).await.map_err(Failure::from);
     let evaluated = suggest(&environment, key, evaluated).await?;
+
     // A caller who may only evaluate flags cannot read the rule.
     if matches!(evaluated.reason.as_str(), "DEFAULT" | "TARGETING_MATCH")
         && let Ok(context) = FlagContext::parse(context.as_str())
@@ -45,6 +46,7 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
             note(&inert(&format!("warning: {doubt}")));
         }
     }
+
     let cause = if evaluated.reason == "DISABLED" { "is disabled" } else { "has no default variant" };
     let off = format!("{key} {cause}: {IN_CODE}.");
     match (out.format(), &evaluated.value) {

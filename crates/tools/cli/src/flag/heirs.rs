@@ -44,6 +44,7 @@ pub async fn followers(
     let kill = KillSwitch::of(wanted);
     let mut operators = wanted.object(TARGETING);
     let mut operations = Vec::new();
+
     for name in names(project, base.name()).await {
         let heir = project.environment(&name);
         let Ok(update) = ConfigUpdate::read(&heir, key, None, reading).await else { continue };
@@ -52,6 +53,7 @@ pub async fn followers(
         }
         let Some(layer) = update.own_layer().await? else { continue };
         let mut layer = TextObject::of(&layer)?;
+
         match (&kill, KillSwitch::of(&layer)) {
             (Some(kill), None) if layer.get(TARGETING).is_some() => {
                 let flag = TextObject::of(&update.config.content)?;
@@ -71,6 +73,8 @@ pub async fn followers(
             }
             _ => {}
         }
+
+        // An heir of this environment comes later, and the end of its kill must override these operators too.
         for (operator, operands) in layer.object(TARGETING).members() {
             operators.set(operator, operands);
         }

@@ -17,6 +17,7 @@ pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
     let here = invocation.target.environment_name();
     let Ok(config) = project.environment(here).config(key).await else { return Ok(()) };
     let own = FlagOutline::of(&config.content).state;
+
     let heirs = heirs::names(&project, here).await;
     let mut missed = Vec::new();
     for name in &heirs {

@@ -59,6 +59,7 @@ impl FlagOutline {
             _ if is_ciphertext(flag.get(STATE).unwrap_or(definition.as_str())) => "(secret)",
             _ => "incomplete",
         };
+
         let variants = flag.object(VARIANTS);
         let name = flag.string(DEFAULT).unwrap_or_default();
         let described = |name: &str| match variants.get(name) {
@@ -67,6 +68,8 @@ impl FlagOutline {
             _ => name.to_owned(),
         };
         let default = described(&name);
+
+        // The segments are taken off first, so that percentages behind them are recognised as such.
         let branches = SegmentBranches::take(&mut flag);
         let (mut targeting, mut serves) = match TargetingForm::of(&flag) {
             TargetingForm::Absent => (String::new(), default),
@@ -80,6 +83,7 @@ impl FlagOutline {
                 if targeting.is_empty() { branches.to_string() } else { format!("{branches}; {targeting}") };
             serves = format!("{branches}; to others, {serves}");
         }
+
         Self {
             state,
             default: inert(&name),

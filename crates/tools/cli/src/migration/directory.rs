@@ -17,6 +17,7 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
     let mut findings = Findings::default();
     let files = walk::files(folder, &|name| walk::has_prefix(name, prefix), &mut findings)?;
     let declared = DeclaredTexts::of(folder)?;
+
     let mut paths = BTreeMap::new();
     for file in &files {
         let shown = file.path.display();

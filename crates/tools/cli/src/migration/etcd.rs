@@ -97,12 +97,14 @@ async fn download(url: &str, prefix: &str) -> Result<Vec<EtcdPair>> {
         let failure = Failure::new(exit::UNAVAILABLE, format!("{url}: {error}{cause}"));
         failure.advise(format!("if etcd needs TLS or a login, import the output of: {EXPORT_COMMAND}"))
     };
+
     let mut client = reqwest::Client::builder().connect_timeout(CONNECT_TIMEOUT).timeout(PAGE_TIMEOUT);
     if url.starts_with("http://") {
         // The system's CA certificates are not loaded, because a small container has none.
         client = client.tls_certs_only(Vec::new());
     }
     let client = client.build().map_err(failed)?;
+
     let mut found = Vec::new();
     let mut revision = None;
     let progress = Progress::items("Reading from etcd", None);
@@ -119,6 +121,9 @@ async fn download(url: &str, prefix: &str) -> Result<Vec<EtcdPair>> {
             client.post(&url).json(&range).send().await.and_then(reqwest::Response::error_for_status);
         let Range { header, kvs, more, .. } = answer.map_err(failed)?.json().await.map_err(failed)?;
         progress.add(kvs.len() as u64);
+
+        // The next page begins at the smallest key after the last one. A page without progress fails, because it would
+        // be requested for ever.
         match kvs.last().map(|last| decode("a key of etcd", &last.key)).transpose()? {
             Some(last) if last >= from => from = [&last[..], b"\0"].concat(),
             None if found.is_empty() && !more => return Ok(found),
@@ -127,6 +132,7 @@ async fn download(url: &str, prefix: &str) -> Result<Vec<EtcdPair>> {
                 return Err(Failure::new(exit::UNAVAILABLE, fault));
             }
         }
+
         found.extend(kvs);
         if !more {
             return Ok(found);

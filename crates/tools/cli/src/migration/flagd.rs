@@ -34,12 +34,14 @@ pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
     let meant =
         |value: &AmbiguousValue| (value.other_type == ScalarType::Boolean).then_some(ScalarType::Text);
     let file = TextObject::of(&document::typed(&source, meant)?)?;
+
     let mut faults = Vec::new();
     let flags = flags(&file, &mut faults).ok_or_else(|| {
         Failure::usage(format!("{} is no file of flagd", path.display())).advise(
             "it needs the member `flags`: an object of flags, or an array of flags that each have a `key`",
         )
     })?;
+
     let mut findings = Findings::default();
     for name in file.names() {
         match name {
@@ -48,6 +50,7 @@ pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
             _ => findings.skip(name, "a file of flagd has no such member"),
         }
     }
+
     let evaluators = file.object("$evaluators");
     let metadata = file.object("metadata");
     for (key, flag) in flags.into_iter().filter(|(key, _)| key.starts_with(prefix)) {
@@ -61,6 +64,7 @@ pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
             }
         }
     }
+
     if faults.is_empty() {
         return Ok(findings);
     }

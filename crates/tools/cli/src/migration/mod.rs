@@ -59,6 +59,7 @@ impl Migration {
         options.check(self.system)?;
         let project = invocation.project()?;
         let base = invocation.target.environment_name();
+
         let findings = match self.system {
             System::Etcd => etcd::read(source, prefix, options.binary).await?,
             System::Consul => consul::read(source, prefix, options.binary)?,
@@ -70,6 +71,7 @@ impl Migration {
         if findings.configs.is_empty() {
             return Err(Failure::usage(format!("there is no config with the prefix {prefix:?}")));
         }
+
         let mut names = Names::default();
         let mut layers = Layers::default();
         if self.system == System::Flagd {
@@ -78,6 +80,7 @@ impl Migration {
         for environment in findings.environments {
             layers.profiles.entry(environment).or_default();
         }
+
         let mut reader = ConfigReader::new(&project);
         for ForeignConfig { name, environment, content, empty_file } in findings.configs {
             let place = environment.as_deref().unwrap_or(base);
@@ -85,6 +88,7 @@ impl Migration {
             if is_word(prefix.chars().next_back()) && is_word(name[prefix.len()..].chars().next()) {
                 note(&format!("warning: the prefix {prefix:?} ends inside a word of {}", inert(&name)));
             }
+
             let key = names.key(place, &name, &name[prefix.len()..])?;
             if self.system == System::Flagd
                 && key != name
@@ -93,8 +97,10 @@ impl Migration {
                 flagd::require_same_users(&name, &key, &content)?;
             }
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
+
             let suspects = if self.seal { suspect::find(&key, &content) } else { Vec::new() };
             let mut secrets = suspect::sealable(&suspects);
+            // The schema of the config gives the types that the file leaves open.
             let content = match findings.unsettled.get(&name) {
                 Some(file) => {
                     let mut config = KeyTrace::for_file(file, &project.environment(place), &key).await?;
@@ -105,6 +111,7 @@ impl Migration {
             };
             secrets.extend_from_slice(content.secrets());
             let content = content.with_secrets(secrets);
+
             let is_text = findings.texts.contains(&name);
             let file =
                 DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace, is_text };
@@ -114,11 +121,13 @@ impl Migration {
             };
             documents.insert(key, file);
         }
+
         let mut plan = layers.plan(&project, base).await?;
         plan.allowed.clone_from(&review.allow);
         let yes = self.yes || review.only_proposes();
         plan.find_secrets(&project, self.dry_run || !yes).await;
         plan.check(&project).await?;
+
         let shows_plan = self.dry_run || !yes || plan.is_empty();
         names.print(if shows_plan { "" } else { prefix });
         if shows_plan {
@@ -128,6 +137,7 @@ impl Migration {
         if !self.dry_run {
             plan.report_unpermitted();
         }
+
         if self.dry_run || plan.is_empty() {
             return Ok(());
         }

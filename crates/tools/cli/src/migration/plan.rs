@@ -35,12 +35,15 @@ impl Layers {
         }
         let below = below.unwrap_or_default();
         plan.trace(&below);
+
         refuse_emptying(&empty_files, base, &below)?;
         keep_entered(base, &mut common, &below)?;
         keep_kills(base, &mut common, &below);
         plan.configs.extend(changes(base, &common, &below, &schema));
+
         let has_only_imports = !below.has_base && below.own.keys().all(|key| common.contains_key(key));
         for (profile, mut files) in profiles {
+            // Only objects can be merged, so any other layer replaces what it inherits.
             for (key, file) in &mut files {
                 let stored = below.own.get(key).map(|config| &config.content);
                 let inherited = common.get(key).map(|file| &file.content).or(stored);
@@ -48,6 +51,7 @@ impl Layers {
                     file.mode = LayerModeBody::Merge;
                 }
             }
+
             let present = add_environment(&mut plan, project, &profile, base, has_only_imports).await?;
             plan.trace(&present);
             refuse_emptying(&empty_files, &profile, &present)?;
@@ -55,10 +59,12 @@ impl Layers {
             {
                 note(&format!("warning: {profile}/{key} keeps its layer, which the source does not have"));
             }
+
             keep_entered(&profile, &mut files, &present)?;
             keep_kills(&profile, &mut files, &present);
             plan.configs.extend(changes(&profile, &files, &present, &schema));
         }
+
         // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.
         plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         Ok(plan)

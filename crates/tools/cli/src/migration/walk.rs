@@ -84,6 +84,7 @@ impl FolderWalk<'_> {
         if !(self.is_wanted)(&name) {
             return Ok(());
         }
+
         let is_dotenv = path.is_file() && matches!(Syntax::of(&path), Some(Syntax::Env(_)));
         let is_hidden = own.as_encoded_bytes().starts_with(b".");
         let reason = match (own.to_str(), path.canonicalize()) {
@@ -105,6 +106,7 @@ impl FolderWalk<'_> {
             }
             (_, Ok(_)) => "it is not a regular file",
         };
+
         if path.is_symlink() && !name.ends_with('/') && Syntax::of(&path).is_some() && !is_hidden {
             self.findings.unread_links.push(path.display().to_string());
         }

@@ -171,6 +171,7 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
         "there may be recovery codes that you did not get; replace them: guardian account second-factor recovery-codes".to_owned()
     };
     let password = prompt::secret("Password")?;
+
     match command {
         SecondFactorCommand::Enable => {
             let body = EnrolmentRequestBody { password: Some(password) };
@@ -180,6 +181,7 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
                 secret.expose(),
                 uri.expose()
             ));
+
             let code = prompt::secret("Code from the device")?;
             let codes: RecoveryCodesBody = call("confirmation")
                 .body(&SecondFactorCodeBody { code })

@@ -60,7 +60,9 @@ async fn list(invocation: &Invocation, ListArgs { state, limit, all_projects }: 
     } else {
         invocation.project()?.call(Method::GET, &["alerts"])
     };
+
     let what = if state == "open" { "open alerts" } else { "alerts" };
+    // One more alert shows whether the list is complete.
     let mut alerts: Vec<ListedAlert> =
         first(call.query_if("state", (state != "all").then_some(state)), limit.saturating_add(1)).await?;
     let is_cut = alerts.len() > limit;

@@ -37,6 +37,7 @@ pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
     if path.chars().any(|c| c.is_whitespace() || c.is_control()) {
         return Err(Failure::usage(format!("`{path}` is not a path: encode special characters")));
     }
+
     let is_get = args.method == Method::GET;
     let mut call = invocation.client()?.call_path(args.method, &path);
     if let Some(file) = &args.body {
@@ -46,8 +47,10 @@ pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
     for (name, value) in args.headers {
         call = call.header(&name, value);
     }
+
     let answer = match call.send().await {
         Ok(answer) => answer,
+        // The client reports a change that became a change request as an error, but it is the answer to print.
         Err(Error::Proposed(request)) => {
             return invocation.out.document(&Document::from_checked(json_text(&request)?.into()));
         }
@@ -57,6 +60,7 @@ pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
         }
         Err(error) => return Err(error.into()),
     };
+
     if is_get {
         verify_response(&path, &answer)?;
     }

@@ -279,6 +279,7 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
         return Err(Failure::usage("--for-monitor needs the environments that the monitor watches")
             .advise("add --only-env NAME"));
     }
+
     if owner.platform && args.permissions == [ALL] {
         args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
     }
@@ -289,6 +290,7 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
             )
             .advise("leave out --env"));
         }
+        // Without --permission, the list has the defaults for an instance, which are not meant for a pipeline.
         if args.permissions == INSTANCE_PERMISSIONS {
             args.permissions.clear();
         }
@@ -299,6 +301,7 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
             args.permissions.push((*needed).to_owned());
         }
     }
+
     let has_no_permissions = args.for_assistant || args.for_monitor;
     let has_defaults = !has_no_permissions && args.permissions == INSTANCE_PERMISSIONS;
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
@@ -327,6 +330,7 @@ async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
         _ => if_lost(failure, advice),
     })?;
     let Some(answer) = made else { return Ok(()) };
+
     let key: CreatedApiKeyBody = answer.json()?;
     ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
         .print(&invocation.out, &key)?;

@@ -127,6 +127,7 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
     } else {
         invocation.project()?.call(Method::GET, path)
     };
+
     // The filter of a search is audited, and an erasure would not remove an address from it.
     let actor = match actor {
         Some(address) if address.contains('@') => {
@@ -135,6 +136,7 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
         }
         other => other,
     };
+
     let call = call.query_if("actor", actor).query_if("action", action).query_if("resource", resource);
     let [from, until] = [&from, &until].map(|time| time.as_ref().map(GivenTime::announce));
     let call = call.query_if("outcome", outcome).query_if("from", from).query_if("until", until);
@@ -191,6 +193,7 @@ async fn read_forwards(invocation: &Invocation, call: Call, mut cursor: String, 
             }
             Err(error) => return Err(error.into()),
         }
+
         if !follow {
             note(&format!("Continue with --after {cursor}"));
             return Ok(());

@@ -228,10 +228,13 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
             let call =
                 IdArg { id }.post(invocation, "apply")?.query_if("apply", waits.then_some("when_ready"));
             let request: ChangeRequestBody = call.json().await.map_err(|error| unapplied(error, id))?;
+
             if request.state == "open" {
                 note(&format!("Change request {id} {}.", request_status(&request)));
             }
             warn_of_gaps(&invocation.hints, &project, &request).await;
+
+            // An aborted request goes through the wait even without --wait, because that gives it its exit status.
             if !wait && request.state != "aborted" {
                 return print_status(invocation, &request, "");
             }

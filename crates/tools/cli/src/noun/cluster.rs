@@ -148,6 +148,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["cluster"], path].concat());
+
     match command {
         ClusterCommand::Status => {
             let mut cluster: ClusterBody = call(Method::GET, &[]).json().await?;
@@ -168,6 +169,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         }
         ClusterCommand::Promote(MemberArg { member }) => {
             let MemberBody { id, name, peer_addr, api_url, .. } = find(invocation, &member).await?;
+            // The API promotes a learner that is added again as a voter.
             let body = NewMemberBody { id, name, peer_addr, api_url, learner: false, replaces: None };
             let voter: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
             out.value(&voter, &voter.name, || format!("{} has a vote.", voter.name))
@@ -186,6 +188,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             let id = id(invocation, &member)
                 .await
                 .or_else(|failure| if is_id(&failure) { Ok(member.clone()) } else { Err(failure) })?;
+
             call(Method::DELETE, &["members", &id]).send().await?;
             out.text(&format!("{member} is no longer a member. Its id cannot be used again."))
         }
@@ -205,6 +208,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             };
             let call = call(Method::POST, &["leadership-transfer"]).body(&TransferBody { to });
             let leader: LeaderBody = call.json().await?;
+
             // The transfer is done, so a caller who may not read the members gets the id instead of a failure.
             let name = find(invocation, &leader.leader_id)
                 .await

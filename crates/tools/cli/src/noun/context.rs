@@ -124,10 +124,13 @@ fn set(mut file: ContextFile, args: SetArgs, options: &ExplicitTarget, out: &Out
             "`{name}` is not a valid context name: use letters, digits, `-`, `_` and `.`"
         )));
     }
+
     let context = file.content.contexts.entry(name.clone()).or_default();
     if !options.servers.is_empty() {
         context.servers.clone_from(&options.servers);
     }
+
+    // Later commands may run in another folder, so they need absolute paths.
     let absolute =
         |path: &Path| std::path::absolute(path).map_err(|error| Failure::io(path.display(), &error));
     for (value, new) in [
@@ -149,6 +152,7 @@ fn set(mut file: ContextFile, args: SetArgs, options: &ExplicitTarget, out: &Out
             value.clone_from(new);
         }
     }
+
     if context.servers.is_empty() {
         return Err(Failure::usage("a context needs a server").advise("use --server URL"));
     }

@@ -86,6 +86,7 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
         ContractVerb::List { key } => {
             let call = invocation.environment()?.call(Method::GET, &["contracts"]).query_if("key", key);
             let contracts: Vec<ContractBody> = call.pages().all().await?;
+
             let own = invocation.target.environment_name();
             let inherits = contracts.iter().any(|contract| contract.environment != own);
             let table =

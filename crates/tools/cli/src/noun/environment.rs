@@ -107,6 +107,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
                 item.environment.name.clone()
             })
             .column("CREATED", |item| ago(&item.environment.created_at));
+
             let is_layered = environments.iter().any(|item| item.environment.base.is_some());
             let base = |item: &EnvironmentDetail| item.environment.base.clone().unwrap_or_default();
             let table = if is_layered { table.column("BASE", base) } else { table };
@@ -126,6 +127,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let unprotected = unprotected.then_some(true);
             let new =
                 NewEnvironment { name: name.clone(), base, is_abstract, description: None, unprotected };
+
             let call = project.call(Method::POST, &["environments"]).body(&new);
             let done =
                 |_: &EnvironmentBody| Confirmation::new(&name, format!("Created the environment {name}."));
@@ -139,6 +141,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let base = base.map_or(removed, BaseField::Named);
             let body = EnvironmentChange { base, is_abstract, description: None };
             let call = project.call(Method::PATCH, &["environments", &name]).body(&body);
+
             let effect = if no_base { " It has no base, and so only its own configs." } else { "" };
             let done = |_: &EnvironmentBody| {
                 Confirmation::new(&name, format!("Changed the environment {name}.{effect}"))

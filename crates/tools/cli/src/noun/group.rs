@@ -66,6 +66,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["groups"], path].concat());
+
     match command {
         GroupCommand::List => {
             let table = ListTable::new("groups", "NAME", |group: &GroupBody| group.name.clone())
@@ -80,6 +81,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                     "the users get all roles of the parent, wherever they apply",
                 )?;
             }
+
             let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
             let (old_name, old_parent) = present.map(|group| (group.display_name, group.parent)).unzip();
@@ -88,6 +90,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 parent: parent.or(old_parent.flatten()).filter(|_| !no_parent),
             };
+
             let put = creating(call(Method::PUT, &[&name]), create);
             let group: GroupBody = keeping(put, kept).body(&body).json().await?;
             out.value(&group, &name, || format!("The group {name} is stored."))

@@ -69,14 +69,18 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
             let (mut list, _) = list_instances(call.query_if("key", key.as_ref()), limit).await?;
             let is_whole = list.next_page_token.is_empty() && list.items.len() <= limit;
             list.items.truncate(limit);
+
             if drop_in {
                 out.list(&list.silent_readers, &drop_in_table())?;
             } else {
                 out.list(&list.items, &table(&list.items, key.is_some()))?;
                 if out.is_text() {
+                    // The versions are counted from the listed instances, so a part of the list would give wrong
+                    // numbers.
                     summarise(invocation, &list, key.filter(|_| is_whole).as_deref());
                 }
             }
+
             if !list.complete {
                 note("warning: the node does not hear from all members, so the list may be incomplete");
             }
@@ -137,6 +141,7 @@ fn summarise(invocation: &Invocation, list: &InstanceListBody, key: Option<&str>
     if counts.iter().any(|(count, _)| *count > 0) {
         note(&format!("In all: {}.", tally(&counts)));
     }
+
     if let Some(key) = key.filter(|_| !list.items.is_empty()) {
         let mut versions: BTreeMap<String, u64> = BTreeMap::new();
         for instance in &list.items {
@@ -145,6 +150,7 @@ fn summarise(invocation: &Invocation, list: &InstanceListBody, key: Option<&str>
         let versions: Vec<_> = versions.iter().map(|(version, count)| (*count, version.as_str())).collect();
         note(&format!("{key}: {}.", tally(&versions)));
     }
+
     if list.silent_watchers > 0 {
         note(&format!("Not listed: {} without reports.", counted(&list.silent_watchers, "watcher")));
     }
@@ -230,6 +236,7 @@ fn page(instance: &InstanceBody) -> String {
         ("Boot id", instance.boot_id.clone()),
         ("Restarts", format!("{} without a goodbye", instance.restarts)),
     ];
+
     facts.extend(
         candidates.map(|candidate| ("Runs", format!("the candidate of change request {}", candidate.id))),
     );
@@ -238,6 +245,7 @@ fn page(instance: &InstanceBody) -> String {
         facts.push(("Signal", format!("{name}: {} bad of {}", counts.bad, counted(&counts.total, "event"))));
     }
     facts.extend(problems(instance).into_iter().map(|problem| ("Problem", problem)));
+
     let facts = facts.iter().filter(|(_, value)| !value.is_empty());
     let lines = facts.map(|(label, value)| format!("{label:<9} {value}"));
     let title = format!("Instance {}: {}", instance.id, instance.state);

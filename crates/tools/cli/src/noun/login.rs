@@ -49,6 +49,7 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
         None if args.code => with_code(&client).await?,
         None => with_password(&client, args.email).await?,
     };
+
     let signed = match signed {
         SignInResultBody::Signed(signed) => *signed,
         SignInResultBody::Challenge(challenge) => {
@@ -65,6 +66,7 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
             client.call(Method::POST, &["auth", "second-factor"]).body(&body).json::<SignInBody>().await?
         }
     };
+
     let tokens =
         Tokens::of(&signed).ok_or_else(|| Failure::new(exit::FAILED, "the server sent no tokens"))?;
     session.write(&tokens)?;
@@ -89,9 +91,11 @@ fn context(invocation: &Invocation, options: &Options) -> Result<(String, Sessio
                 Failure::usage(format!("{other} is not a server of the context {name}")).advise(advice)
             );
         }
+
         target.file().create_folder()?;
         return Ok((name.to_owned(), session));
     }
+
     let mut file = ContextFile::read_for_change()?;
     if file.content.contexts.contains_key(CONTEXT) {
         return Err(Failure::usage("there is no current context").advise("use --context NAME"));

@@ -92,6 +92,7 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
             if scope.org.is_some() || scope.platform {
                 scope::refuse_project(invocation, None, "this ends a role that is not of one project")?;
             }
+
             let id = super::user::id(invocation, &subject).await?;
             call(invocation, Method::DELETE, &scope, &[&id])?.send().await?;
             invocation.out.text(&format!("{subject} no longer has a role there."))
@@ -108,6 +109,7 @@ async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
         all_envs,
         all_keys,
     } = args;
+
     if all_envs {
         scope::refuse_environment(invocation, "--all-envs gives access to all environments")?;
     }
@@ -133,6 +135,7 @@ async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
     };
     let id = super::user::id(invocation, &subject).await?;
     let member: RoleMemberBody = call(invocation, Method::PUT, &scope, &[&id])?.body(&body).json().await?;
+
     invocation.out.value(&member, &subject, || {
         let mut lines = vec![format!("{subject} has the role {}.", member.role)];
         for (what, option, given, limit) in [

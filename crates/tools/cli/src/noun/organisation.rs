@@ -61,6 +61,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
     let client = invocation.client()?;
     let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["organisations"], path].concat());
+
     match command {
         OrganisationCommand::List => {
             let table = ListTable::new("organisations", "NAME", |item: &OrganisationBody| item.name.clone())
@@ -75,6 +76,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
             let present = present.into_iter().find(|organisation| organisation.name == name);
             let is_required = present.as_ref().is_some_and(|present| present.second_factor_required);
             let old_name = present.map(|present| present.display_name);
+
             let kept = [
                 ("display_name", display_name.is_none()),
                 ("second_factor_required", second_factor.is_none()),
@@ -83,6 +85,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 second_factor_required: second_factor.unwrap_or(is_required),
             };
+
             let put = creating(call(Method::PUT, &[&name]), create);
             let organisation: OrganisationBody = keeping(put, kept).body(&body).json().await?;
             out.value(&organisation, &name, || format!("The organisation {name} is stored."))

@@ -204,6 +204,7 @@ impl ProtectedArg {
             Err(error) if error.code() == Some(Code::PolicyNotFound) && approvals.is_some() => {}
             Err(error) => return Err(error.into()),
         }
+
         edit(&mut body, is_by_name)?;
         let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
         let call = call.body(&body);
@@ -296,6 +297,7 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
     let names_order = args.no_after || !args.after.is_empty();
     let only_adjusts_stages =
         !names_approvals && (args.plan.is_given() || names_order || args.automatic || args.no_automatic);
+
     let edit = |policy: &mut PolicyPut, is_by_name: bool| {
         // The first policy that somebody sets demands an approval, unless it only adjusts the stages that are there.
         let default = if is_by_name && !only_adjusts_stages { 1 } else { policy.approvals };
@@ -313,6 +315,7 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
         }
         args.plan.edit(&mut policy.min_plan)
     };
+
     let draft = args.protected.draft(invocation, &args.change, Some(1), edit).await?;
     let needs_approvers = draft.body.approvals > 0;
     let has_plan = draft.body.min_plan.is_some();
@@ -370,6 +373,7 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
     let edit = |policy: &mut PolicyPut| {
         let lifts = |freeze: &mut FreezeBody| args.all || covers(freeze, time.instant());
         let lifted: Vec<FreezeBody> = policy.freezes.extract_if(.., lifts).collect();
+
         let now = OffsetDateTime::now_utc();
         if args.change.review.proposes() && lifted.iter().any(|freeze| covers(freeze, now)) {
             note(
@@ -379,6 +383,7 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
         if policy.weekly_freezes.as_ref().is_some_and(|all| !all.is_empty()) {
             note("note: this ignores weekly freezes; see `guardian policy weekly-freeze remove --help`");
         }
+
         if !lifted.is_empty() {
             return Ok(());
         }
@@ -387,6 +392,7 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
         Err(failure
             .advise(format!("see `guardian policy show {name}`, and select a freeze with --covering TIME")))
     };
+
     args.protected.rewrite(invocation, &args.change, Some(0), edit).await.map_err(|failure| {
         match failure.code {
             Some(Code::Frozen) => {

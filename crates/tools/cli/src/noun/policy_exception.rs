@@ -90,6 +90,7 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
     };
     let name = protected.name(invocation)?;
     let wanted = options_text(&matched.body());
+
     let edit = |policy: &mut PolicyPut| {
         let exceptions = policy.exceptions.get_or_insert_default();
         let found = exceptions.iter().position(|exception| options_text(exception) == wanted);
@@ -100,6 +101,7 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
             );
             return Ok(());
         };
+
         let at = found.unwrap_or_else(|| {
             exceptions.push(matched.body());
             exceptions.len() - 1

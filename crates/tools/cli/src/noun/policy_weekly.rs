@@ -68,6 +68,7 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
                 Ok(())
             };
             let draft = protected.draft(invocation, change, Some(0), edit).await?;
+
             if let Some(length) = long_length(from, until).filter(|_| is_terminal() && !change.dry_run) {
                 confirm(&format!("{length} Add this weekly freeze?"), *yes)?;
             }
@@ -85,6 +86,7 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
                 all.remove(number - 1);
                 Ok(())
             };
+
             protected.rewrite(invocation, change, None, edit).await.map_err(|failure| match failure.code {
                 Some(Code::Frozen) => {
                     failure.advise("during a freeze, repeat the command with --emergency REASON")

@@ -125,6 +125,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
     {
         invocation.target.require_project(name, "the command")?;
     }
+
     match command {
         ProjectCommand::Init(args) => Box::pin(project_init::run(invocation, args)).await,
         ProjectCommand::List => {

@@ -62,6 +62,7 @@ async fn delete_configs(
         Err(error) if !is_for_later(error.code()) => return Err(error.into()),
         _ => {}
     }
+
     let demands = target.demands().await?;
     let is_held = demands.is_frozen || (demands.needs_approval && !change.review.proposes());
     if is_held && change.review.emergency.is_none() && !change.dry_run {
@@ -82,6 +83,7 @@ async fn delete_configs(
         let body =
             json!({ "operations": operations, "message": change.message.as_deref().unwrap_or_default() });
         let call = target.project.call(Method::POST, &["transactions"]).body(&body);
+        // The body has the message already.
         let step = ChangeArgs { message: None, ..change.clone() };
         let is_made = invocation.make(call, &step).await.map_err(with_advice_for_one_user)?.is_some();
         if !is_made && !change.review.wait && !change.dry_run {

@@ -60,6 +60,8 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
         let call = invocation.call(Method::POST, &["projects", &name, "purge"]);
         call.map(|call| call.body(&body).query_if("message", change.message.as_ref()))
     };
+
+    // A dry run always comes first, because the question names how much will be lost.
     let tried = change.review.attach(call()?).query("dry_run", true).send().await?;
     let plan = tried.json::<DryRunAnswer<PurgeReportBody>>()?;
     let impact = tried.impact()?;
@@ -73,11 +75,13 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
             names.chain([sum]).chain(demands).collect::<Vec<_>>().join("\n")
         });
     }
+
     let mut total = PurgeReportBody { purged: 0, kept: plan.body.kept, more: plan.body.purged > 0 };
     if total.more {
         let question = format!("Purge {count} of {name} ({scope})? {LOSS}");
         prompt::confirm(&question, yes)?;
     }
+
     while total.more {
         let done = invocation.submit(call()?, &change.review, Failure::from).await.inspect_err(|_| {
             if total.purged > 0 {
@@ -93,6 +97,7 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
         let done: PurgeReportBody = done.json()?;
         total = PurgeReportBody { purged: total.purged + done.purged, ..done };
     }
+
     invocation.out.value(&total, &name, || format!("Purged {}.{}", deleted(total.purged), kept(total.kept)))
 }
 

@@ -60,6 +60,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
         }
         RoleCommand::Set(SetArgs { name, description, permissions, create }) => {
             scope::refuse_target(invocation, "the role has these permissions wherever it is granted")?;
+
             let call = keeping(
                 client.call(Method::PUT, &["roles", &name]),
                 [("description", description.is_none())],
@@ -71,6 +72,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
                     present => present?.description,
                 },
             };
+
             let body = AccessRolePut { description, permissions };
             let role: AccessRoleBody = creating(call, create).body(&body).json().await?;
             invocation.out.value(&role, &name, || {

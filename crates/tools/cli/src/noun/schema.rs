@@ -233,6 +233,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         Mode::Strict => SchemaModeBody::Strict,
         Mode::Ratchet => SchemaModeBody::Ratchet,
     });
+
     let name = args.name;
     built_in::require_other(project, &name).await?;
     let call = match project.call(Method::GET, &["schemas", &name]).json::<SchemaVersionBody>().await {
@@ -246,10 +247,12 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         }
         Err(error) => return Err(error.into()),
     };
+
     let ChangeArgs { message, dry_run, review, .. } = args.change;
     let call = call.query_if("message", message).query_if("dry_run", dry_run.then_some(true));
     let Some(answer) = invocation.submit(call, &review, Failure::from).await? else { return Ok(()) };
     schema_warnings::print(&format_args!("schema {name}"), &answer.json()?);
+
     let out = &invocation.out;
     if !dry_run {
         let schema: SchemaAnswer<SchemaVersionBody> = answer.json()?;
@@ -257,6 +260,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
             format!("The schema {name} has version {}.", schema.body.item.version)
         });
     }
+
     let plan: SchemaAnswer<DryRunBody> = answer.json()?;
     let impact = answer.impact()?;
     if out.is_text() {

@@ -86,6 +86,7 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
             }
             done => done?,
         };
+
         rewrapped += done.rewrapped;
         warnings.extend(done.warnings.iter().cloned());
         idle += usize::from(done.rewrapped == 0);
@@ -93,6 +94,7 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
             break KeyRotationBody { rewrapped, warnings: warnings.into_iter().collect(), ..done };
         }
     };
+
     let key = &total.root_key;
     let is_complete = !total.more && total.unavailable.is_empty();
     invocation.out.value(&total, key, || match rewrapped {
@@ -106,6 +108,7 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
     for warning in &total.warnings {
         note(&format!("warning: {warning}"));
     }
+
     if is_complete {
         return Ok(());
     }

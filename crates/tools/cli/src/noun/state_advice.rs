@@ -8,6 +8,7 @@ use guardian_toolkit::failure::Result;
 /// Adds advice to the refusal of `verb`. After an abort or an undo, it names the way back that the request offers.
 pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Result<T>) -> Result<T> {
     let Err(failure) = result else { return result };
+
     let show = format!("guardian change show {id}");
     let advice = match failure.code {
         Some(Code::ChangeStale) if verb == "undo" => {

@@ -124,6 +124,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let migration = Migration { system, source, prefix, options, dry_run, yes, seal };
         return Box::pin(migration.run(invocation, args.message.as_deref(), &args.review)).await;
     }
+
     invocation.target.refuse_environment("the file")?;
     let mut text = read_export(&args)?;
     let project = invocation.project()?;
@@ -143,6 +144,8 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     } else {
         invocation.submit_change(&call, &args.review, &Failure::from).await?
     };
+
+    // A change request leaves out the contracts and the policies, so they follow once it is applied.
     let was_applied = sent.as_ref().map_or(args.review.wait, |sent| sent.status == 202);
     let completed = if was_applied { Box::pin(complete(&call, &args.review)).await? } else { None };
     let Some(sent) = sent else { return Ok(()) };
@@ -167,6 +170,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let lines: Vec<_> = lines.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts))).collect();
         format!("{verb} into the project {}:{}{demands}", answer.project, lines.concat())
     });
+
     if secrets.has_new && answer.configs.updated > 0 {
         note(
             "warning: if an updated config had such a value before, every reader could see it, and it stays in backups: rotate it",

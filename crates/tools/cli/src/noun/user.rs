@@ -157,6 +157,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             .column("CREATED", |user| ago(&user.created_at))
             .column("ID", |user| user.id.clone())
     };
+
     match command {
         UserCommand::List => {
             out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table("users"))?;
@@ -301,6 +302,7 @@ pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     if let Some(user) = users.iter().find(|user| user.email.eq_ignore_ascii_case(name)) {
         return Ok(user.id.clone());
     }
+
     let missing = Failure::new(exit::NOT_FOUND, format!("there is no user {name}"));
     Err(match similar(name, users.iter().map(|user| user.email.as_str())) {
         Some(similar) => missing.advise(format!("did you mean `{similar}`?")),

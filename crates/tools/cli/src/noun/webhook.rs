@@ -186,6 +186,7 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
     let call = |method, webhook: IdArg, rest: &[&str]| {
         project.call(method, &[&["webhooks", &webhook.id.to_string()], rest].concat())
     };
+
     match command {
         WebhookVerb::List => {
             let table = ListTable::new("webhooks", "ID", |webhook: &WebhookBody| webhook.id.to_string())

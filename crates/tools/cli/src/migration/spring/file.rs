@@ -48,10 +48,12 @@ impl SpringFile {
                 return Ok(None);
             }
         };
+
         let mut values = documents.iter().flatten().flatten().filter_map(|property| property.json.as_ref());
         if values.any(|json| json.contains("${")) {
             findings.warn(format_args!("{shown} has placeholders; they stay text for Spring to resolve"));
         }
+
         let sections = documents.map(|documents| {
             let documents = documents.into_iter().filter(|properties| !properties.is_empty());
             documents.map(|properties| SpringSection::new(properties, findings)).collect::<Result<Vec<_>>>()

@@ -39,6 +39,7 @@ impl SpringLayout {
             base = self.members(files, &self.base_profiles, &below, findings)?;
             findings.configs.push(config(name, None, json::object(&base), files.own.iter().filter(is_below)));
         }
+
         let mut used = below.clone();
         for ProfileEnvironment { name: environment, profiles } in &self.environments {
             let sections = files.sections(profiles)?;
@@ -55,6 +56,7 @@ impl SpringLayout {
                     findings.configs.push(config(name, Some(environment), layer, own));
                 }
             }
+
             let first = files.retained(&below, profiles)?;
             if let Some(names) = ambiguous(&first, &sections) {
                 findings.warn(format_args!(

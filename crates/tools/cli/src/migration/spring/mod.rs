@@ -39,6 +39,7 @@ pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions)
     for found in walk::files(folder, &is_wanted, &mut findings)? {
         files.extend(SpringFile::read(&found, &mut findings)?);
     }
+
     // Without one of its files, an environment would get the values of another.
     if let Some(link) = findings.unread_links.first() {
         let failure =
@@ -65,6 +66,7 @@ pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions)
             add_unchanged(name, own, &layout, &mut findings)?;
             continue;
         }
+
         let shared_name = shared_name(name);
         let shared = applications.get(&shared_name).filter(|_| shared_name != *name);
         if shared.is_some() && !options.merge_shared {
@@ -76,12 +78,14 @@ pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions)
             findings
                 .warn(format_args!("each folder is read on its own: {SHARED} does not apply in subfolders"));
         }
+
         let files = ApplicationFiles { shared: shared.map_or(&[], Vec::as_slice), own };
         sections.extend(own.iter().flat_map(SpringFile::sections));
         used.extend(
             layout.add(name, files, &mut findings)?.iter().map(|active| ptr::from_ref(active.section)),
         );
     }
+
     for section in sections.into_iter().filter(|section| !used.contains(&ptr::from_ref(*section))) {
         let why = "the section applies in no environment; see --profiles, where a+b activates both";
         findings.skip(&section.place, why);

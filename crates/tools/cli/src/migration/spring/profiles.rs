@@ -33,6 +33,7 @@ pub fn assign(
         known.extend(files.iter().filter_map(|file| file.profile.clone()));
         return environments(known.into_iter().map(|profile| vec![profile]), base, findings);
     };
+
     let parts = |item: &String| -> Vec<String> {
         item.split('+').map(str::trim).filter(|part| !part.is_empty()).map(str::to_owned).collect()
     };
@@ -45,6 +46,7 @@ pub fn assign(
             split(file, at);
         }
     }
+
     known.extend(files.iter().filter_map(|file| file.profile.clone()));
     for profile in listed.iter().flatten().filter(|profile| !known.contains(*profile)) {
         findings.warn(format_args!("no file and no section has the profile {profile}"));
@@ -73,6 +75,7 @@ fn guess(files: &mut [SpringFile], known: &BTreeSet<String>, findings: &mut Find
     let after_name = |name: &str| hyphens(name).into_iter().rfind(|at| names.contains(&name[..*at]));
     let hyphen = |name: &str| known_hyphen(name, known).or_else(|| after_name(name));
     let applications: BTreeSet<&str> = names.iter().filter_map(|name| Some(&name[..hyphen(name)?])).collect();
+
     let mut with_profile = BTreeSet::new();
     let mut whole = BTreeSet::new();
     for file in files {
@@ -94,6 +97,7 @@ fn guess(files: &mut [SpringFile], known: &BTreeSet<String>, findings: &mut Find
             None => {}
         }
     }
+
     let guesses: Vec<String> = with_profile.into_iter().chain(whole).collect();
     if !guesses.is_empty() {
         let guesses = guesses.join("\n  ");
@@ -128,6 +132,7 @@ fn environments(
     findings: &mut Findings,
 ) -> Result<Vec<ProfileEnvironment>> {
     let mut environments: Vec<ProfileEnvironment> = Vec::new();
+    // A base that is named `default` has that profile active itself, so the profile needs no environment.
     for profiles in wanted.filter(|profiles| base != DEFAULT || *profiles != [DEFAULT]) {
         let shown = profiles.join("+");
         let name = shown.to_ascii_lowercase().replace(|c: char| !c.is_ascii_alphanumeric(), "-");
@@ -136,6 +141,7 @@ fn environments(
             let clash = Failure::usage(format!("the profile {shown} would be its own base"));
             return Err(clash.advise("name another environment for the files without a profile: --env NAME"));
         }
+
         let fault = match environments.iter().find(|other| other.name == name) {
             Some(other) if other.profiles == profiles => continue,
             Some(other) => {

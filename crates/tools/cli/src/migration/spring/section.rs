@@ -30,13 +30,16 @@ impl SpringSection {
         let place = properties.first().map_or_default(|first| first.place.clone());
         let mut section = Self { place, ..Self::default() };
         let mut conditions = Vec::new();
+
         for property in properties {
             let place = &property.place;
             let name = spelling(&property.name);
             let mut ids: Vec<String> = property.name.iter().map(NameElement::id).collect();
+            // The settings below may also be written as lists, so the index of an item is ignored.
             let is_item = property.name.last().is_some_and(|last| last.form == ElementForm::Index);
             ids.truncate(ids.len() - usize::from(is_item));
             let text = property.json.as_deref().filter(|json| *json != "[]").map_or_default(unquoted);
+
             match ids.iter().map(String::as_str).collect::<Vec<_>>()[..] {
                 ["spring", "config", "activate", "onprofile"] | ["spring", "profiles"] => {
                     for expression in profiles(&text, place)? {
@@ -66,6 +69,7 @@ impl SpringSection {
             }
             section.tree.insert(property, findings)?;
         }
+
         section.tree.collect_lists(findings)?;
         section.condition = (!conditions.is_empty()).then_some(ProfileCondition::Any(conditions));
         Ok(section)

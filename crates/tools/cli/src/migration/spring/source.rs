@@ -115,6 +115,7 @@ fn flatten(
             Some(typed.json())
         }
     };
+
     flat.push(property(name, json, place)?);
     Ok(())
 }

@@ -69,6 +69,7 @@ impl PropertyTree {
             node = &mut node.children[position];
             node.is_index |= element.form == ElementForm::Index;
         }
+
         let Some(json) = json else { return Ok(()) };
         let spelling = name::spelling(&name);
         if node.value.is_none() {
@@ -76,6 +77,8 @@ impl PropertyTree {
         } else if !name::is_same_text(&node.written, &name) {
             warn_of_spelling(&format!("{place}: {spelling}"), &node.written, findings);
         }
+
+        // Spring's binder looks for the canonical spelling first, so that one counts wherever it stands.
         if let Some(earlier) = node.value.as_ref().filter(|earlier| earlier.json != json) {
             let both = format!("{place}: {spelling} repeats {} with another value", earlier.spelling);
             let is_canonical = name::is_canonical(&spelling);
@@ -89,6 +92,7 @@ impl PropertyTree {
                 return Ok(());
             }
         }
+
         node.value = Some(TreeValue { json, spelling, ..TreeValue::default() });
         Ok(())
     }
@@ -107,6 +111,7 @@ impl PropertyTree {
     /// Overrides the tree with the tree of a section.
     pub fn merge(&mut self, mut upper: Self, kind: SourceKind, findings: &mut Findings) -> Result {
         self.match_lists(&mut upper, findings)?;
+
         if let Some(mut value) = upper.value {
             let earlier = self.value.as_ref().map_or_default(|earlier| earlier.kind);
             // The shared config is served too, so a name of the shared files and one of the application's both stay.
@@ -115,6 +120,7 @@ impl PropertyTree {
             } else if kind.is_own == earlier.is_own && !name::is_same_text(&self.written, &upper.written) {
                 warn_of_spelling(&upper.label, &self.written, findings);
             }
+
             value.overrides = self.value.as_ref().is_some_and(|it| it.overrides || it.json != EMPTY);
             value.kind.is_own = kind.is_own || earlier.is_own;
             value.is_shared = !kind.is_own || self.value.as_ref().is_some_and(|it| it.is_shared);
@@ -123,6 +129,7 @@ impl PropertyTree {
             self.value = Some(value);
             self.label = upper.label;
         }
+
         for child in upper.children {
             let position = self.position(&child.name, &child.id).unwrap_or_else(|| {
                 let name = child.name.clone();
@@ -248,6 +255,8 @@ impl PropertyTree {
                     members.extend(below.into_iter().map(|member| member.beside(name, id)));
                 }
             }
+
+            // A member with a dot, such as `a.b`, can also come from a key in brackets.
             for SpringMember { name, .. } in &members[first..] {
                 if let Some(other) = labels.insert(name.clone(), &child.label) {
                     let both = format!("{other} and {} both need the member {name:?}", child.label);

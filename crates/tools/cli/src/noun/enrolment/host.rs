@@ -88,7 +88,9 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
             let advice = if folder.enrolment()?.is_some() { ENROL_AGAIN } else { NEW_TOKEN };
             let credential = ShortLivedCredential::joining(folder.clone(), token_file, &id);
             let client = invocation.target.client_as(Credential::ShortLived(credential))?;
+            // The credential enrols the host when it is first used, so any request will do.
             client.call(Method::GET, &["auth", "me"]).send().await.map_err(|error| refused(error, advice))?;
+
             let other = || {
                 Failure::usage("the folder has the enrolment of another instance")
                     .advise("use another folder")

@@ -110,12 +110,15 @@ async fn create(invocation: &Invocation, mut args: NewJoinTokenArgs) -> Result {
     body.permissions = unless_empty(args.permissions);
     body.networks = unless_empty(args.access.networks);
     body.labels = args.access.labels.into_iter().collect();
+
     let call = invocation.project()?.call(Method::POST, &["join-tokens"]).body(&body);
     let change: ChangeArgs = args.change.into();
     if change.dry_run {
         let done = |created: &CreatedJoinTokenBody| Confirmation::new(&created.item.id, "");
         return invocation.change(call, &change, done).await;
     }
+
+    // The CA file is read before the request, so that a failure to read it cannot lose the token.
     let ca = invocation.target.ca()?.filter(|ca| ca.len() <= PINNED_BYTES_MAX);
     let advice = |id: &str| {
         format!(
@@ -124,11 +127,13 @@ async fn create(invocation: &Invocation, mut args: NewJoinTokenArgs) -> Result {
     };
     let call = call.query_if("message", change.message.as_ref());
     let mut created: CreatedJoinTokenBody = call.json().await.map_err(|error| if_lost(error, advice))?;
+
     // What this command has verified the servers with is also right behind a proxy, which a node cannot know about.
     if let Some(ca) = ca {
         created.token =
             JoinToken::parse(created.token.expose())?.pinning(&String::from_utf8_lossy(&ca)).into_secret();
     }
+
     let token = &created.item;
     let raw = created.token.expose();
     let uses = counted(&token.uses, "instance");
