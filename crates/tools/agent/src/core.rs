@@ -138,11 +138,13 @@ impl RunningAgent {
             applied
                 .extend(targets.iter().filter_map(|(index, target)| Some((*index, copy.applied(target)?))));
         }
+
         let entries = plan.targets.iter().enumerate();
         let entries =
             entries.map(|(index, target)| (target.path.display().to_string(), applied.remove(&index)));
         let board =
             Arc::new(Board::new(entries.chain(plan.config_maps.iter().map(|target| (target.path(), None)))));
+
         let reloaders = reloaders(plan, folder);
         let mut agent = Self {
             followed: BTreeMap::new(),
@@ -154,9 +156,12 @@ impl RunningAgent {
             refresh: watch::Sender::new(()),
             reporters: Vec::new(),
         };
+
         for start in starts {
             agent.follow(plan, start, folder, processes, &upstream)?;
         }
+
+        // The reloaders start last, because each needs the replicas of its targets.
         for (reloader, targets) in reloaders {
             let processes = processes.clone();
             let board = agent.board.clone();
@@ -194,17 +199,21 @@ impl RunningAgent {
             patterns.push(target.pattern());
             protected.extend((!target.allow_empty).then(|| target.pattern()));
         }
+
         let replica =
             copy.map(|(copy, age)| Replica::from_copy(copy.state, age).with_rejections(copy.rejections));
         let (replica, receiver) = watch::channel(replica.unwrap_or_default());
         let upstream = upstream(&name, selection(&patterns)?)?;
         self.tasks.spawn(log_outages(name.clone(), receiver.clone()));
         self.tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
+
         let entries = self.board.subscribe();
         let mut reloaders = Vec::new();
         let reporting = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new));
+        // The targets of an instance follow a second replica, so that its judge decides when they get a change.
         let released =
             if reporting.is_some() { watch::Sender::new(receiver.borrow().clone()) } else { replica.clone() };
+
         for group in groups(&targets) {
             let reload = group[0].1.reload.as_ref();
             let reloader =
@@ -231,6 +240,7 @@ impl RunningAgent {
             };
             self.tasks.spawn(keeper.run());
         }
+
         let mut indices: Vec<usize> = targets.iter().map(|(index, _)| *index).collect();
         let mut judged = JudgedConfigMaps::default();
         for (index, target) in config_maps {
@@ -253,6 +263,7 @@ impl RunningAgent {
             }
             self.tasks.spawn(keeper.run());
         }
+
         if let Some((plan, reporter)) = reporting {
             self.reporters.push((replica.clone(), reporter.clone()));
             let judge = CandidateJudge {
@@ -268,11 +279,13 @@ impl RunningAgent {
             };
             self.tasks.spawn(judge.run());
         }
+
         let acceptance =
             Arc::new(ClusterAcceptance::from_file(request_file(folder.path(), &plan.project, &name)));
         self.tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
         let all_or_nothing =
             targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
+
         let name_of_copy = format!("{}.{name}", plan.project);
         let replica = receiver.clone();
         let saver = Saver {
@@ -284,6 +297,7 @@ impl RunningAgent {
             stores_secrets,
         };
         self.savers.spawn(saver.run(self.board.clone(), self.closing.subscribe()));
+
         self.followed.insert(
             name.clone(),
             FollowedEnvironment { name, patterns, targets: indices, all_or_nothing, replica: receiver },

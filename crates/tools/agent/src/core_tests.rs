@@ -93,6 +93,7 @@ impl Cluster {
                 deleted_at: None,
             })
         };
+
         let events = match self.fault {
             Some(Fault::Unreachable) => {
                 let source = io::Error::other("connection refused").into();
@@ -242,6 +243,7 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     let file = home.path().join("web.json");
     let text = || fs::read_to_string(&file).unwrap_or_default();
     let newest = || format!("{}\n", cluster.borrow().revision);
+
     for hour in 0..24 {
         let before = text();
         let fault = Fault::ALL[hour % Fault::ALL.len()];
@@ -265,6 +267,7 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
         sleep(if fault == Some(Fault::CommandsFail) { RECOVERY * 3 } else { RECOVERY }).await;
         assert_eq!((text(), state(&core)), (newest(), TargetState::Applied), "after hour {hour}: {fault:?}");
     }
+
     // The agent waits before each retry, so the numbers of watches, checks and reloads stay small.
     let counts = [&*opened, &commands.checks, &commands.reloads].map(|count| count.load(Ordering::Relaxed));
     assert!(counts[0] < 24 * 40 && counts[1] < 24 * 10 && counts[2] < 24 * 2, "{counts:?}");
@@ -396,6 +399,7 @@ async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
             RunningAgent::start(&AgentPlan { targets, ..plan(home.path()) }, &folder, &processes, upstream)
                 .expect("it starts")
         };
+
         let mut core = start();
         // The first reload is at 4 s. The next revision arrives during the debounce, or before the retry.
         sleep(Duration::from_millis(4100)).await;
@@ -408,6 +412,7 @@ async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
         }
         sleep(RECOVERY).await;
         core.close().await;
+
         let mut loaded = application.loaded.lock().clone();
         loaded.dedup();
         assert_eq!(

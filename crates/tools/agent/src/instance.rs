@@ -64,16 +64,19 @@ impl InstancePlan {
             access_log,
             metrics,
         } = settings;
+
         if service.is_some_and(|service| labels.insert("service".to_owned(), service).is_some()) {
             return Err(Failure::usage("[instance]: `service` is also among the `labels`"));
         }
         let options = instance_options(origin, id.as_deref(), labels);
         let Some(options) = options.map_err(|failure| failure.during("[instance]"))? else { return Ok(None) };
+
         let default_environment = origin.environment_name();
         let options =
             contracts.iter().fold(options, |options, contract| options.consumer(&contract.consumer));
         let contracts =
             contracts.into_iter().map(|contract| AgentContract::read(contract, default_environment, folder));
+
         let invalid = |reason| {
             Failure::usage(format!("[instance]: `health`: {reason}"))
                 .advise("write a command as a list of words")
@@ -85,6 +88,7 @@ impl InstancePlan {
             Some(HealthSettings::Command(words)) if !words.is_empty() => Some(AgentHealth::Command(words)),
             _ => None,
         };
+
         let source = work_source(access_log.map(|path| folder.join(path)), metrics, health.as_ref())?;
         Ok(Some(Self {
             options,
@@ -148,6 +152,7 @@ impl CandidateJudge {
         if let Some(work) = self.plan.work.clone() {
             self.participant.count_work(work, Duration::ZERO);
         }
+
         let mut entries = self.board.subscribe();
         loop {
             let is_handled = self.is_handled(&entries.borrow_and_update());
@@ -158,10 +163,12 @@ impl CandidateJudge {
             } else if is_handled {
                 self.judge_targets(&entries.borrow());
             }
+
             let next = self.replica.borrow_and_update().clone();
             let is_new = next.generation() != self.participant.taken().generation();
             let must_ask = is_new && self.causes_restart(&next);
             let turn = must_ask.then(|| self.participant.restart_turn(&next));
+
             // The senders exist as long as this judge does.
             tokio::select! {
                 biased;

@@ -91,15 +91,18 @@ impl Saver {
         let mut written = None;
         let mut failing = false;
         loop {
+            // This is read first, so that the last pass stores everything from before the agent began to close.
             let last = *closing.borrow_and_update();
             // Read before the replica, which then has the accepted state.
             let is_accepted = self.acceptance.is_applied();
             let replica = self.replica.borrow_and_update().clone();
+
             if let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) {
                 let mut copy = LastKnownGood::new(state, &self.targets, &entries.borrow_and_update());
                 let verdicts = replica.verdicts().iter();
                 copy.rejections =
                     verdicts.filter_map(|(id, verdict)| Some((*id, verdict.clone().err()?))).collect();
+
                 // The age of the copy is the time since a server last confirmed the configs.
                 let age = replica.age().unwrap_or_default();
                 let result = if written.as_ref().is_some_and(|written| copy.has_configs_of(written)) {
@@ -107,19 +110,24 @@ impl Saver {
                 } else {
                     self.write(copy.clone(), age).await.map(|()| written = Some(copy))
                 };
+
                 if let (Err(error), false) = (&result, failing) {
                     note(&format!("the last known good state cannot be stored: {error}"));
                 }
                 failing = result.is_err();
                 if failing {
+                    // The next pass writes the whole copy instead of only its age.
                     written = None;
                 } else if is_accepted {
+                    // The command that asked for the acceptance waits until the accepted state is on disk.
                     self.acceptance.finish();
                 }
             }
+
             if last {
                 return;
             }
+
             // Errors are ignored: the senders are dropped only when the agent stops.
             let changed = async {
                 tokio::select! { _ = self.replica.changed() => {}, _ = entries.changed() => {} }

@@ -126,6 +126,7 @@ async fn run(options: &Options, args: AgentArgs) -> Result {
             return confirmed.into_iter().collect();
         }
     }
+
     let mut signals = AgentSignals::listen()?;
     reap_orphans().map_err(|error| Failure::io("cannot receive signals", &error))?;
     let mut agents = Vec::new();
@@ -135,6 +136,7 @@ async fn run(options: &Options, args: AgentArgs) -> Result {
     if !args.once {
         return serve(agents, signals).await;
     }
+
     let mut written = pin!(async {
         for agent in agents {
             agent.once().await?;
@@ -199,16 +201,19 @@ impl Agent {
         let AgentSetup { path, text, settings, origin, mut plan, state } = setup;
         // A process that exits at once could not take a candidate back.
         plan.instance.take_if(|_| once);
+
         let home = path.parent().unwrap_or(Path::new(""));
         let unusable =
             |error| Failure::usage(format!("the folder {} cannot be used: {error}", state.display()));
         // The folders above the state may also contain targets, so they must not be private.
         Attributes::default().create_parents(&state).map_err(unusable)?;
         let folder = Arc::new(StateFolder::open(&state).map_err(unusable)?);
+
         let listeners = match settings.api.as_ref().filter(|_| !once) {
             Some(api) => api::listeners(api, home).await?,
             None => Vec::new(),
         };
+
         let client = watch::Sender::new(origin.client()?);
         let project = plan.project.clone();
         let real = Arc::new(RealProcesses::new(folder.clone()));
@@ -227,6 +232,7 @@ impl Agent {
                 is_sealed,
             })
         })?;
+
         let followed = core.followed.clone();
         let board = core.board.clone();
         let work = plan.instance.as_ref().and_then(|instance| instance.work.clone());
@@ -296,12 +302,14 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
     let targets: Vec<Arc<AgentTarget>> = all
         .map(|(kind, target)| AgentTarget::new(kind, target.clone(), home).map(Arc::new))
         .collect::<Result<_>>()?;
+
     refuse_overlap(&targets)?;
     let templates = settings.templates.iter().filter_map(|target| target.template.as_ref());
     for input in templates.map(|template| home.join(template)).chain([path.to_owned()]) {
         AgentTarget::refuse_input(&targets, &input)?;
     }
     refuse_split_group(&targets, origin.environment_name())?;
+
     let served: Vec<Pattern> =
         settings.api.iter().flat_map(|api| &api.configs).map(|text| Pattern::parse(text)).collect();
     let config_maps = ConfigMapTarget::all(settings, origin.environment_name(), home)?;
@@ -309,6 +317,7 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
         let advice = "add a [[file]], [[tree]], [[template]] or [[configmap]], or `configs` in [api]";
         return Err(Failure::usage("the agent has nothing to do").advise(advice));
     }
+
     Ok(AgentPlan {
         project: origin.project_name()?.to_owned(),
         environment: origin.environment_name().to_owned(),

@@ -157,6 +157,8 @@ async fn execute(command: CommandLine, filter: Arc<OutputFilter>) -> Result<(), 
     let Some((program, arguments)) = words.split_first() else {
         return Err("there is no command".to_owned());
     };
+
+    // The command leads its own process group, so that a timeout can kill it with its children.
     let mut command = Command::new(program);
     command
         .args(arguments)
@@ -167,6 +169,7 @@ async fn execute(command: CommandLine, filter: Arc<OutputFilter>) -> Result<(), 
     let mut child =
         memory::spawn(|| command.spawn()).map_err(|error| format!("cannot start `{program}`: {error}"))?;
     let mut running = child.id().map(|id| AwaitedCommand::new(id.cast_signed()));
+
     let mut stdout = child.stdout.take();
     let mut stderr = child.stderr.take();
     let mut out = Vec::new();
@@ -192,8 +195,10 @@ async fn execute(command: CommandLine, filter: Arc<OutputFilter>) -> Result<(), 
         }
         status
     };
+
     let open = [stdout.map(ChildStdout::into_owned_fd), stderr.map(ChildStderr::into_owned_fd)];
     open.into_iter().flatten().flatten().for_each(discard);
+
     let status = status.map_err(|error| format!("cannot wait for `{program}`: {error}"))?;
     if status.success() {
         Ok(())

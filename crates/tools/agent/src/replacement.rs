@@ -77,16 +77,19 @@ pub async fn write_all(
         let staged = writes.iter().map(stage).enumerate();
         staged.map(|(at, staged)| staged.map_err(|reason| WriteFailure::new(at, reason))).collect()
     };
+
     // The common case needs only one visit to a blocking thread.
     if writes.iter().all(|write| write.target.check.is_none() && !write.target.is_all_or_nothing()) {
         return blocking(move || replace(stage_all(&writes)?, reloader.as_deref())).await;
     }
+
     let prepare = move || {
         let staged = stage_all(&writes)?;
         let checks = checks(&staged);
         Ok((staged, checks))
     };
     let (staged, checks) = blocking(prepare).await?;
+
     let (in_place, elsewhere): (Vec<_>, Vec<_>) = checks.into_iter().partition(|check| check.is_in_place);
     if let Err(failure) = run_checks(elsewhere, processes).await {
         // Removing a large folder takes time.
@@ -101,6 +104,7 @@ pub async fn write_all(
         let written = replace_and_check(staged, in_place, processes, reloader).await;
         return written.map_err(|failure| WriteFailure { was_in_place: true, ..failure });
     }
+
     let own = reloader.clone();
     let _no_reload = match &reloader {
         Some(reloader) => reloader.exclude().await,

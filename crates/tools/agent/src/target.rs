@@ -95,9 +95,11 @@ impl AgentTarget {
                     .to_owned());
             }
         };
+
         if settings.check_in_place == Some(true) && settings.check.is_empty() {
             return Err("`check_in_place` needs a `check`".to_owned());
         }
+
         // A check that is not told where the new content is can only read it at the path.
         let needs_place = !settings.check.is_empty() && !names_path(&settings.check);
         let limit = Duration::from_millis(settings.check_timeout_ms.unwrap_or(CHECK_TIMEOUT_MS));

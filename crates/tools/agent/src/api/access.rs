@@ -29,6 +29,7 @@ impl ListenerAccess {
         if headers.contains_key(ORIGIN) {
             return Err(forbidden("requests from websites are refused"));
         }
+
         match self {
             Self::Socket => return Ok(()),
             Self::Probes => {
@@ -36,6 +37,7 @@ impl ListenerAccess {
             }
             Self::Machine | Self::Token(_) => {}
         }
+
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let name = host
             .rsplit_once(':')
@@ -44,7 +46,9 @@ impl ListenerAccess {
         if !LOCAL_HOSTS.contains(&name) {
             return Err(forbidden("the header `Host` must name this machine, such as localhost"));
         }
+
         let Self::Token(file) = self else { return Ok(()) };
+        // An unreadable file gives an empty token, which matches nothing.
         let expected = user_files::read_text(file).unwrap_or_default();
         let given = headers.get(AUTHORIZATION).and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
         if given.is_some_and(|given| is_same(given.trim(), expected.trim())) {

@@ -33,9 +33,11 @@ pub async fn answer(
     let [project, "environments", environment, "configs", rest @ ..] = &segments[..] else {
         return Err(unknown());
     };
+
     let followed = source.followed.get(*environment).filter(|_| *project == source.project);
     let followed =
         followed.ok_or_else(|| Refusal::not_served(format!("{project}/{environment} is not followed")))?;
+
     let query = ReadParameters::parse(query)?;
     let check = |config: &WatchPut| secrets::check(source, access, &query, config);
     match rest {
@@ -65,18 +67,23 @@ async fn get(
     if !followed.patterns.iter().any(|pattern| pattern.matches(key)) {
         return Err(Refusal::not_served(format!("{key} is not among the configs of the agent")));
     }
+
     let known = headers.get(IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()).unwrap_or_default();
     let mut replica = followed.replica.clone();
     let until = Instant::now() + query.wait;
     let mut entries = source.board.subscribe();
     let wanted = Pattern::Key(key.to_owned());
+
     loop {
+        // Both channels are marked as seen before they are read, so that any later change ends the wait.
         entries.mark_unchanged();
         let newest = replica.borrow_and_update().clone();
         let served = ServedConfigs::of(source, followed, &newest, &wanted)?;
         let config = served.get(key);
         let tag = entity_tag(config);
         let is_known = known.split(',').any(|known| known.trim() == tag);
+
+        // The served configs also change when a target takes a candidate, or configs that it had held back.
         let awaits_targets = !followed.all_or_nothing.is_empty() || !newest.running().is_empty();
         let changed = async {
             tokio::select! {
@@ -87,6 +94,7 @@ async fn get(
         if is_known && timeout_at(until, changed).await.is_ok_and(|changed| changed.is_ok()) {
             continue;
         }
+
         let missing = || {
             if let Some(error) = newest.state.as_ref().and_then(|state| state.unreadable.get(key)) {
                 return Refusal::unavailable(error.detail.clone());

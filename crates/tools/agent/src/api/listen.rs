@@ -51,6 +51,7 @@ enum ListenSocket {
 pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<Listener>> {
     let invalid = |why: &str| Err(Failure::usage(format!("the settings of `api`: {why}")));
     let mut listeners = Vec::new();
+
     if let Some(path) = &settings.socket {
         let attributes =
             Attributes::parse(settings.socket_mode.as_deref(), SOCKET_MODE, settings.socket_owner.as_deref());
@@ -62,6 +63,7 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
         let socket = ListenSocket::Unix(socket, path, attributes);
         listeners.push(Listener { socket, access: ListenerAccess::Socket });
     }
+
     if let Some(address) = settings.listen {
         if !address.ip().is_loopback() {
             return invalid("`listen` must be a loopback address, such as 127.0.0.1:8181");
@@ -73,9 +75,11 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
         };
         listeners.push(Listener { socket: tcp(address).await?, access });
     }
+
     if let Some(address) = settings.metrics_listen {
         listeners.push(Listener { socket: tcp(address).await?, access: ListenerAccess::Probes });
     }
+
     if listeners.is_empty() {
         return invalid("`socket`, `listen` or `metrics_listen` is needed");
     }

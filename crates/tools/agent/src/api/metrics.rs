@@ -15,6 +15,7 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
         let gauge = GaugeVec::new(Opts::new(format!("guardian_agent_{name}"), help), labels)?;
         registry.register(Box::new(gauge.clone()) as Box<dyn Collector>).map(|()| gauge)
     };
+
     let state = gauge("target_state", "1 for the current state of a target", &["path", "state"])?;
     let revision = gauge("target_revision", "Revision of the content of a target", &["path"])?;
     let help = "1 if nothing shows that the application took the last reload of a target";
@@ -33,6 +34,7 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
         unconfirmed.with_label_values(&[&target.path]).set(f64::from(u8::from(is_unconfirmed)));
         revision.with_label_values(&[&target.path]).set(number(target.revision));
     }
+
     let known = gauge("environment_revision", "Revision of the configs of an environment", &["environment"])?;
     let age =
         gauge("stale_seconds", "Seconds since the configs were last known to be current", &["environment"])?;
@@ -50,6 +52,7 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
             age.with_label_values(&[name]).set(number(*ms) / 1000.0);
         }
     }
+
     let help = "Requests of the application that were counted from its access log or its metrics";
     let requests = IntCounterVec::new(Opts::new("guardian_agent_work_requests_total", help), &["source"])?;
     let help = "Lines of the access log or the metrics that have no known format";
@@ -69,6 +72,7 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
     for counter in [requests, unreadable, skipped] {
         registry.register(Box::new(counter))?;
     }
+
     registry.register(process_collector()?)?;
     TextEncoder::new().encode_to_string(&registry.gather())
 }

@@ -39,6 +39,7 @@ impl ReadParameters {
             wants_ciphertext: false,
             wait: Duration::ZERO,
         };
+
         for pair in text.split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let value = value.replace('+', " ");

@@ -35,12 +35,14 @@ impl<'a> ServedConfigs<'a> {
         let (mut newest, age) = source.current(replica)?;
         let entries = source.board.subscribe();
         let entries = entries.borrow();
+
         let running = replica.running();
         let mut taken = running.clone();
         taken.retain(|id| followed.targets.iter().all(|at| entries[*at].handled_requests.contains(id)));
         if taken != running {
             newest = replica.state_with(&taken).unwrap_or(newest);
         }
+
         let mut accepted = Vec::new();
         for (index, target) in &followed.all_or_nothing {
             if !target.patterns.iter().any(|pattern| pattern.overlaps(wanted)) {
@@ -51,6 +53,7 @@ impl<'a> ServedConfigs<'a> {
                 let reason = entry.status.reason.as_deref().unwrap_or("it is not written yet");
                 return Err(Refusal::unavailable(format!("{}: {reason}", entry.status.path)));
             };
+
             let is_current = entry.handled == replica.generation()
                 && matches!(entry.status.state, TargetState::Applied | TargetState::ReloadFailed);
             let revision = match entry.status.revision {
@@ -61,6 +64,8 @@ impl<'a> ServedConfigs<'a> {
             };
             accepted.push((revision, &target.patterns[..], configs));
         }
+
+        // The oldest comes first, because `get` takes a key from the first target that matches it.
         accepted.sort_by_key(|(revision, ..)| *revision);
         let revision = accepted.first().map_or(newest.revision, |(oldest, ..)| newest.revision.min(*oldest));
         let accepted = accepted.into_iter().map(|(_, patterns, configs)| (patterns, configs)).collect();

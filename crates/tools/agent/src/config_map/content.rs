@@ -56,6 +56,7 @@ impl ConfigMapContent {
                     "{key} has secret values, and a ConfigMap is not secret (sealed_config)"
                 ));
             }
+
             let name = &key[folder..];
             match layout {
                 KeyLayout::Files(format) => {
@@ -75,6 +76,7 @@ impl ConfigMapContent {
                 }
             }
         }
+
         Ok(Self::new(
             data.entries.into_iter().map(|(name, (_, value))| (name, value)).collect(),
             String::new(),

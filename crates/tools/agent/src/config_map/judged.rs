@@ -111,6 +111,7 @@ impl JudgedConfigMaps {
                 }
             }
         }
+
         if let Some(reason) = waiting {
             participant.starting(WAIT_STEP);
             return participant.conclude(began, Err(reason));

@@ -84,6 +84,7 @@ impl ConfigMapKeeper {
         if self.replica.wait_for(Replica::is_answered).await.is_err() {
             return;
         }
+
         let mut writer = ConfigMapWriter::new(self.target.clone(), &self.project);
         let mut fallback = ConfigMapFallback::recover(self.folder.clone(), &self.target);
         let mut update = ConfigMapUpdate::default();
@@ -94,7 +95,9 @@ impl ConfigMapKeeper {
             let state = replica.state.as_deref();
             let configs = state.map(|state| state.select(&[self.target.pattern()]));
             let candidates = replica.running_for(|key| key.starts_with(&self.target.prefix));
+
             if configs.as_ref() != update.configs.as_deref() || candidates != update.candidates {
+                // The loop starts again after the pause, so that only the newest configs of a burst are written.
                 if Instant::now() < next_update {
                     sleep_until(next_update).await;
                     continue;
@@ -107,15 +110,18 @@ impl ConfigMapKeeper {
                 due = Instant::now();
                 next_update = Instant::now() + UPDATE_PAUSE;
             }
+
             if Instant::now() >= due {
                 self.compare(&mut writer, &mut fallback, &mut update, state).await;
                 self.publish(&writer, &update);
                 due = Instant::now() + update.pause(self.target.poll);
             }
+
             let outcome = self.outcome(&replica, &update);
             let written = fallback.written().clone();
             let candidates = CandidateUse { handled: replica.running(), written, fallback: None };
             self.board.set(iter::once((self.index, (outcome, candidates))));
+
             tokio::select! {
                 changed = self.replica.changed() => if changed.is_err() { return },
                 Ok(()) = self.refresh.changed() => due = Instant::now(),
@@ -154,6 +160,7 @@ impl ConfigMapKeeper {
         if let Some(rejection) = rejection {
             pass.problems.insert(0, rejection);
         }
+
         if pass.is_current {
             update.holds_candidate = !update.candidates.is_empty();
             fallback.settle(&update.candidates);
@@ -173,6 +180,7 @@ impl ConfigMapKeeper {
         } else if pass.is_written && !update.last.is_written {
             self.board.restored(self.index);
         }
+
         let count = |before: u32, again: bool| if again { before.saturating_add(1) } else { 0 };
         update.failures = count(update.failures, !pass.problems.is_empty());
         update.corrections = count(update.corrections, pass.is_repair || pass.restarts > 0);

@@ -76,6 +76,7 @@ impl ConfigMapTarget {
         if !is_object_name(&namespace) || namespace.contains('.') || namespace.len() > NAMESPACE_BYTES_MAX {
             return Err(format!("{namespace:?} is not the name of a namespace"));
         }
+        // The name becomes the prefix of an annotation of the pods, and Kubernetes limits that prefix.
         if !settings.restart.is_empty() && !is_object_name(&annotation_prefix(&settings.name)) {
             return Err("with `restart`, `name` may have at most 234 characters".to_owned());
         }
@@ -83,11 +84,13 @@ impl ConfigMapTarget {
         if !settings.check.is_empty() && !names_path(&settings.check) {
             return Err("`check` needs {path}, or it would not read the new content".to_owned());
         }
+
         let layout = match (settings.format, settings.variables) {
             (format, false) => KeyLayout::Files(format),
             (None, true) => KeyLayout::Variables,
             (Some(_), true) => return Err("`variables` cannot be combined with `format`".to_owned()),
         };
+
         let restart = settings.restart.iter().map(|text| KubernetesWorkload::parse(text));
         let restart = restart.map(|workload| workload.map_err(|error| format!("`restart`: {error}")));
         let limit = Duration::from_millis(settings.check_timeout_ms.unwrap_or(CHECK_TIMEOUT_MS));

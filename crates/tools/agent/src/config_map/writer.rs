@@ -125,16 +125,20 @@ impl ConfigMapWriter {
             let stored = stored.as_ref();
             let source = self.source.as_str();
             let is_stored = |content: &ConfigMapContent| stored.is_some_and(|own| content.is_in(own, source));
+
+            // Intact content from an agent with this source counts as accepted, so a restart does not forget it.
             if !self.accepted.as_ref().is_some_and(is_stored)
                 && let Some(found) = stored.and_then(|own| ConfigMapContent::stored_in(own, &self.source))
             {
                 self.accepted = Some(found);
             }
+
             let Some(content) = wanted.or(self.accepted.as_ref()).cloned() else { return Ok(()) };
             if !is_stored(&content) {
                 if let Some(problem) = stored.and_then(|own| self.other_agent(own, &content)) {
                     return Err(WriteObstacle::OtherAgent(problem));
                 }
+
                 let apply = ConfigMapApply {
                     name: &self.target.name,
                     data: &content.data,
@@ -142,8 +146,10 @@ impl ConfigMapWriter {
                     version: stored.map(|own| own.version.as_str()),
                     force: self.target.force || stored.is_some_and(|own| self.has_only_edits(own, &content)),
                 };
+
                 attempts += 1;
                 if let Err(error) = api.apply_config_map(&apply).await {
+                    // A conflict that is not about a field means that another client has written since the read.
                     let is_outdated =
                         matches!(error, Error::Refused { status: 409, .. }) && !error.is_field_conflict();
                     if is_outdated && attempts < ATTEMPTS_MAX {
@@ -153,6 +159,7 @@ impl ConfigMapWriter {
                 }
                 pass.is_repair = self.accepted.as_ref().is_some_and(|own| own.digest == content.digest);
             }
+
             self.accepted = Some(content);
             pass.is_written = true;
             return Ok(());

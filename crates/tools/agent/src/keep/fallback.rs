@@ -29,6 +29,7 @@ impl Keeper {
         self.refill_fallback(replica);
         let patterns = || self.targets.iter().flat_map(|kept| &kept.target.patterns);
         let candidates = replica.running_for(|key| patterns().any(|pattern| pattern.matches(key)));
+
         let mut result = Ok(());
         if !candidates.is_empty() && !self.has_fallback() {
             result = self.store_fallback(replica).await;
@@ -36,6 +37,7 @@ impl Keeper {
         if result.is_ok() {
             result = self.apply(state, replica.is_from_node()).await;
         }
+
         if let Err(BlockingTarget { at, reason, .. }) = &result {
             let reason = format!("{}: {reason}", self.targets[*at].target.path.display());
             if !self.written.is_subset(&candidates) {
@@ -46,6 +48,7 @@ impl Keeper {
         } else {
             self.written = candidates;
         }
+
         if self.written.is_empty() && self.has_fallback() {
             self.targets.iter_mut().for_each(|kept| kept.fallback = None);
             self.folder.remove(&self.fallback_file());

@@ -95,6 +95,7 @@ impl Keeper {
         }
         self.recover().await;
         self.restore().await;
+
         let mut pauses = doubling(RETRY_MIN, RETRY_MAX);
         loop {
             let replica = self.replica.borrow_and_update().clone();
@@ -106,10 +107,12 @@ impl Keeper {
                 (kept.index, (outcome, CandidateUse { handled: replica.running(), written, fallback }))
             });
             self.board.set(outcomes);
+
             let pause = pauses.next().unwrap_or(RETRY_MAX);
             if !rejected {
                 pauses = doubling(RETRY_MIN, RETRY_MAX);
             }
+
             tokio::select! {
                 changed = self.replica.changed() => match changed {
                     Ok(()) => pauses = doubling(RETRY_MIN, RETRY_MAX),
@@ -172,10 +175,13 @@ impl Keeper {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return vec![outcome(TargetState::Pending, reason); self.targets.len()];
         };
+
+        // A command may also print the secret values of older content that a target still has.
         for configs in self.targets.iter().flat_map(|kept| kept.applied.iter().chain(&kept.fallback)) {
             self.processes.conceal(configs);
         }
         conceal_secrets(self.processes.as_ref(), replica);
+
         let blocking = self.follow(replica, state).await.err();
         let wanted = self.targets.iter().map(|kept| kept.select(state));
         let outcomes =
@@ -202,6 +208,7 @@ impl Keeper {
     async fn apply(&mut self, state: &ReplicaState, is_from_node: bool) -> Result<(), BlockingTarget> {
         let wanted: &Vec<_> = &self.targets.iter().map(|kept| kept.select(state)).collect();
         let is_change = self.targets.iter().zip(wanted).any(|(kept, configs)| !kept.is_made_from(configs));
+
         let mut due = Vec::new();
         for (at, (kept, configs)) in self.targets.iter().zip(wanted).enumerate() {
             let waits = |reason| Err(BlockingTarget { at, state: TargetState::Pending, reason });
@@ -223,6 +230,7 @@ impl Keeper {
             {
                 return waits(reason);
             }
+
             if kept.has(configs) && !self.is_torn() {
                 continue;
             }
@@ -234,6 +242,7 @@ impl Keeper {
                     "it differs from the saved copy, and is kept until a node can be reached".to_owned(),
                 );
             }
+
             // The way back from a candidate must not depend on a check, which may need the failed application.
             let was_accepted = kept.fallback.as_ref() == Some(configs) && !kept.target.has_template();
             due.push((at, kept.write(configs, !was_accepted)));
@@ -249,6 +258,7 @@ impl Keeper {
             Ok(changed) => changed,
             Err(failure) => return Err(self.reject(failure, state, wanted).await),
         };
+
         for (at, (kept, configs)) in self.targets.iter_mut().zip(wanted).enumerate() {
             if changed.contains(&at) && kept.is_made_from(configs) {
                 note(&format!("{}: written again", kept.target.path.display()));

@@ -162,6 +162,8 @@ impl Reload {
             (now, _) if is_new(now.as_ref()) => ReloadOutcome::Confirmed,
             (_, Some(watch)) => {
                 let outcome = watch.outcome(self.limit).await;
+                // If a new process has replaced the master meanwhile, the watch takes the end of the old one for a
+                // failure.
                 if is_new(read()?.as_ref()) { ReloadOutcome::Confirmed } else { outcome }
             }
             (Some(NamedProcess::Absent(reason)), None) => ReloadOutcome::NotRunning(reason),

@@ -179,8 +179,10 @@ impl Reloader {
         let indices: Vec<usize> = targets.iter().map(|(index, _)| *index).collect();
         let mut earliest = Instant::now();
         loop {
+            // The result is not needed: this look only lets the reader know the process before the clock is set.
             self.named_process();
             let _ = timeout(PID_FILE_PAUSE, self.changed.notified()).await;
+
             let mut pauses = doubling(RETRY_MIN, RETRY_MAX);
             while self.is_due() {
                 sleep_until(earliest).await;
@@ -191,9 +193,11 @@ impl Reloader {
                 if self.is_torn() {
                     break;
                 }
+
                 let made = self.progress().made;
                 let outcome = self.perform(processes).await;
                 drop(no_replacement);
+
                 board.reloaded(&indices, &outcome);
                 self.finish(made, &outcome);
                 earliest = Instant::now() + self.reload.debounce;

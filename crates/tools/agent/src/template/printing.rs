@@ -18,6 +18,7 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             original.empty_state().apply_filter(name, &args.into_values())
         })
     };
+
     // With the number of leading arguments that are text.
     for (name, filter, texts) in [
         ("string", Value::from_function(filters::string), 1),
@@ -46,6 +47,8 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             filter.call(state, &args)
         });
     }
+
+    // A number that no type of the engine can represent is passed to these filters as its text.
     for (name, filter) in [("int", builtin("int")), ("float", builtin("float"))] {
         environment.add_filter(
             name,
@@ -55,6 +58,7 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             },
         );
     }
+
     let texts = numbers.clone();
     let filter = builtin("tojson");
     environment.add_filter(
@@ -68,6 +72,7 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             Ok::<_, Error>(Value::from_safe_string(json))
         },
     );
+
     let texts = numbers.clone();
     environment.add_filter(
         "format",
@@ -75,6 +80,7 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             format(state, &texts, pattern, rest.into_values())
         },
     );
+
     environment.set_formatter(move |out, state, value| {
         if matches!(state.auto_escape(), AutoEscape::Json) {
             return escape_formatter(out, state, value);

@@ -86,6 +86,7 @@ impl NumberTexts {
             // Fails for a missing value, but not for the result of an `if` without `else`.
             minijinja::filters::string(state, value)?;
         }
+
         if let Some(text) = self.scalar_text(value) {
             return Ok(Value::from_object(Verbatim([mark, text, mark].concat())));
         }
@@ -93,6 +94,7 @@ impl NumberTexts {
         {
             return Ok(value.clone());
         }
+
         if depth > NESTING_MAX {
             return Err(Error::new(ErrorKind::InvalidOperation, "the value is nested too deeply"));
         }
@@ -103,6 +105,7 @@ impl NumberTexts {
             let inner = if is_map { value.get_item(&item)? } else { item };
             items.push(self.spelled_at(state, &inner, mark, depth + 1)?);
         }
+
         Ok(if is_map {
             Value::from_pairs(value.try_iter()?.zip(items))
         } else if value.is_tuple() {
