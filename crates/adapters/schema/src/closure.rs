@@ -103,16 +103,19 @@ impl SchemaSource<'_> {
         if wanted.version.is_none() {
             documents[wanted.from].newest.insert(wanted.name.clone(), version);
         }
+
         let is = Some((wanted.name.clone(), version));
         if documents.iter().any(|document| document.is == is) {
             return Ok(());
         }
+
         let from = &documents[wanted.from];
         let entry = if from.is.is_none() { wanted.place.clone() } else { from.entry.clone() };
         if documents.len() > SCHEMA_USES_MAX {
             let message = format!("the schema uses more than {SCHEMA_USES_MAX} others");
             return Err(SchemaFault::Invalid(vec![in_schema(&entry, "$ref", message)]));
         }
+
         let id = SchemaId { project: self.project.clone(), name: wanted.name.clone() };
         let missing = || SchemaFault::Missing(wanted.name.to_string(), version.0);
         let found = self.archive.schema_revision(&id, version)?.ok_or_else(missing)?;

@@ -42,16 +42,20 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
         let value = limits::parse(document, &mut left);
         values.push(value.map_err(|message| vec![document.fault("", "", message)])?);
     }
+
     let Some(value) = values.first() else { return Ok(CompileStep::Wants(Vec::new())) };
     if !value.is_schema() {
         return Err(vec![in_schema("", "type", "a schema must be an object or a boolean")]);
     }
     let dialect = dialect::of(value).map_err(|violation| vec![violation])?;
+
+    // A stored schema was checked against its meta-schema when it was registered.
     let is_stored = documents[0].origin == SchemaOrigin::Stored;
     let broken = if is_stored { Vec::new() } else { meta::broken(dialect, value) };
     if !broken.is_empty() {
         return Err(broken);
     }
+
     for (document, value) in documents.iter().zip(&values).skip(1) {
         if dialect::of(value).ok() != Some(dialect) {
             return Err(vec![document.fault(
@@ -61,6 +65,7 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
             )]);
         }
     }
+
     let linked = link(documents, &values, dialect).map_err(|violation| vec![violation])?;
     let LinkedProgram { program, wants, uses, refused, warnings } = linked;
     if !wants.is_empty() {
@@ -69,6 +74,7 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
     if !refused.is_empty() {
         return Err(refused);
     }
+
     cost::bound(&program).map_err(|violation| vec![violation])?;
     let text: usize = documents.iter().map(|document| document.text.as_str().len()).sum();
     let pointers: usize = warnings.listed.iter().map(|warning| warning.pointer.len()).sum();

@@ -103,6 +103,7 @@ impl<'a> Costs<'a> {
             }
             self.steps += node.inner.len();
         }
+
         for target in &self.in_place[number].clone() {
             self.here[number] = self.here[number].saturating_add(self.here[*target]);
             self.depth[number] = self.depth[number].max(self.depth[*target] + 1);
@@ -119,6 +120,7 @@ impl<'a> Costs<'a> {
             }
         }
         self.inner[number] = inner;
+
         if self.depth[number] > IN_PLACE_DEPTH_MAX {
             let message =
                 format!("nests more than {IN_PLACE_DEPTH_MAX} schemas that apply to the same value");

@@ -289,6 +289,7 @@ fn survey_turn(
     let mut found = Vec::new();
     let mut steps = 0;
     let mut bytes = 0;
+
     for (id, version) in documents.iter().take(TURN_DOCUMENTS) {
         let content = archive.config_revision(id, *version)?.and_then(|revision| revision.content);
         bytes += content.as_ref().map_or(0, |content| content.as_str().len());
@@ -306,6 +307,7 @@ fn survey_turn(
             }
             Some(Err(Stop::Cancelled)) => return Err(CheckFault::Busy),
         });
+
         if steps > TURN_STEPS || bytes > TURN_BYTES {
             break;
         }

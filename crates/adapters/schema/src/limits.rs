@@ -11,6 +11,7 @@ pub(crate) fn parse(schema: &ClosureSchema, left: &mut usize) -> Result<Json, St
         let message = format!("the schema has {bytes} bytes, at most {SCHEMA_BYTES_MAX} are allowed");
         return Err(message);
     }
+
     let value =
         Json::read_rounding(schema.text.as_str(), &mut |_| schema.origin.is_lenient()).map_err(|error| {
             match error {
@@ -18,6 +19,7 @@ pub(crate) fn parse(schema: &ClosureSchema, left: &mut usize) -> Result<Json, St
                 JsonFault::Number(pointer, error) => format!("at {pointer}: {error}"),
             }
         })?;
+
     let mut open = vec![(&value, 1_usize)];
     while let Some((value, depth)) = open.pop() {
         let container = matches!(value, Json::Array(_) | Json::Object(_));

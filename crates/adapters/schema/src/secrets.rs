@@ -30,9 +30,11 @@ impl<'a> SecretSearch<'a> {
     }
 
     fn value(&mut self, schemas: Vec<usize>, value: &JsonNode<'_>, pointer: &str) -> Option<()> {
+        // The search ends only above the limit, so that the caller can tell that there are too many.
         if schemas.is_empty() || value.is_null() || self.found.len() > SECRETS_PER_CONFIG_MAX {
             return Some(());
         }
+
         let (checks, is_marked) = self.checks(schemas)?;
         match value {
             _ if is_marked => self.found.push(pointer.to_owned()),
@@ -49,6 +51,7 @@ impl<'a> SecretSearch<'a> {
                 for (at, item) in items.iter().enumerate() {
                     self.spend(1 + checks.len())?;
                     self.value(checks.iter().filter_map(|check| of_element(check, at)).collect(), item, "")?;
+                    // A part of an array cannot be a secret, so a mark inside it counts for the whole array.
                     if self.found.len() > before {
                         self.found.splice(before.., [pointer.to_owned()]);
                         break;

@@ -151,6 +151,7 @@ impl Json {
         if !charge(1) {
             return Ordering::Equal;
         }
+
         match (self, other) {
             (Self::Bool(a), Self::Bool(b)) => a.cmp(b),
             (Self::Number(a), Self::Number(b)) => a.cmp(b),

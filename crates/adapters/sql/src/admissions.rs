@@ -59,6 +59,7 @@ impl AdmissionStore for Database {
             }
             RegisterBy::Open => None,
         };
+
         let made = users::insert(&mut transaction, new).await?;
         if let Some((role, scope, granted_by)) = role {
             let binding = RoleBinding {
@@ -73,6 +74,7 @@ impl AdmissionStore for Database {
             crate::roles::insert(&mut transaction, &binding).await?;
             raise_user(&mut transaction, &made.id).await?;
         }
+
         transaction.commit().await?;
         Ok(made)
     }
@@ -86,6 +88,7 @@ impl AdmissionStore for Database {
         if let Some((role, scope)) = &new.role {
             check_role_fits(&mut transaction, role, scope).await?;
         }
+
         let (kind, scope) = new.role.as_ref().map_or(("", ""), |(_, scope)| scope_columns(scope));
         // Expired invitations and the invitation being replaced do not count towards the limit.
         let clear = "DELETE FROM invitations
@@ -94,6 +97,7 @@ impl AdmissionStore for Database {
         if transaction.count("SELECT COUNT(*) AS n FROM invitations", &[]).await? >= INVITATIONS_MAX {
             return Err(IdentityError::Full(IdentityLimit::Invitations, INVITATIONS_MAX));
         }
+
         let insert = "INSERT INTO invitations
                 (token, email, role, scope_kind, scope, invited_by, created_at, expires_at)
             VALUES ($1, $2, $3, $4, $5, $6, $7, $8)";

@@ -63,6 +63,7 @@ async fn write(
     for records in records.chunks(ROWS_MAX) {
         let mut rows = Vec::with_capacity(records.len());
         for record in records {
+            // The hash covers the record as it is stored, so that the chain can be verified from the rows.
             let record = storable_record(record);
             chain.number += 1;
             chain.head = next_head(chain.head, chain.number, &record);
@@ -86,6 +87,7 @@ async fn write(
         }
         insert(transaction, &rows).await?;
     }
+
     let update = "UPDATE audit_chain SET number = $1, head = $2, projected = $3 WHERE id = 1";
     let values = values![int(chain.number), chain.head, int(chain.projected.0)];
     transaction.execute(update, &values).await?;

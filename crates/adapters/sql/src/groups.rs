@@ -89,15 +89,18 @@ impl GroupStore for Database {
         let before = before.as_ref().map(group).transpose()?;
         mode.check(ResourceKind::Group, before.is_some())?;
         let new = new.over(before.as_ref(), &mode.kept);
+
         if let Some(parent) = &new.parent {
             fits(&mut transaction, &new.name, parent).await?;
         }
+
         let guard = AdministratorCheck::before(&mut transaction).await?;
         let put = "INSERT INTO user_groups (name, label, parent, created_at) VALUES ($1, $2, $3, $4)
                    ON CONFLICT (name) DO UPDATE SET label = excluded.label, parent = excluded.parent";
         let parent = new.parent.as_ref().map(GroupName::as_str);
         let values = values![new.name.as_str(), new.label.as_str(), parent, new.created_at];
         transaction.execute(put, &values).await?;
+
         match before {
             None => {
                 let count = transaction.count("SELECT COUNT(*) AS n FROM user_groups", &[]).await?;
@@ -106,11 +109,13 @@ impl GroupStore for Database {
                 }
             }
             Some(before) if before.parent != new.parent => {
+                // The members have the roles of the group's ancestors, so a new parent changes their rights.
                 guard.after(&mut transaction).await?;
                 raise_subject(&mut transaction, &Subject::Group(new.name.clone())).await?;
             }
             Some(_) => {}
         }
+
         transaction.commit().await?;
         Ok(new)
     }

@@ -99,6 +99,7 @@ impl OrganisationStore for Database {
         if before.as_ref() != from {
             return Ok(OwnerChange::By(before));
         }
+
         let remove = "DELETE FROM organisation_projects WHERE project = $1";
         transaction.execute(remove, &values![project.as_str()]).await?;
         if let Some(name) = to {
@@ -106,15 +107,18 @@ impl OrganisationStore for Database {
             let values = values![project.as_str(), name.as_str()];
             transaction.execute(insert, &values).await.or_missing(ResourceKind::Organisation)?;
         }
+
         // Raise the epochs of the users who lose the project and of those who gain it.
         for name in from.into_iter().chain(to) {
             raise_scope(&mut transaction, &RoleScope::Organisation(name.clone())).await?;
         }
+        // The new owner's demand for a second factor also concerns those with a role only in the project.
         if let Some(name) = to
             && requires(&mut transaction, name).await?
         {
             raise_project(&mut transaction, project).await?;
         }
+
         transaction.commit().await?;
         Ok(OwnerChange::Moved)
     }

@@ -31,6 +31,7 @@ impl PostgresPool {
             .map(|limit| i64::try_from(limit.as_millis()).unwrap_or(i64::MAX).to_string());
         let moved_at = Arc::new(Mutex::new(None::<Instant>));
         let moved = moved_at.clone();
+
         let pool = PgPoolOptions::new()
             .max_connections(settings.connections_max)
             .acquire_timeout(settings.acquire_timeout)
@@ -62,6 +63,7 @@ impl PostgresPool {
                 let is_current = moved_at.is_none_or(|at| about.age < at.elapsed());
                 Box::pin(async move { Ok(is_current && can_write(connection).await?) })
             });
+
         Ok(Self { connections: pool.connect_lazy_with(postgres_options(settings)?), moved_at })
     }
 

@@ -71,6 +71,8 @@ pub(crate) async fn insert(
     check_role_fits(transaction, &binding.role, &binding.scope).await?;
     let (subject_kind, subject) = subject_columns(&binding.subject);
     let (scope_kind, scope) = scope_columns(&binding.scope);
+
+    // The binding that is replaced goes first, so that it does not count towards the limits.
     let remove = "DELETE FROM bindings
                   WHERE subject_kind = $1 AND subject = $2 AND scope_kind = $3 AND scope = $4";
     transaction.execute(remove, &values![subject_kind, subject, scope_kind, scope]).await?;
@@ -81,6 +83,7 @@ pub(crate) async fn insert(
             return Err(IdentityError::Full(IdentityLimit::RoleGrants, BINDINGS_MAX));
         }
     }
+
     let insert = "INSERT INTO bindings (subject_kind, subject, scope_kind, scope, role, environments,
                                         key_prefixes, granted_by, granted_at)
                   VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)";

@@ -32,11 +32,13 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
     if database.read_one(find, &values![rotate.presented]).await?.is_none() {
         return Ok(Rotation::Unknown);
     }
+
     let mut transaction = database.begin().await?;
     let Some(row) = transaction.row(find, &values![rotate.presented]).await? else {
         return Ok(Rotation::Unknown);
     };
     let id = row.parsed("session_id", SessionId::parse)?;
+
     // Lock the session in a separate statement. A join would return the row as it was before waiting for the lock.
     let hold = for_update!(
         "SELECT id, user_id, address, user_agent, device, method, created_at, last_used_at, idle_at, ends_at,
@@ -50,6 +52,7 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
     if session.idle_at <= rotate.at || session.ends_at <= rotate.at {
         return Ok(Rotation::Unknown);
     }
+
     if row.digest("newest")? == rotate.presented {
         let session = advance(&mut transaction, session, rotate).await?;
         transaction.commit().await?;
@@ -58,6 +61,8 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
     if within_grace(&row, &session, rotate)? {
         return Ok(Rotation::Rotated { session, repeated: true });
     }
+
+    // A token that was already replaced may have been stolen, so the session ends for all who hold one.
     transaction.execute("DELETE FROM sessions WHERE id = $1", &values![id.as_str()]).await?;
     raise_user(&mut transaction, &session.user).await?;
     transaction.commit().await?;

@@ -90,6 +90,8 @@ impl SessionStore for Database {
             return Err(IdentityError::Missing(ResourceKind::User));
         }
         still_holds(&mut transaction, &session.user, &new.credentials).await?;
+
+        // The least recently used sessions end, to make room for the new one.
         let live = "SELECT id FROM sessions WHERE user_id = $1 AND idle_at > $2 AND ends_at > $2
                     ORDER BY last_used_at DESC, created_at DESC, id DESC";
         let rows = transaction.rows(live, &values![session.user.as_str(), session.created_at]).await?;
@@ -102,6 +104,7 @@ impl SessionStore for Database {
         if !ended.is_empty() {
             raise_user(&mut transaction, &session.user).await?;
         }
+
         let insert = "INSERT INTO sessions (id, user_id, address, user_agent, device, method, created_at,
                                             last_used_at, idle_at, ends_at, newest)
                       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
@@ -121,6 +124,7 @@ impl SessionStore for Database {
         transaction.execute(insert, &values).await.or_taken(UniqueField::Session)?;
         rotation::remember(&mut transaction, new.refresh, &session.id).await?;
         remember_networks(&mut transaction, new).await?;
+
         transaction.commit().await?;
         Ok(ended)
     }

@@ -44,6 +44,7 @@ pub(crate) async fn insert(transaction: &mut PooledConnection, new: &NewUser) ->
     if transaction.count("SELECT COUNT(*) AS n FROM users", &[]).await? >= USERS_MAX {
         return Err(IdentityError::Full(IdentityLimit::Users, USERS_MAX));
     }
+
     let made = User {
         id: new.id.clone(),
         email: new.email.clone(),
@@ -53,6 +54,7 @@ pub(crate) async fn insert(transaction: &mut PooledConnection, new: &NewUser) ->
         created_at: new.at,
         updated_at: new.at,
     };
+
     let insert = "INSERT INTO users
             (id, email, name, password, active, second_factor_required, created_at, updated_at)
         VALUES ($1, $2, $3, $4, $5, $6, $7, $7)";
@@ -67,6 +69,7 @@ pub(crate) async fn insert(transaction: &mut PooledConnection, new: &NewUser) ->
         made.created_at,
     ];
     transaction.execute(insert, &values).await.or_taken(UniqueField::Email)?;
+
     if let Some(identity) = &new.identity {
         external::insert(transaction, identity, &made.id).await?;
     }
@@ -122,6 +125,7 @@ impl UserStore for Database {
             ..before.clone()
         };
         let deactivated = before.status == UserStatus::Active && after.status == UserStatus::Deactivated;
+
         let guard = AdministratorCheck::before(&mut transaction).await?;
         let update = "UPDATE users SET email = $2, name = $3, active = $4, second_factor_required = $5,
                              updated_at = $6 WHERE id = $1 AND NOT erased";
@@ -139,6 +143,7 @@ impl UserStore for Database {
             let adopt = "UPDATE personal_values SET owner = $1 WHERE owner = $2";
             transaction.execute(adopt, &values![id.as_str(), before.email.as_str()]).await?;
         }
+
         if deactivated {
             guard.after(&mut transaction).await?;
             transaction.execute("DELETE FROM sessions WHERE user_id = $1", &values![id.as_str()]).await?;
@@ -146,10 +151,12 @@ impl UserStore for Database {
             transaction.execute("DELETE FROM invitations WHERE invited_by = $1", &values![giver]).await?;
             raise_user(&mut transaction, id).await?;
         }
+
         // A second factor is now required, so sessions without one must not continue.
         if after.second_factor_required && !before.second_factor_required {
             raise_user(&mut transaction, id).await?;
         }
+
         transaction.commit().await?;
         Ok(after)
     }
@@ -169,7 +176,9 @@ impl UserStore for Database {
         at: Timestamp,
     ) -> Result<bool, IdentityError> {
         let mut transaction = self.begin().await?;
+        // The opening of a session takes the same lock, so none can begin with the old password afterwards.
         hold(&mut transaction, id).await?.ok_or(IdentityError::Missing(ResourceKind::User))?;
+
         let update = "UPDATE users SET password = $2, updated_at = $3
                       WHERE id = $1 AND password IS NOT DISTINCT FROM $4";
         let before = before.map(|before| before.0.as_str());
@@ -177,6 +186,7 @@ impl UserStore for Database {
         if transaction.execute(update, &values).await? == 0 {
             return Ok(false);
         }
+
         let keep = match sessions {
             SessionsOnPassword::Stay => None,
             SessionsOnPassword::End => Some(""),
@@ -187,6 +197,7 @@ impl UserStore for Database {
             transaction.execute(end, &values![id.as_str(), keep]).await?;
             raise_user(&mut transaction, id).await?;
         }
+
         transaction.commit().await?;
         Ok(true)
     }

@@ -67,6 +67,7 @@ impl<'a> KvRead<'a> {
         let environment = first.reading.environment(&self.name.environment);
         let mut known = self.known_index(&first);
         drop(first);
+
         let mut wait = self.call.wait(&environment).await?;
         if known.is_none() {
             sleep_until(held).await;
@@ -76,11 +77,13 @@ impl<'a> KvRead<'a> {
             let detail = "this node is behind the index of the request, and knows no leader";
             DropInError::Refused(Code::NoLeader, detail.to_owned())
         })?;
+
         loop {
             let now = self.again().await?;
             if now.index > known {
                 return self.response(now).await;
             }
+
             let keys = u32::try_from(now.selection.keys().len()).unwrap_or(u32::MAX);
             drop(now);
             let paused = deadline.min(Instant::now() + PAUSE_PER_KEY * keys);

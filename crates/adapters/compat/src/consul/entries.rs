@@ -42,6 +42,8 @@ pub(super) async fn found(
     let name = name.clone();
     let form = query.form.clone();
     let is_pretty = query.is_pretty;
+
+    // The estimate includes the growth by Base64, which makes four bytes of every three.
     let per_key = ENTRY_BYTES + name.spelling.escape_default().count();
     let mut bytes: usize =
         selection.keys().iter().map(|selected| per_key + selected.key.as_str().len()).sum();
@@ -50,6 +52,7 @@ pub(super) async fn found(
         bytes += selection.bytes.min(SELECTED_BYTES_MAX) / 3 * 4;
     }
     call.host.reserve(bytes).await?;
+
     let configs = if has_values { reading.documents(&selection).await? } else { Vec::new() };
     let media_type = if matches!(form, KvForm::Raw) { TEXT } else { JSON };
     let build = move || {
@@ -67,6 +70,7 @@ pub(super) async fn found(
             }
         }
     };
+
     let body = call.work(bytes, build).await?.map_err(|error| Error::Internal(error.into()))?;
     Ok(response(StatusCode::OK, media_type, body))
 }

@@ -38,6 +38,7 @@ impl KvName {
         if asked.is_empty() && !form.has_prefix() {
             return Err(invalid("Missing key name"));
         }
+
         let asked_bytes = asked.len();
         if let Some(environment) = environment {
             return Ok(Self {
@@ -48,6 +49,7 @@ impl KvName {
                 key_start: 0,
             });
         }
+
         if asked.is_empty() {
             return Err(invalid("Missing environment: at this address, a prefix must begin with its name"));
         }

@@ -57,6 +57,7 @@ impl DropInDialect for ConsulKv {
         }
         let address = ConsulAddress::parse(call.head.uri.path())?;
         let project = address.project_for(&call.ctx.actor)?;
+
         let body = match address.endpoint {
             ConsulEndpoint::Kv(name) => {
                 let query = KvQuery::parse(call.head.uri)?;
@@ -83,6 +84,7 @@ impl DropInDialect for ConsulKv {
                 return Err(DropInError::Refused(Code::RouteNotFound, KV_ONLY.to_owned()));
             }
         };
+
         Ok(response(StatusCode::OK, JSON, body.to_string()))
     }
 
@@ -103,12 +105,14 @@ impl DropInDialect for ConsulKv {
             _ if matches!(refusal.status.as_u16(), 404 | 422) => (StatusCode::BAD_REQUEST, ""),
             _ => (refusal.status, ""),
         };
+
         let is_at_root = refusal.path.starts_with("/v1/");
         let advice = match refusal.code {
             Code::Unauthenticated => "; the Consul token must be an API key of Guardian",
             Code::EnvironmentNotFound if is_at_root => "; the first segment of a key names the environment",
             _ => "",
         };
+
         let detail = refusal.detail;
         let code = refusal.code.as_str();
         let id = refusal.request_id;

@@ -52,14 +52,17 @@ impl KvQuery {
             let refusal = || invalid(format_args!("{refusal}: write a number with a unit, such as 30s"));
             value(name).map(|text| duration::parse(&text).ok_or_else(refusal)).transpose()
         };
+
         if ["ns", "partition"].into_iter().filter_map(value).any(|name| name != "default") {
             return Err(invalid("Guardian has no namespaces or partitions: use projects and environments"));
         }
+
         let stale_max = time("max_stale", "Invalid max_stale value")?.filter(|limit| !limit.is_zero());
         let is_stale = has("stale") || stale_max.is_some();
         if has("consistent") && (is_stale || has("cached")) {
             return Err(invalid("Cannot specify ?consistent with ?stale, ?max_stale or ?cached"));
         }
+
         let wait = time("wait", "Invalid wait time")?.filter(|wait| !wait.is_zero()).unwrap_or(WAIT_MAX);
         let index = match value("index") {
             None => 0,
@@ -67,6 +70,7 @@ impl KvQuery {
                 invalid("Invalid index: send the X-Consul-Index of the last response, or 0")
             })?,
         };
+
         let form = if has("keys") {
             KvForm::Keys { separator: parameter(uri, "separator").unwrap_or_default() }
         } else if has("recurse") {
@@ -76,6 +80,7 @@ impl KvQuery {
         } else {
             KvForm::Entry
         };
+
         Ok(Self {
             form,
             is_pretty: has("pretty"),

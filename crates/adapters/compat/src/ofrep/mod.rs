@@ -77,6 +77,7 @@ impl DropInDialect for Ofrep {
             _ if matches!(refusal.status.as_u16(), 404 | 409..=422) => (StatusCode::BAD_REQUEST, "GENERAL"),
             _ => (refusal.status, "GENERAL"),
         };
+
         let operation = OfrepPath::split(refusal.path).map(|path| path.operation);
         let key = match operation {
             Some(OfrepOperation::Single(key)) => crate::wire::decoded(key).unwrap_or(key.into()),
@@ -90,6 +91,7 @@ impl DropInDialect for Ofrep {
             "code": refusal.code.as_str(),
             "metadata": {},
         });
+
         let mut response = response(status, JSON, body.to_string());
         if status == StatusCode::UNAUTHORIZED {
             response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
@@ -110,6 +112,7 @@ impl Ofrep {
     ) -> Result<Response, DropInError> {
         let consistency = request::consistency(call.head.uri)?;
         let context = request::context(&call.body)?;
+
         let reading = call.reads.open(call.ctx, NAME, &environment.project, consistency).await?;
         let found = reading.flag(&environment.name, key).await?;
         let now = reading.now();
@@ -118,6 +121,7 @@ impl Ofrep {
             let detail = format!("environment {} has no flag {key}", environment.name);
             DropInError::Refused(Code::ConfigNotFound, detail)
         })?;
+
         let bytes = input.bytes();
         let flag = if let Some(ready) = input.ready(&self.flags) {
             ready
@@ -125,6 +129,7 @@ impl Ofrep {
             let flags = self.flags.clone();
             Box::pin(call.work(bytes, move || input.prepare(&flags))).await?
         };
+
         let room = bytes + RESULT_OVERHEAD_BYTES;
         call.host.reserve(room).await?;
         let cost = flag.cost(&context);

@@ -129,10 +129,12 @@ fn walk<'a>(
     let length = name.len();
     match node {
         JsonNode::Object(members) => {
+            // Spring's binder confuses names such as `a-b` and `AB`, so the style must know which have such a twin.
             let mut spellings = BTreeMap::<_, usize>::new();
             for member in members {
                 *spellings.entry(relaxed(&member.name())).or_default() += 1;
             }
+
             members.iter().try_for_each(|member| {
                 let own = member.name();
                 style.append(name, &own, spellings.len() < members.len() && spellings[&relaxed(&own)] > 1);

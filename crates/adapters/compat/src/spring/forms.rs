@@ -29,18 +29,23 @@ pub(super) fn body(
     if request.form == SpringForm::Environment {
         return environment(request, layers, &sources, budget);
     }
+
     let mut merged = merge(&sources);
     let properties = merged.properties(request.style, budget)?;
+
+    // A nested form splits each name at its dots, so the dots in the key of a map must be escaped.
     let style = if request.nests_maps { NameStyle::Escapes } else { request.style };
     if request.nests_maps {
         merged = merge(&sources::sources(&parsed, layers.are_alternatives, style, budget)?);
     }
+
     let scope = request.resolves_placeholders.then_some(&properties);
     let mut writer = MergeWriter { scope, style, budget, out: String::new() };
     if request.form == SpringForm::Properties {
         writer.properties(&properties)?;
         return Ok(writer.out);
     }
+
     match merged.get(WHOLE).filter(|_| merged.len() == 1 && request.form == SpringForm::Yaml) {
         Some(whole) => writer.value(whole, 0)?,
         None => writer.object(&merged.iter().collect::<Vec<_>>(), 0)?,
@@ -108,6 +113,7 @@ impl MergeWriter<'_> {
         if depth >= NESTING_MAX {
             return Err(too_deep());
         }
+
         let with_value: BTreeSet<&str> = entries.iter().map(|(name, _)| *name).collect();
         let mut members = Vec::new();
         let mut positions = BTreeMap::new();
@@ -123,6 +129,7 @@ impl MergeWriter<'_> {
             });
             members[at].2.push((rest, value));
         }
+
         self.write(&["{"])?;
         for (at, (name, value, below)) in members.into_iter().enumerate() {
             self.indent(1, depth)?;

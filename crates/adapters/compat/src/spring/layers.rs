@@ -74,6 +74,7 @@ impl SpringLayers {
             }
             self.environments.clear();
         }
+
         let lowest = |name: &EnvironmentName| reading.chain(name).into_iter().skip(1).next_back();
         let bases: BTreeSet<_> = readable.iter().filter_map(lowest).collect();
         let only = bases.first().filter(|_| bases.len() == 1);
@@ -82,6 +83,7 @@ impl SpringLayers {
         if only.is_none() && (may_read || reading.chain(base).is_empty()) {
             return Ok(());
         }
+
         let heirs: Vec<_> = readable.iter().filter(|name| lowest(name).as_ref() == Some(base)).collect();
         // Spring Boot asks for `default` before it asks for its profiles, so that must not be refused. In the response
         // to other profiles, a part of the base would pass for the whole configuration.
@@ -89,6 +91,7 @@ impl SpringLayers {
         if may_read || !gets_part {
             return self.add(reading, request, base, String::new()).await;
         }
+
         self.are_alternatives = true;
         for name in heirs {
             self.add(reading, request, name, String::new()).await?;

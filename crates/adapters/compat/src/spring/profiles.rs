@@ -22,6 +22,7 @@ pub(super) fn environments(
     readable: &[EnvironmentName],
 ) -> Vec<NamedEnvironment> {
     let parts: Vec<String> = profiles.iter().map(|profile| as_name(profile)).collect();
+
     // These need not be readable: an environment outside the caller's scope is refused, not ignored.
     let runs = (0..parts.len()).flat_map(|first| (first..parts.len()).map(move |last| first..=last));
     let adjacent = runs.filter_map(|run| {
@@ -35,6 +36,8 @@ pub(super) fn environments(
     });
     let apart = readable.iter().filter_map(|name| Some((name.clone(), positions(name, &parts)?)));
     let mut found: Vec<_> = adjacent.chain(apart.filter(|(_, positions)| positions.len() > 1)).collect();
+
+    // Environments for more profiles come first, so that they replace those of the single profiles.
     found.sort_by_key(|(_, positions)| Reverse(positions.len()));
     let mut taken = BTreeSet::new();
     let mut names = BTreeSet::new();
@@ -43,9 +46,11 @@ pub(super) fn environments(
         taken.extend(positions.iter().copied().filter(|_| is_free));
         is_free
     });
+
     let bases: BTreeSet<_> = names.iter().flat_map(|name| reading.chain(name).into_iter().skip(1)).collect();
     found.retain(|(name, _)| !bases.contains(name));
     found.sort_by_key(|(_, positions)| Reverse(positions.last().copied()));
+
     let environments = found.into_iter().map(|(name, positions)| {
         let profiles: Vec<&str> = positions.iter().map(|at| profiles[*at].as_str()).collect();
         NamedEnvironment { name, profiles: profiles.join(",") }

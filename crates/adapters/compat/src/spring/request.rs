@@ -55,6 +55,7 @@ impl SpringRequest {
         let segments = segments(head.uri).skip(1).map(decoded).collect::<Result<Vec<_>, _>>()?;
         let segments: Vec<&str> = segments.iter().map(|segment| &**segment).collect();
         refuse_unsupported(head, &segments)?;
+
         let file = segments.last().and_then(|last| file(last));
         let (name, profiles, label, form) = match (&segments[..], file) {
             ([_], Some((name, profiles, form))) => (name, profiles, None, form),
@@ -72,12 +73,14 @@ impl SpringRequest {
                 ));
             }
         };
+
         // Spring's clients write a slash like this.
         let name = name.replace("(_)", "/");
         let label = label.map(|label| label.replace("(_)", "/"));
         let profiles: Vec<String> =
             items(profiles, "profiles", PROFILES_MAX)?.into_iter().map(str::to_owned).collect();
         let accepted = head.headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+
         Ok(Self {
             project: project(head.uri)?,
             keys: keys(&name)?,

@@ -65,6 +65,7 @@ impl<'a> Evaluation<'a> {
         let members = value.as_object().unwrap_or_default();
         let mut valid = true;
         let mut unexpected = Vec::new();
+
         for (position, (name, value)) in members.iter().enumerate() {
             self.spend(1)?;
             let mut matched = false;
@@ -78,7 +79,9 @@ impl<'a> Evaluation<'a> {
                     valid &= self.at(position, *schema, value)?;
                 }
             }
+
             match rule.others.filter(|_| !matched) {
+                // Forbidden members are collected, so that one violation names them together.
                 Some(schema) if self.never(schema) => {
                     valid = false;
                     unexpected.push(&**name);
@@ -89,6 +92,7 @@ impl<'a> Evaluation<'a> {
                 }
                 None => {}
             }
+
             if let Some(seen) = seen.as_deref_mut().filter(|_| matched) {
                 seen[position] = true;
             }
@@ -96,6 +100,7 @@ impl<'a> Evaluation<'a> {
                 break;
             }
         }
+
         if !unexpected.is_empty() {
             self.unexpected(node, "additionalProperties", "Additional", &unexpected);
         }
@@ -134,6 +139,7 @@ impl<'a> Evaluation<'a> {
                 );
                 return Ok(false);
             }
+
             valid &= self.at(position, schema, item)?;
             if let Some(seen) = seen.as_deref_mut() {
                 seen[position] = true;
@@ -155,6 +161,8 @@ impl<'a> Evaluation<'a> {
         let KeywordCheck::Contains { schema, least, most, counts } = &rule.check else { return Ok(true) };
         let mut found = 0_u64;
         let mut seen = seen.filter(|_| *counts);
+
+        // An item that does not match is no violation by itself.
         self.muted += 1;
         for (position, item) in items.iter().enumerate() {
             let valid = self.apply(*schema, item, None)?;
@@ -162,11 +170,13 @@ impl<'a> Evaluation<'a> {
             if let Some(seen) = seen.as_deref_mut().filter(|_| valid) {
                 seen[position] = true;
             }
+            // The count may end early only if no other keyword needs to know which items match.
             if seen.is_none() && most.map_or(found >= *least, |most| found > most) {
                 break;
             }
         }
         self.muted -= 1;
+
         if found < *least {
             let keyword = if *least > 1 { "minContains" } else { "contains" };
             self.report(
@@ -194,6 +204,7 @@ impl<'a> Evaluation<'a> {
         members: &[(Box<str>, Json)],
     ) -> Result<bool, Stop> {
         let Some(seen) = seen else { return Ok(true) };
+
         let mut valid = true;
         let mut unexpected = Vec::new();
         for (position, value) in values.enumerate() {
@@ -201,6 +212,7 @@ impl<'a> Evaluation<'a> {
             if seen[position] {
                 continue;
             }
+
             if let (true, Some((name, _))) = (self.never(schema), members.get(position)) {
                 valid = false;
                 unexpected.push(&**name);
@@ -212,6 +224,7 @@ impl<'a> Evaluation<'a> {
                 break;
             }
         }
+
         if !unexpected.is_empty() {
             self.unexpected(node, keyword, "Unevaluated", &unexpected);
         }

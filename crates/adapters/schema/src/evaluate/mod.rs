@@ -147,6 +147,7 @@ impl<'a> Evaluation<'a> {
         if self.is_quiet() {
             return;
         }
+
         let mut pointer = String::new();
         let mut at = self.document;
         for step in &self.path {
@@ -164,12 +165,14 @@ impl<'a> Evaluation<'a> {
                 _ => break,
             }
         }
+
         let schema = &self.program.nodes[node].pointer;
         let schema_pointer = if keyword.is_empty() || keyword == FALSE_SCHEMA {
             schema.clone()
         } else {
             uri::join(schema, keyword)
         };
+
         let keyword = keyword.to_owned();
         let message = cut(&message);
         self.found.push(Violation { pointer, schema_pointer, keyword, message });

@@ -138,6 +138,7 @@ impl<'a> Evaluation<'a> {
             (Count::MemberRules, Json::Object(members)) => (members.len(), "property"),
             _ => return Ok(true),
         };
+
         let valid = if *least { count as u64 >= *limit } else { count as u64 <= *limit };
         if !valid {
             let what = match (what, limit) {

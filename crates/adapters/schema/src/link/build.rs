@@ -44,12 +44,14 @@ impl Linker<'_> {
             self.program.nodes[node].content = SubSchemaContent::Always(*truth);
             return Ok(());
         }
+
         let dialect = located.dialect;
         let members = located.json.as_object().unwrap_or_default();
         let at = At { node, place, members, dialect };
         if matches!(crate::value::member(members, "x-secret"), Some(Json::Bool(true))) {
             self.program.secrets.insert(node);
         }
+
         let mut rules = Vec::new();
         if hides_siblings(dialect) && at.get("$ref").is_some() {
             self.references(at, &mut rules)?;
@@ -62,6 +64,7 @@ impl Linker<'_> {
             self.combined(at, &mut rules);
             self.members(at, &mut rules)?;
             self.elements(at, &mut rules)?;
+            // These keywords come last, because they apply to what the others have not evaluated.
             self.unevaluated(at, &mut rules);
         }
         self.program.nodes[node].content = SubSchemaContent::Rules(rules);
@@ -106,6 +109,8 @@ impl Linker<'_> {
             let all = all.to_vec();
             rules.push(KeywordRule { keyword: "enum", check: KeywordCheck::Enum { all, texts } });
         }
+
+        // In draft 4, an exclusive keyword is a flag on the limit. In later drafts, it is a limit of its own.
         let flag = |keyword| matches!(at.get(keyword), Some(Json::Bool(true)));
         for (keyword, exclusive, open, closed) in [
             ("minimum", "exclusiveMinimum", Bound::ExclusiveMinimum, Bound::Minimum),
@@ -124,6 +129,7 @@ impl Linker<'_> {
                 });
             }
         }
+
         if let Some(divisor) = at.get("multipleOf").and_then(Json::as_number) {
             if !divisor.is_positive() {
                 return Err(self.program.fault(at.node, "multipleOf", "must be greater than 0"));
@@ -212,6 +218,7 @@ impl Linker<'_> {
         if !one_of.is_empty() {
             rules.push(KeywordRule { keyword: "oneOf", check: KeywordCheck::OneOf(one_of) });
         }
+
         if let Some(not) = self.in_place(at, "/not") {
             rules.push(KeywordRule { keyword: "not", check: KeywordCheck::Not(not) });
         }
@@ -220,6 +227,7 @@ impl Linker<'_> {
             let otherwise = self.in_place(at, "/else");
             rules.push(KeywordRule { keyword: "if", check: KeywordCheck::If { condition, then, otherwise } });
         }
+
         for keyword in ["dependentSchemas", "dependencies"] {
             let names: Vec<&Box<str>> = at
                 .get(keyword)

@@ -28,6 +28,7 @@ impl Linker<'_> {
             );
             return Err(self.program.fault(from, keyword, message));
         }
+
         let resource = self.program.nodes[from].resource;
         let (address, fragment) = if reference::is_meant(text) {
             match self.named(from, keyword, text)? {
@@ -38,6 +39,7 @@ impl Linker<'_> {
             let resolved = uri::resolve(&self.parts[resource].address, text);
             resolved.ok_or_else(|| self.program.fault(from, keyword, "is not a URI reference"))?
         };
+
         let part = self.part_at(from, keyword, &address)?;
         let place = self.target(from, keyword, part, &fragment)?;
         if fragment.starts_with('/') {
@@ -45,6 +47,8 @@ impl Linker<'_> {
         }
         let otherwise = self.node(&place);
         self.program.nodes[from].in_place.push(otherwise);
+
+        // A dynamic reference acts as a plain one unless its static target has the matching anchor.
         let anchor = match keyword {
             "$dynamicRef" if self.parts[part].dynamic.get(&fragment) == Some(&place) => {
                 Anchor::Named(fragment)
@@ -91,10 +95,12 @@ impl Linker<'_> {
         if !fragment.is_empty() && !fragment.starts_with('/') {
             return Err(self.program.fault(from, keyword, NO_SCHEMA));
         }
+
         let place = (document, format!("{start}{fragment}"));
         if self.places.contains_key(&place) {
             return Ok(place);
         }
+
         // The scan did not find a sub-schema here, for example because the target is under an unknown keyword. Validate
         // the target now, and add it to the nearest enclosing schema resource.
         let json = self.values[document].pointer(&place.1).filter(|json| json.is_schema());
@@ -136,6 +142,7 @@ impl Linker<'_> {
         let form = "is not of the form schema:name or schema:name@version, with an optional fragment";
         let named = reference::parse(text).ok_or_else(|| self.program.fault(from, keyword, form))?;
         let SchemaReference { name, version, fragment } = named;
+
         let node = &self.program.nodes[from];
         let document = node.document;
         let place = uri::join(&node.pointer, keyword);
@@ -149,7 +156,9 @@ impl Linker<'_> {
             self.wants.push(UnloadedSchema { from: document, place, name, version: settled });
             return Ok(None);
         };
+
         let address = uri::of(&name, found);
+        // Only the references of the root schema are recorded, because each stored schema has its own record.
         if document == 0 {
             self.uses.insert(SchemaUse { name, version: found, newest: version.is_none() });
         }

@@ -34,11 +34,13 @@ impl Linker<'_> {
                 return Err(self.pattern_fault(node, keyword, &at, &message));
             }
         }
+
         let is_lenient = self.is_lenient(self.program.nodes[node].document);
         // A pattern of a referenced schema must not make the same pattern acceptable in a new schema.
         if let Some(known) = self.patterns.get(text).filter(|_| is_lenient || parse(text).is_ok()) {
             return Ok(Some(known.clone()));
         }
+
         let lenient = || is_lenient.then(|| CompiledPattern::of_first_release(text)).flatten();
         match CompiledPattern::new(text).or_else(|refusal| lenient().ok_or(refusal)) {
             Ok(pattern) => {

@@ -65,6 +65,7 @@ impl<'v> Linker<'v> {
         if hides_siblings(own) && member(members, "$ref").is_some() {
             return Ok(part);
         }
+
         let keyword = id_keyword(own);
         if let Some(id) = member(members, keyword).and_then(Json::as_str) {
             let at = uri::join(pointer, keyword);
@@ -75,6 +76,8 @@ impl<'v> Linker<'v> {
                 let message = "URIs that begin with schema: are reserved for the schemas of the project";
                 return Err(self.wrong(*document, &at, keyword, message));
             }
+
+            // The first release accepted an id that repeats the URI of its resource. Such an id starts no new one.
             let repeats_base = self.is_lenient(*document) && address == self.parts[part].address;
             if !id.starts_with('#') && !repeats_base {
                 if pointer.is_empty() {
@@ -88,6 +91,7 @@ impl<'v> Linker<'v> {
                 self.anchor(part, fragment, location, keyword)?;
             }
         }
+
         for keyword in ["$anchor", "$dynamicAnchor"] {
             let Some(name) = member(members, keyword).and_then(Json::as_str) else { continue };
             if hides_siblings(own) {
@@ -98,6 +102,7 @@ impl<'v> Linker<'v> {
                 self.parts[part].dynamic.insert(name.to_owned(), location.clone());
             }
         }
+
         if matches!(member(members, "$recursiveAnchor"), Some(Json::Bool(true)))
             && self.parts[part].root == *location
         {

@@ -127,6 +127,7 @@ impl Pool {
             tokio::task::consume_budget().await;
             return Ok(work(&AtomicBool::new(false)));
         }
+
         let (answer, answered) = oneshot::channel();
         let cancelled = Arc::new(AtomicBool::new(false));
         let _waiter = CancelOnDrop(cancelled.clone());
@@ -137,6 +138,7 @@ impl Pool {
             }
         });
         self.push(project, PoolJob { arrival: limiter::arrival(), cancelled, work })?;
+
         await_start(started).await?;
         match timeout(WAIT_MAX, answered).await {
             Ok(Ok(done)) => {
@@ -154,19 +156,23 @@ impl Pool {
         let share = if queues.total < WAITING_MAX { PROJECT_WAITING_MAX } else { WAITING_MAX / projects };
         let length = |queues: &Queues| queues.waiting.get(project).map_or(0, VecDeque::len);
         if length(&queues) >= share.clamp(1, PROJECT_WAITING_MAX) {
+            // Cancelled jobs stay in the queue until their turn, and must not use up the share.
             queues.forget_cancelled(project);
             if length(&queues) >= share.clamp(1, PROJECT_WAITING_MAX) {
                 return Err(CheckFault::Busy);
             }
         }
+
         queues.total += 1;
         let queue = queues.waiting.entry(project.clone()).or_default();
         queue.insert(queue.partition_point(|other| other.arrival <= job.arrival), job);
         if queue.len() == 1 {
             queues.turns.push_back(project.clone());
         }
+
         while queues.threads < self.threads {
             let shared = self.shared.clone();
+            // A project may use all threads but one, so that it cannot block the others.
             let most = self.threads - 1;
             let thread = std::thread::Builder::new().name("schema".to_owned()).stack_size(STACK_BYTES);
             if thread.spawn(move || shared.work(most)).is_err() {
@@ -174,6 +180,7 @@ impl Pool {
             }
             queues.threads += 1;
         }
+
         let threads = queues.threads;
         drop(queues);
         self.shared.wake.notify_one();

@@ -38,6 +38,7 @@ async fn numbers_are_compared_without_rounding() {
         check(schema, good, true).await;
         check(schema, bad, false).await;
     }
+
     let draft = "{\"$schema\":\"http://json-schema.org/draft-04/schema#\",\"type\":\"integer\",\"maximum\":5,\"exclusiveMaximum\":true}";
     check(draft, "4", true).await;
     check(draft, "4.0", false).await;

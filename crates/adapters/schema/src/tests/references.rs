@@ -214,10 +214,12 @@ async fn limits_apply_to_a_schema_with_its_references() {
     }
     registry.check_refused("{\"$ref\":\"schema:s32\"}", "/$ref", "more than 32 others").await;
     registry.offer("own", "{\"$ref\":\"schema:s31\"}").await.expect("32 are allowed");
+
     let numbers = vec!["1"; 6000].join(",");
     registry.register("half", &format!("{{\"enum\":[{numbers}]}}")).await;
     let both = format!("{{\"$ref\":\"schema:half\",\"not\":{{\"enum\":[{numbers}]}}}}");
     registry.check_refused(&both, "/$ref", "more than 10000 values").await;
+
     let references = vec!["{\"$ref\":\"#/$defs/a\"}"; 300].join(",");
     let many = format!("{{\"prefixItems\":[{references}],\"$defs\":{{\"a\":{{}}}}}}");
     registry.register("many", &many).await;
@@ -226,6 +228,7 @@ async fn limits_apply_to_a_schema_with_its_references() {
         Err(SchemaFault::Invalid(found)) => assert!(found[0].message.contains("500 references"), "{found:?}"),
         other => panic!("{other:?}"),
     }
+
     // Eight levels that each double the evaluations, applied three times.
     registry.register("d00", "true").await;
     for n in 1..=10 {

@@ -57,6 +57,7 @@ fn content(text: &str) -> Content {
 fn differences() -> (BTreeSet<String>, usize) {
     let mut different = BTreeSet::new();
     let mut asked = 0;
+
     for (draft, dialect) in DRAFTS {
         let mut all = Vec::new();
         files(&folder().join(draft), &mut all);
@@ -83,6 +84,7 @@ fn differences() -> (BTreeSet<String>, usize) {
                         continue;
                     }
                 };
+
                 for test in group.get("tests").and_then(Json::as_array).expect("tests") {
                     asked += 1;
                     let data = content(&test.get("data").expect("data").to_string());

@@ -54,6 +54,7 @@ async fn check_plans(url: String) {
         ..DatabaseSettings::new(url.into())
     };
     let database = Database::open(&settings, true).await.expect("opened");
+
     let mut transaction = database.begin().await.expect("a transaction");
     transaction.execute(FILL, &[]).await.expect("filled");
     if !transaction.is_sqlite() {
@@ -61,6 +62,7 @@ async fn check_plans(url: String) {
         transaction.execute("ANALYZE audit", &[]).await.expect("analysed");
     }
     transaction.commit().await.expect("committed");
+
     let found = async |pairs, before| database.search(&query(pairs), before, 50).await.expect("a page").len();
     for (pairs, index, records) in [
         ("resource=nothing", "audit_resource", 0),
@@ -80,6 +82,7 @@ async fn check_plans(url: String) {
         assert!(plan.contains(index) && !plan.contains("Seq Scan"), "{pairs}: {plan}");
         assert_eq!(found(pairs, None).await, records, "{pairs}");
     }
+
     // A filter with many matches reads an index in order, and stops when the page is full.
     for pairs in ["", "resource=*", "resource=shop/*", "action=config.put", "project=shop from=5"] {
         let plan = plan(&database, pairs, Some(19_000)).await;
@@ -89,6 +92,7 @@ async fn check_plans(url: String) {
         );
         assert_eq!(found(pairs, Some(19_000)).await, 50, "{pairs}");
     }
+
     let last_page = plan(&database, "from=15000", Some(15_010)).await;
     assert!(last_page.contains("audit_at"), "the last page does not read the older records: {last_page}");
 }

@@ -34,6 +34,7 @@ async fn imported() -> TestApplication {
     let created =
         test.application.projects.create(&test.admin, project.clone(), DisplayName::default()).await;
     created.expect("the project is new");
+
     let source =
         ExportHeader { project: project.clone(), environment: None, revision: Revision(1), own: true };
     let request = ImportRequest {
@@ -44,11 +45,13 @@ async fn imported() -> TestApplication {
         message: Message::default(),
     };
     let mut import = test.application.transfer.import(&test.admin, request).await.expect("permitted");
+
     let name = id("old").name;
     let version = SchemaVersion(1);
     let mode = SchemaMode::Strict;
     let schema = SchemaRecord { name, version, mode, schema: content(OLD_SCHEMA), newest: None };
     import.add(1, ExportRecord::Schema(schema)).await;
+
     let config = ConfigRecord {
         environment: config("a").environment,
         key: config("a").key,
@@ -58,6 +61,7 @@ async fn imported() -> TestApplication {
         content: content(OLD_DOCUMENT),
     };
     import.add(2, ExportRecord::Config(config)).await;
+
     let report = import.finish(None).await;
     assert_eq!((report.schemas.created, report.configs.created), (1, 1), "{report:?}");
     test
