@@ -13,6 +13,7 @@ pub async fn refuse_stray_key(invocation: &Invocation, key: &str) -> Result {
     if !invocation.target.has_assumed_environment() {
         return Ok(());
     }
+    // The key sorts before every longer key with this prefix, so one row is enough.
     let call =
         invocation.project()?.call(Method::GET, &["matrix"]).query("prefix", key).query("page_size", 1);
     let matrix: MatrixBody = match call.json().await {

@@ -109,12 +109,14 @@ impl BatchArgs {
             let failure = Failure::usage("a change request is one transaction, so it cannot have --batches");
             return Err(failure.advise("propose the change in parts, with --prefix"));
         }
+
         let dry_run = async |after| Box::pin(ChangeCall::from(self.batch(call, after)).preview(review)).await;
         let first = dry_run(None).await.map_err(advised)?;
         let mut answer = first.json::<DryRunAnswer<TransactionAnswer>>()?;
         let mut impact = first.impact()?;
         let mut secrets_left_out = first.json::<PromotionAnswer>()?.secrets_left_out;
         let mut transactions = usize::from(!answer.body.results.is_empty());
+
         if self.batches && transactions > 0 {
             loop {
                 let response = dry_run(last_key(&answer.body)).await?;
@@ -131,6 +133,7 @@ impl BatchArgs {
             }
             note(&count_text(transactions));
         }
+
         secrets_left_out.sort_by(|a, b| (&a.key, &a.pointer).cmp(&(&b.key, &b.pointer)));
         secrets_left_out.dedup();
         Ok(BatchPlan { answer, transactions, impact, secrets_left_out })

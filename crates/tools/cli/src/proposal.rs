@@ -42,22 +42,27 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
     let project = target.client()?.project(&request.project);
     let mut wait = RequestWait::new(invocation, project, request, review.rollout.wait_timeout);
     let request = &wait.request;
+
     let text = match request.state.as_str() {
         "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(request)),
         _ if request.rollout.is_some() => format!("Started the rollout of change request {id}.\n{link}"),
         _ => return wait.print_end(review.wait).await,
     };
+
     warn_of_expiry(request);
     if !review.wait && request.state != "aborted" {
         warn_of_gaps(&invocation.hints, &wait.project, request).await;
         return out.value(request, &id.to_string(), || text);
     }
+
+    // Whoever has read the text may interrupt the command at once, and must then get advice.
     wait.defer_signals();
     let request = &wait.request;
     // A closed output ends other commands with success, which here would claim that the request was applied.
     if out.remark(&text).is_err() {
         note(&text);
     }
+
     // The advice of the warnings depends on whether the rollout has started.
     if request.ready {
         wait.until(WaitGoal::Started).await?;
@@ -196,10 +201,12 @@ impl<'a> RequestWait<'a> {
             }
             return Err(failure);
         }
+
         let printed = out.value(request, &id, || format!("Change request {id} {}.", request_status(request)));
         if request.for_seconds.is_some() {
             temporary::note_new_end(self.invocation, &self.project, Some(request.id)).await;
         }
+
         let changed = ChangedConfigs::of_request(request).filter(|_| awaits_readers);
         if let Some(view) = RolloutView::of(request, hints) {
             for line in view.summary() {
@@ -239,6 +246,7 @@ impl<'a> RequestWait<'a> {
         let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
         let mut is_away = false;
         let mut stage_started = Instant::now();
+
         while !self.has_ended() {
             let stage = self.request.stage;
             let read = interruptible(deferral, brief_request(&self.project, id)).await;
@@ -255,13 +263,16 @@ impl<'a> RequestWait<'a> {
                     return Err(failure.or_advise(self.resume_advice()));
                 }
             };
+
             if self.request.stage != stage {
                 stage_started = Instant::now();
             }
             if let Some(overdue) = self.overdue(stage_started) {
                 let unknown = format!("the end of change request {id} is not known");
+                // During an outage the request may have ended unseen, so the outage is the failure to report.
                 return Err(outage.map_or(overdue, |failure| failure.during(unknown)));
             }
+
             if let Some(failure) = outage.as_ref().filter(|_| !is_away) {
                 status
                     .note(&format!("warning: {}; still waiting for change request {id}", failure.message()));
@@ -308,6 +319,7 @@ impl<'a> RequestWait<'a> {
                 return Some(Failure::new(exit::EXPIRED, message));
             }
         }
+
         let is_overdue = match (self.timeout.or(self.start_timeout.filter(|_| state == "open")), plan) {
             (Some(timeout), _) => self.began.elapsed() >= timeout,
             (None, Some(plan)) if state != "open" => {
@@ -321,6 +333,7 @@ impl<'a> RequestWait<'a> {
             }
             _ => false,
         };
+
         is_overdue.then(|| {
             let message =
                 format!("the wait has timed out; change request {id} {}", request_status(&self.request));
@@ -339,6 +352,7 @@ impl<'a> RequestWait<'a> {
         if self.request.comment_count > before.comment_count {
             self.print_comments(before.comment_count, status).await;
         }
+
         if self.request.state == "open" && !self.request.stale {
             if self.applies && !self.request.starts_by_itself && !needs_confirmation(&self.request) {
                 self.enqueue().await?;

@@ -257,7 +257,9 @@ impl ReaderWait<'_> {
     async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<ReachedReaders> {
         let started = Instant::now();
         let mut pauses = doubling(PAUSE_MIN, PAUSE_MAX);
+
         loop {
+            // This precedes the read, so that a timeout is only reported from a read that began after it.
             let is_last = started.elapsed() >= timeout;
             match self.read(&mut status).await {
                 Ok(answers) => {
@@ -306,9 +308,11 @@ impl ReaderWait<'_> {
     async fn read(&mut self, status: &mut LiveStatus) -> std::result::Result<ReaderAnswers, Error> {
         let mut answers = ReaderAnswers::default();
         let mut hidden = Vec::new();
+
         for (environment, keys) in &self.reach {
             let call = instances_call(self.project, environment, keys.as_ref());
             let (list, revision) = match list_instances(call, usize::MAX).await {
+                // The last environment is never left out, because a wait for no readers would pass for a success.
                 Err(error)
                     if error.code() == Some(Code::Forbidden) && hidden.len() + 1 < self.reach.len() =>
                 {
@@ -318,7 +322,9 @@ impl ReaderWait<'_> {
                 listed => listed?,
             };
             answers.is_incomplete |= !list.complete;
+
             for instance in list.items.iter().filter(|instance| reads(instance, keys.as_ref())) {
+                // An instance that was lost before the wait says nothing about the change, unless it crashed with it.
                 let name = [environment, &instance.credential, &instance.id].map(String::clone);
                 let has_just_crashed = instance.crash.is_some()
                     && instance.applied_revision >= self.revision
@@ -328,16 +334,19 @@ impl ReaderWait<'_> {
                 } else if !self.live.contains(&name) {
                     continue;
                 }
+
                 // A node that has the change also knows whether it alters anything for the instance.
                 let has_answered = instance.applied_revision >= self.revision
                     || instance.state == "current" && revision >= self.revision;
                 answers.add(instance, environment, keys.as_ref(), has_answered);
             }
         }
+
         for environment in hidden {
             status.note(&format!("warning: you may not list the instances of {environment}"));
             self.reach.remove(&environment);
         }
+
         // If all readers are sick, the change is likely their fix.
         if answers.reached.is_empty() && answers.rejected.is_empty() && answers.held_back.is_empty() {
             answers.pending.append(&mut answers.sick);
@@ -432,6 +441,7 @@ impl ReaderAnswers {
         for line in self.sick.iter().take(INSTANCES_SHOWN_MAX) {
             note(&format!("warning: {line}"));
         }
+
         let counts = self.counts();
         let silent = self.lost.len() + self.pending.len();
         let failure = if !self.rejected.is_empty() {
@@ -457,6 +467,7 @@ impl ReaderAnswers {
         } else {
             return Ok(self.reached);
         };
+
         let lines = self.rejected.into_iter().chain(self.held_back).chain(self.lost).chain(self.pending);
         Err(lines
             .take(INSTANCES_SHOWN_MAX)

@@ -93,6 +93,7 @@ pub async fn run(invocation: &Invocation, command: SegmentVerb) -> Result {
                 .call(Method::GET, &["configs", &key, "used-by"])
                 .json::<SegmentUsesBody>()
                 .await?;
+
             if uses.hidden > 0 {
                 note(&format!("Not listed: {} that you may not read.", counted(&uses.hidden, "flag")));
             }
@@ -161,9 +162,11 @@ impl SegmentSetArgs {
                 return Err(Failure::usage(format!("--remove: {key} has no user `{user}`")));
             }
         }
+
         users.retain(|user| !self.remove.contains(user));
         let mut known: BTreeSet<String> = users.iter().cloned().collect();
         users.extend(self.add.iter().filter(|user| known.insert((*user).clone())).cloned());
+
         segment.set(USERS, serde_json::Value::from(users).to_string());
         if let Some(attribute) = &self.attribute {
             segment.set(ATTRIBUTE, quoted(attribute));

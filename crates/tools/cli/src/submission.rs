@@ -39,13 +39,16 @@ impl Invocation {
         if *call.route().0 == Method::PUT {
             Box::pin(assumed_environment::refuse_stray_key(self, key)).await?;
         }
+
         let Some(answer) = self.make(call, args).await? else { return Ok(()) };
         let printed = self.confirm(&answer, done);
+
         let config = answer.json::<ConfigBody>().ok();
         if let Some(config) = &config {
             Box::pin(secret::after_write(self, config)).await;
         }
         if config.as_ref().is_some_and(|config| config.unchanged == Some(true)) {
+            // A write that changes nothing meets no lock, so a rollout may still be changing the key.
             Box::pin(KeyRollout::warn(self, key)).await;
             if !args.review.wait {
                 return printed;
@@ -151,6 +154,7 @@ impl Invocation {
         Box::pin(async move {
             let (review, probe) = call.with_policy_plan(review).await.map_err(explain)?;
             let review = &review;
+
             match call.send(review).await {
                 Ok(answer) => {
                     // Only a dry run has an impact.

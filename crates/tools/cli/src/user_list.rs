@@ -33,6 +33,7 @@ fn users_of(text: &str, attribute: Option<&str>, takes_heading: bool) -> Result<
     let (Some(number), [first, others @ ..]) = (first_line, &users[..]) else {
         return Err(Failure::usage("the file has no users"));
     };
+
     let shown = inert(first);
     match (is_usual_heading(first, attribute), is_unlike(first, others)) {
         (true, true) => {

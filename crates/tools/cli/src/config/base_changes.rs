@@ -118,6 +118,7 @@ pub async fn explain(
         changes = later;
     }
     let (Some(newest), Some(oldest)) = (changes.first(), changes.last()) else { return };
+
     let name = environment.name();
     let base = origin(newest);
     let when = circumstances(newest);
@@ -135,6 +136,7 @@ pub async fn explain(
         format!("All changes: {}", invocation.suggestion(&["history", key, "--effective"], name)),
         format!("Difference:  {}", invocation.suggestion(&["diff", key, &range, "--effective"], name)),
     ];
+
     if let Some(change) = changes.iter().rfind(|change| change.kind == NEW_BASE) {
         lines.push(earlier_base(origin(change)));
     } else {
@@ -148,6 +150,7 @@ pub async fn explain(
             );
         }
     }
+
     note(&lines.join("\n  "));
 }
 
@@ -175,6 +178,7 @@ async fn undo(
 ) -> Result<Vec<String>> {
     let (Some(&newest), Some(&oldest)) = (changes.first(), changes.last()) else { return Ok(Vec::new()) };
     let name = origin(oldest);
+
     // A rollback of the flag would get the present copies again.
     if changes.iter().all(|change| !change.refreshed_segments.is_empty()) {
         let segments: BTreeSet<_> = changes.iter().flat_map(|change| &change.refreshed_segments).collect();
@@ -195,6 +199,7 @@ async fn undo(
             if before.is_none() && !is_first {
                 return Ok(vec![format!("The earlier versions of {key} in {name} were pruned.")]);
             }
+
             let before = before.filter(|before| before.kind != "delete");
             let state = |item: &HistoryItem| item.content_sha256.clone().map(|digest| (digest, item.mode));
             if before.as_ref().and_then(state) == state(&now) {
@@ -202,11 +207,13 @@ async fn undo(
             }
             (now, before.map(|before| before.version), true)
         }
+        // A caller who may not read the base gets a command from the effective history alone.
         Err(failure) if matches!(failure.status, exit::FORBIDDEN | exit::NOT_FOUND) => {
             (newest.clone(), (!is_first).then(|| oldest.version - 1), false)
         }
         Err(failure) => return Err(failure),
     };
+
     let before = before.map(|version| version.to_string());
     let current = now.version.to_string();
     let mut words = match &before {
@@ -218,5 +225,6 @@ async fn undo(
         Some(version) => vec!["rollback", key, version],
     };
     words.extend(kept);
+
     Ok(vec![format!("To undo it:  {}", invocation.suggestion(&words, name)), caution(name, is_readable)])
 }

@@ -55,11 +55,13 @@ async fn lines(
     {
         return Ok(Vec::new());
     }
+
     let name = environment.name();
     let then = inherited(state.read(configs(environment)), name).await?;
     let now = inherited(configs(environment), name).await?;
     let selected = then.keys().chain(now.keys()).filter(|key| key.starts_with(prefix.unwrap_or_default()));
     let keys: BTreeSet<&String> = selected.filter(|key| then.get(*key) != now.get(*key)).collect();
+
     let mut found: BTreeMap<BaseCause, Vec<&str>> = BTreeMap::new();
     for &key in keys.iter().take(COMPARED_MAX) {
         let full_name = format!("{}/{name}/{key}", environment.project());
@@ -73,6 +75,7 @@ async fn lines(
             }
         }
     }
+
     let mut lines = Vec::new();
     for (cause, keys) in &found {
         let keys = named(keys);
@@ -99,6 +102,7 @@ async fn lines(
             }
         }
     }
+
     if keys.len() > COMPARED_MAX {
         let rest = counted(&(keys.len() - COMPARED_MAX), "more config");
         lines.push(format!("warning: not compared with {state}: {rest} whose inherited layers changed"));

@@ -44,6 +44,7 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         let failure = Failure::new(exit::NOT_FOUND, format!("{key} has no value at {pointer}"));
         return Err(failure.advise("an array of scalars counts as one value"));
     }
+
     name_approvers(invocation, changes.iter_mut().filter_map(|change| change.review.as_mut())).await;
     let lines: Vec<BlameLine> = values
         .into_iter()
@@ -54,6 +55,7 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
             environment: value.environment,
         })
         .collect();
+
     let table = ListTable::new("values", "AT", |line: &BlameLine| line.pointer.clone())
         .column("VALUE", |line| line.preview.clone())
         .column("LAYER", |line| line.environment.clone())
@@ -72,6 +74,7 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
     } else {
         table
     };
+
     invocation.out.list(&lines, &table)?;
     if more {
         note("The document has more values. Select a part with --pointer.");

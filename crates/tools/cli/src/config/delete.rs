@@ -49,6 +49,7 @@ pub struct UndeleteArgs {
 pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
     let environment = invocation.environment()?;
     let key = args.key;
+
     if args.hide {
         let body = ConfigPut {
             content: Document::from_value(&()).map_err(|error| Failure::usage(error.to_string()))?,
@@ -60,6 +61,7 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         let call = environment.call(Method::PUT, &["configs", &key]).precondition(existing(args.if_version));
         let call = call.body(&body);
         ask_if_in_use(&call, &args.change).await?;
+
         let done = |_: &ConfigBody| {
             Confirmation::new(
                 &key,
@@ -71,8 +73,10 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         let hidden = invocation.change_config(&key, call, &args.change, done).await;
         return suggest(&environment, &key, hidden).await;
     }
+
     let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
     ask_if_in_use(&call, &args.change).await?;
+
     let done = |_: &NoBody| {
         Confirmation::new(
             &key,

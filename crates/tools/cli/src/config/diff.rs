@@ -112,6 +112,7 @@ async fn versions(
         }
         diff => diff?,
     };
+
     let out = &invocation.out;
     match out.format() {
         None | Some(Format::Table) if diff.text.is_empty() => {
@@ -126,6 +127,8 @@ async fn versions(
         None | Some(Format::Table) => out.long_text(&coloured(&diff.text))?,
         _ => out.value(&diff, key, String::new)?,
     }
+
+    // The versions of a layer do not show what a base has changed in the present document.
     if to_version.is_none() {
         mention(invocation, environment, key, diff.from_version.max(1), &[]).await;
     }
@@ -164,6 +167,7 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
     let call = invocation.project()?.call(Method::GET, &["compare"]).query("from", from).query("to", to);
     let call = call.query_if("prefix", args.key.as_ref()).query_if("layer", args.own.then_some("own"));
     let found = call.pages::<ConfigDifferenceBody>().all().await?;
+
     let out = &invocation.out;
     match out.format() {
         None | Some(Format::Table) if found.is_empty() => out.text(&format!("{from} and {to} are equal."))?,
@@ -182,6 +186,7 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
                     text += &coloured(&config.text);
                 }
             }
+
             out.long_text(&text)?;
             if text.lines().count() > LONG_DIFF_LINES {
                 note(&format!("{} keys differ; --values prints one row for each value.", found.len()));
@@ -192,6 +197,7 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
             out.list(&found, &ListTable::new("differences", "KEY", name))?;
         }
     }
+
     if args.exit_code && !found.is_empty() {
         return Err(Failure::silent(exit::DIFFERENT));
     }

@@ -54,12 +54,14 @@ struct Draft {
 pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
     let environment = invocation.environment()?;
     require_plan(&invocation.project()?, &args.review.rollout).await?;
+
     let read = || ConfigUpdate::read(&environment, &args.key, None, &args.review);
     let mut base = suggest(&environment, &args.key, read().await).await?;
     let format = if args.json { EditFormat::Json } else { EditFormat::of(&args.key, &base.config.content) };
     let text = format.show(&base.config.content)?.unwrap_or_default();
     let mut draft = Draft { format, text, remarks: Vec::new(), is_merged: false };
     let mut reader = ConfigReader::new(&invocation.project()?);
+
     loop {
         let before = draft.text.clone();
         // After the first round, the text contains the user's work.
@@ -75,6 +77,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Some(_) => Err(draft.abandon()),
             };
         }
+
         let content = match draft.format.parse(&draft.text, &base.config.content) {
             Ok(file) => reader.document(&file, &KeyTrace::of(&base.config)).await,
             Err(failure) => Err(failure),
@@ -99,6 +102,8 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Err(failure) => failure,
             },
         };
+
+        // The editor opens again only for a refusal that another text can resolve. The plan comes from the options.
         if !matches!(failure.status, exit::INVALID | exit::USAGE) || failure.code == Some(Code::PlanTooLoose)
         {
             draft.keep();

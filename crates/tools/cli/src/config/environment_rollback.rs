@@ -49,15 +49,18 @@ impl EnvironmentRollbackRun<'_> {
         let to_revision = self.state.revision(self.environment).await?;
         let plan = self.plan(to_revision).await?;
         let results = &plan.answer.body.results;
+        // A rollback to a time before the environment existed would delete all its configs.
         if !results.is_empty() {
             self.state.require_created(self.environment).await?;
         }
+
         let is_last_step = self.change.dry_run || results.is_empty();
         let mut remarked = None;
         if is_last_step || !yes {
             plan.print(self.invocation)?;
             remarked = self.remark(&plan.answer.dry_run.effects).await.inspect(|text| note(text));
         }
+
         if is_last_step {
             if !results.is_empty() {
                 note(&format!(
@@ -67,6 +70,7 @@ impl EnvironmentRollbackRun<'_> {
             }
             return Ok(());
         }
+
         let own = format!("{}/{name}/", self.environment.project());
         let effects = &plan.answer.dry_run.effects;
         let deleted = effects
@@ -81,6 +85,7 @@ impl EnvironmentRollbackRun<'_> {
         }
         let count = counted(&results.len(), "config");
         confirm(&format!("Roll back {count} of {name} to revision {to_revision}?"), yes)?;
+
         // With --yes no plan was shown, and one transaction can undo whatever a running pipeline has written by then.
         let is_exact = !yes || self.options.batches || self.options.if_revision.is_some();
         let answer = if is_exact {
@@ -89,6 +94,7 @@ impl EnvironmentRollbackRun<'_> {
             self.commit(&self.call(to_revision, None), None).await?
         };
         let Some(answer) = answer else { return Ok(()) };
+
         let count = counted(&answer.results.len(), "config");
         let printed =
             out.value(&answer, name, || format!("Rolled back {count} of {name} to revision {to_revision}."));
@@ -97,6 +103,7 @@ impl EnvironmentRollbackRun<'_> {
         {
             note(&text);
         }
+
         let changed = ChangedConfigs::of_transaction(&answer);
         self.invocation.await_readers(&self.change.review, &changed, printed).await
     }

@@ -46,6 +46,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let out = &invocation.out;
     let at = at.as_ref().map(GivenTime::announce);
     let is_present = version.is_none() && at.is_none();
+
     let whole = pointer.is_none()
         && !string
         && matches!(out.format(), Some(Format::Json | Format::Yaml | Format::Name));
@@ -53,6 +54,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let call = environment.call(Method::GET, path).query_if("version", version).query_if("at", at);
     let call = call.query_if("layer", own.then_some("own"));
     let call = call.query_if("reveal", reveal.then_some(true));
+
     if whole {
         let config: ConfigBody =
             suggest(&environment, &key, call.json().await.map_err(Failure::from)).await?;
@@ -62,6 +64,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         }
         return Ok(());
     }
+
     let content = if reveal { call.json().await } else { sealed_content(call).await };
     let content = suggest(&environment, &key, content.map_err(Failure::from)).await?;
     let selected = pointer.as_deref().unwrap_or_default();
@@ -72,6 +75,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         let failure = Failure::new(exit::CONFLICT, format!("{} of {key} is a secret", place(secret)));
         return Err(failure.advise("add --reveal, which needs the permission config:secret:read"));
     }
+
     let part = match &pointer {
         Some(pointer) => {
             document::at(&content, pointer).ok_or_else(|| nothing_at(&key, &content, pointer))?
@@ -79,6 +83,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         None => content.clone(),
     };
     if string { out.exact(&text(&part)?) } else { out.document(&part) }?;
+
     if !string && out.format() == Some(Format::Raw) && out.is_terminal() && part.as_str().starts_with('"') {
         note("\nnote: -o raw prints the exact JSON; --string prints the text without quotes");
     }

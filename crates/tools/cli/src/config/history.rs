@@ -38,6 +38,7 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     if let Some(version) = version {
         return one_version(invocation, &environment, &key, version).await;
     }
+
     let call = || environment.call(Method::GET, &["configs", &key, "history"]);
     let all_changes = || newest(call().query("layer", "effective"), limit);
     let mut versions = if effective { all_changes().await } else { newest(call(), limit).await };
@@ -50,10 +51,12 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
         effective = true;
     }
     let mut versions = suggest(&environment, &key, versions).await?;
+
     name_approvers(invocation, versions.iter_mut().filter_map(|version| version.review.as_mut())).await;
     invocation
         .out
         .list(&versions, &table(effective, versions.iter().any(|version| version.review.is_some())))?;
+
     let versions: Vec<HistoryItem> = versions.into_iter().map(|version| version.item).collect();
     if !effective && let Some(oldest) = versions.last() {
         mention(invocation, &environment, &key, oldest.version, &[]).await;
@@ -112,10 +115,12 @@ async fn one_version(
     if found.as_ref().is_err_and(|error| error.code() == Some(Code::VersionNotFound)) {
         mention(invocation, environment, key, version, &[]).await;
     }
+
     let answer = found?;
     let found = answer.json::<HistoryVersion>()?;
     let mut member = answer.json::<ReviewMember>()?;
     name_approvers(invocation, member.review.iter_mut()).await;
+
     let item = &found.item;
     let document = found.content.as_ref().map_or("null", |content| content.as_str());
     invocation.out.value(

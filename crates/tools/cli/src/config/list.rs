@@ -59,6 +59,7 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
     let call = call.query_if("reveal", args.reveal.then_some(true));
     let configs =
         call.query_if("include", args.content.then_some("content")).pages::<ConfigItem>().all().await?;
+
     let is_present = !args.deleted && args.at.is_none();
     let uses = if is_present { args.unused.read(invocation, args.prefix.as_deref()).await? } else { None };
     let configs = use_rows(configs, uses.as_ref(), |config| &config.meta.key);
@@ -72,6 +73,7 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
         .column("MESSAGE", |config| config.item.meta.message.clone());
     let table = if is_layered { table.column("LAYERS", |config| layers(&config.item.meta)) } else { table };
     invocation.out.list(&configs, &table)?;
+
     if is_present && invocation.out.is_text() {
         let is_listed = |key: &str| key.starts_with(args.prefix.as_deref().unwrap_or_default());
         Box::pin(crate::temporary::note_values(invocation, is_listed)).await;

@@ -53,6 +53,7 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
         let environment = (!args.all_envs).then(|| invocation.target.environment_name());
         (call.query_if("environment", environment), environment)
     };
+
     let limit = args.limit.unwrap_or(if args.since.is_some() { usize::MAX } else { DEFAULT_LIMIT });
     if let Some(EarlierState::Time(time)) = &args.since {
         time.announce();
@@ -79,6 +80,7 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     } else {
         invocation.out.list(&changes, &table(&changes))?;
     }
+
     if is_cut {
         let shown = if limit == 1 { "change is".to_owned() } else { format!("{limit} changes are") };
         note(&format!("Only the newest {shown} shown. Raise --limit for more."));

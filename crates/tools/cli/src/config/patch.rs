@@ -56,6 +56,7 @@ pub async fn run(invocation: &Invocation, mut args: PatchArgs) -> Result {
     args.marks.check()?;
     args.change.review.seals_suspects = args.seal;
     let environment = invocation.environment()?;
+
     let is_merge = args.patch.merge.is_some();
     let (kind, text) = match (args.patch.merge, args.patch.json) {
         (Some(text), _) => ("application/merge-patch+json", text),
@@ -75,8 +76,10 @@ pub async fn run(invocation: &Invocation, mut args: PatchArgs) -> Result {
         place,
     );
     let patch = Box::pin(patch).await?;
+
     args.change.seals = args.seal || !args.marks.secret.is_empty();
     args.marks.warn_ahead(invocation, &environment, &args.key, &args.change).await;
+
     let call = args.marks.attach(environment.call(Method::PATCH, &["configs", &args.key]));
     let call = call.precondition(existing(args.if_version)).bytes(kind, patch.as_str().into());
     suggest(&environment, &args.key, invocation.change_config(&args.key, call, &args.change, written).await)

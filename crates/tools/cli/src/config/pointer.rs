@@ -54,6 +54,7 @@ impl PartPointer {
             }
             (None, _) => JsonNode::Object(Vec::new()),
         };
+
         match node {
             JsonNode::Object(mut members) => {
                 match members.iter_mut().find(|member| member.name() == name.as_str()) {
@@ -64,6 +65,7 @@ impl PartPointer {
             }
             JsonNode::Array(mut items) => {
                 let length = items.len();
+                // RFC 6901 allows no sign and no leading zero in an index, but `parse` accepts both.
                 let index = name.parse::<usize>().ok().filter(|index| index.to_string() == *name);
                 let Some(index) = index.or((name == "-").then_some(length)).filter(|index| *index <= length)
                 else {

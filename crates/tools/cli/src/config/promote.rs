@@ -65,6 +65,7 @@ enum Strategy {
 /// Shows the plan, asks for confirmation, and makes exactly the planned changes.
 pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
     args.change.review.seals_suspects = args.seal;
+
     let from = args.from;
     let to = args.to;
     let mut body = PromotionBody {
@@ -84,6 +85,7 @@ pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
         expected_revision: None,
         message: args.change.message.clone(),
     };
+
     let call = invocation.project()?.call(Method::POST, &["promotions"]);
     let review = &args.change.review;
     let plan = args.batches.plan(&call.clone().body(&body), review).await?;
@@ -94,6 +96,7 @@ pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
             place(pointer)
         ));
     }
+
     let count = plan.answer.body.results.len();
     let yes = args.yes || review.only_proposes();
     if args.change.dry_run || count == 0 {
@@ -103,9 +106,11 @@ pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
         plan.print(invocation)?;
     }
     confirm(&format!("Promote {} from {from} to {to}?", counted(&count, "config")), yes)?;
+
     body.expected_revision = Some(plan.answer.body.revision);
     let answer = args.batches.commit(invocation, &call.body(&body), review, Some(plan.transactions)).await?;
     let Some(answer) = answer else { return Ok(()) };
+
     let configs = counted(&answer.results.len(), "config");
     let changed = ChangedConfigs::of_transaction(&answer);
     let answer = PromotionAnswer { transaction: answer, secrets_left_out: plan.secrets_left_out };

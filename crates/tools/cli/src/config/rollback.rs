@@ -77,10 +77,12 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         let failure = Failure::usage("--at is the time at which the rollback is made");
         return Err(failure.advise("to return to a time, use --to; to schedule the rollback, add --propose"));
     }
+
     let environment = invocation.environment()?;
     if let Some(EarlierState::Time(time)) = &args.to {
         time.announce();
     }
+
     let Some(key) = &args.key else {
         let state = args.to.as_ref().ok_or_else(|| Failure::usage("--all needs --to"))?;
         let options = &args.options;
@@ -95,11 +97,13 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         };
         return rollback.run(args.yes || change.review.only_proposes()).await;
     };
+
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
     // The server has the same rule for a rollout that this does not find.
     if let Some(rollout) = KeyRollout::find(invocation, key).await {
         return rollback.stop(&rollout).await;
     }
+
     let done = match (args.version, &args.to) {
         (Some(version), _) => rollback.version(version).await,
         (None, Some(EarlierState::Revision(number))) => {
@@ -218,6 +222,7 @@ impl ConfigRollback<'_> {
         let name = environment.name();
         let refused =
             |status, reason: String| Failure::new(status, format!("{reason}; nothing was rolled back"));
+
         let own = LastLayerChange::read(environment, key).await?;
         let previous =
             own.as_ref().and_then(|own| own.previous.as_ref()).filter(|item| item.kind != "delete");
@@ -227,6 +232,7 @@ impl ConfigRollback<'_> {
                 self.instead(&["rollback", segment])
             ));
         }
+
         let changed = own.as_ref().map_or(0, |own| own.change.revision);
         if let Some(last) = last_of_values(environment, key, changed).await? {
             explain(invocation, environment, key, &[last], &args.change.kept_options()).await;
@@ -239,6 +245,7 @@ impl ConfigRollback<'_> {
                 None => failure,
             });
         }
+
         let no_previous = || {
             refused(exit::NOT_FOUND, format!("{name} has no previous document of {key}"))
                 .advise(format!("see its versions: {}", invocation.suggestion(&["history", key], name)))
@@ -253,6 +260,7 @@ impl ConfigRollback<'_> {
         if args.if_version.is_some_and(|expected| expected != version) {
             return Err(refused(exit::CONFLICT, format!("{key} has version {version}")));
         }
+
         if let Some(cause) =
             recent_stop(invocation, key, change, own.as_ref().and_then(|own| own.previous.as_ref())).await
         {
@@ -268,7 +276,9 @@ impl ConfigRollback<'_> {
                 None => format!("see its versions: {history}"),
             }));
         }
+
         if let Some(previous) = previous {
+            // The version that was read is the precondition, so a change that arrives meanwhile is not undone unseen.
             return self.write(previous.version, Some(version)).await;
         }
         if !self.is_inherited(Some(&EarlierState::Revision(changed - 1))).await {

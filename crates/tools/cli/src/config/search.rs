@@ -97,6 +97,7 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
             let place = project.as_ref().map_or_default(|name| format!(" in {name}"));
             note(&format!("{key}{place} has more matches than are shown."));
         }
+
         let hit = |environments, pointer, line, preview| ProjectHit {
             project: project.clone(),
             key: key.clone(),
@@ -152,6 +153,7 @@ fn find(config: &ConfigItem, wanted: &SearchText) -> Vec<Hit> {
     }
     for (leaf, shown) in leaves(document, true).into_iter().zip(leaves(&shown, true)) {
         let pointer = leaf.pointer();
+        // Ciphertext is random text, so a match in it would mean nothing.
         let value = if is_ciphertext(&leaf.json) { String::new() } else { leaf.plain() };
         let text = shown.plain();
         let lines: Vec<&str> = text.lines().collect();

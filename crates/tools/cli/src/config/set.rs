@@ -87,6 +87,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
     let seals_suspects = args.seal.as_ref().is_some_and(Vec::is_empty);
     args.change.review.seals_suspects = seals_suspects;
     let environment = invocation.environment()?;
+
     let content = match (&args.value, args.marks.secret.first()) {
         (Some(value), _) if args.string => Some(document::text_argument(value)?),
         (Some(value), _) => {
@@ -114,12 +115,14 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
         }
         (None, None) => None,
     };
+
     args.marks.secret.extend(args.seal.take().unwrap_or_default());
     // A schema may mark secrets.
     args.change.seals = seals_suspects || !args.marks.secret.is_empty() || args.schema.schema.is_some();
     let SetArgs { key, marks, change, .. } = &args;
     let ExpectedArgs { if_version, create } = args.expected;
     marks.warn_ahead(invocation, &environment, key, change).await;
+
     let suspects = content.as_ref().filter(|_| seals_suspects && args.pointer.is_none());
     let sealed = suspects.map_or_default(|content| sealable(&suspect::find(key, content)));
     let changed = match (content, &args.pointer) {
@@ -140,6 +143,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
             Box::pin(part.run(invocation, change)).await
         }
     };
+
     if changed.is_ok() {
         SuspectReport::sealing(environment.name(), key, &sealed);
     }
@@ -192,12 +196,14 @@ impl SetArgs {
             return Err(Failure::usage("--seal POINTER is for a stored value")
                 .advise("for a new value, use --secret POINTER, or --seal without a pointer"));
         }
+
         if self.has_misplaced_secret() {
             return Err(Failure::usage("the argument seems to be the secret itself, so nothing was changed").advise(
                 "leave it out: `guardian set KEY --secret POINTER` reads it from a hidden prompt or from standard \
                  input. An argument stays in the shell's history, so remove it there",
             ));
         }
+
         let is_whole = self.marks.secret == [""];
         let options = [
             (self.marks.secret.len() > 1, "more than one --secret"),

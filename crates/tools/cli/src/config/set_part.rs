@@ -68,18 +68,21 @@ impl PartChange<'_> {
                 self.refused(&format!("{} is a secret, which changes only as a whole", place(secret)))
             );
         }
+
         let old = tree(update.config.content.as_str())?;
         let new =
             self.pointer.put(Some(old.clone()), tree(value)?).map_err(|reason| self.refused(&reason))?;
         if !update.is_merged() {
             return invocation.change_config(self.key, update.replace(&new)?, change, written).await;
         }
+
         let patch = self.pointer.merge_patch(&old, &new);
         let (patch, list) = patch.map_err(|reason| self.refused(&reason).advise(REPLACE))?;
         let call = update.merge(patch, &new, &change.review).await?;
         let call =
             call.ok_or_else(|| self.refused("the layer cannot express this change").advise(REPLACE))?;
         invocation.change_config(self.key, call, change, written).await?;
+
         if let Some(list) = list {
             let name = self.environment.name();
             note(&format!(

@@ -22,12 +22,14 @@ pub async fn run(
     until_unopposed(async || {
         let update =
             ConfigUpdate::read(&environment, key, if_version, &change.review).await?.with_marks(marks);
+
         let inherited = |what: &str| {
             Failure::usage(format!("{} inherits {what}", environment.name())).advise(format!(
                 "repeat the command with --env and the layer that `guardian blame {key}` shows"
             ))
         };
         let layer = update.own_layer().await?.ok_or_else(|| inherited(key))?;
+
         for pointer in marks.secret.iter().chain(&marks.unseal) {
             let has_value = |document: &Document| document::at(document, pointer).is_some();
             match (has_value(&layer), has_value(&update.config.content)) {
@@ -40,6 +42,7 @@ pub async fn run(
                 _ => {}
             }
         }
+
         invocation.change_config(key, update.rewrite(&layer)?, change, written).await
     })
     .await

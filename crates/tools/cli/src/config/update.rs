@@ -74,7 +74,9 @@ impl<'a> ConfigUpdate<'a> {
             Some(answer) => answer.json()?,
             None => environment.config(key).await?,
         };
+
         if let Some(expected) = expected {
+            // The user names the present version, and the config that was read may be a later one.
             let version = if scheduled.is_some() {
                 environment.config(key).await?.meta.version
             } else {
@@ -87,6 +89,7 @@ impl<'a> ConfigUpdate<'a> {
                 ));
             }
         }
+
         let schedule_revision = scheduled.as_ref().and_then(revision_of);
         Ok(Self {
             environment,
@@ -163,6 +166,7 @@ impl<'a> ConfigUpdate<'a> {
         if !uncover(&mut layer, &patch) {
             return Ok(Some(simple));
         }
+
         // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
@@ -181,6 +185,7 @@ impl<'a> ConfigUpdate<'a> {
             }
             shown => shown?,
         };
+
         let removals = merge_patch(&merge(tree(shown.as_str())?, layer.clone()), wanted);
         let Some(layer) = removals.and_then(|removals| compose(layer, removals)) else { return Ok(None) };
         Ok(Some(self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition)))

@@ -51,6 +51,7 @@ pub async fn save(out: &Output, mut body: DownloadBody, progress: Progress, path
         format!("{} was not changed", path.display())
     };
     let failed = |failure: Failure| failure.detail(&consequence);
+
     while let Some(chunk) = body.chunk().await.map_err(failed)? {
         if !destination.write(&chunk).map_err(failed)? {
             // The first lines of an export are of use. A part of a backup is not.
@@ -64,6 +65,8 @@ pub async fn save(out: &Output, mut body: DownloadBody, progress: Progress, path
         bytes += chunk.len();
         progress.add(chunk.len() as u64);
     }
+
+    // This clears the bar, which must be gone before anything else is printed.
     drop(progress);
     if matches!(&body.check, ContentCheck::Export(lines) if lines.has_ciphertext) {
         note(

@@ -59,6 +59,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         invocation.hints.name_project(project.name());
     }
     crate::proposal::warn_of_earlier_steps(&project, &args.review).await;
+
     let is_behind = Cell::new(false);
     let changes_schemas = Cell::new(false);
     let attempt = async || {
@@ -68,11 +69,13 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         plan.add_pins(&project).await;
         is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
         changes_schemas.set(!plan.schemas.is_empty());
+
         if plan.is_empty() {
             marks::mark_unchanged(&project, plan.marks.as_deref().unwrap_or_default()).await;
             warn_of_rollouts(invocation, &project).await;
             return plan.print(invocation);
         }
+
         if !yes {
             plan.print(invocation)?;
         } else if let Some(text) = plan.transactions() {
@@ -83,6 +86,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         plan.require_stageable(&project, &args.review).await?;
         plan.check_unless_atomic(&project).await?;
         confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
+
         let message = args.message.as_deref();
         let review = ReviewArgs { allow: plan.allowed.clone(), ..ReviewArgs::clone(&args.review) };
         plan.apply(
@@ -91,6 +95,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         )
         .await
     };
+
     // An earlier commit may have been applied since the comparison.
     for _ in 1..COMPARISONS_MAX {
         match Box::pin(attempt()).await {
@@ -158,6 +163,7 @@ impl Plan {
             require_plan(submission.project, &submission.review.rollout).await?;
             self.require_proposable(&submission.review)?;
         }
+
         let mut etags = Vec::new();
         for environment in &self.environments {
             etags.push(
@@ -166,6 +172,8 @@ impl Plan {
                     .await?,
             );
         }
+
+        // The pins come before the schemas, because a strict schema refuses a version that unpinned documents fail.
         for pins in batch::batches(&self.pins) {
             let call = batch::transaction(submission.project, pins, submission.message);
             submission.send(call, |error| batch::failure(error, pins)).await?;
@@ -173,6 +181,7 @@ impl Plan {
         for schema in &self.schemas {
             schema.apply(&mut submission).await?;
         }
+
         let batches = self.batches();
         // The check of a large plan may have left out the documents.
         if !self.changes_only_configs() && batches.len() > 1 {
@@ -180,12 +189,16 @@ impl Plan {
         }
         marks::mark_unchanged(submission.project, self.marks.as_deref().unwrap_or_default()).await;
         let changed = change(self, &mut submission, &batches).await?;
+
+        // An environment loses its base or its abstract flag only now, because it needs its new configs for that.
         for (environment, etag) in self.environments.iter().zip(etags) {
             environment.make(&mut submission, environment.completion(), etag).await?;
         }
+
         let sealed = self.configs.iter().filter(|config| config.has_secrets());
         let bases = sealed.map(|config| config.environment.as_str()).collect();
         withheld::check(submission.invocation, submission.project, &bases).await;
+
         let text = format!("{verb}: {}.", self.counts(|action| format!("{action}d")));
         match &submission.review {
             review if !review.only_proposes() && !submission.has_proposed => {
@@ -208,12 +221,14 @@ impl Plan {
             let text =
                 format!("a change of the base of {name} cannot be staged: it reaches all instances at once");
             match project.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await {
-Ok(policy) if policy.approvals > 0 => note(&format!("warning: {text}")),
-Err(error) if is_outage(&error) => return Err(error.into()),
-_ => return Err(Failure::usage(text).detail("nothing was changed").advise(format!(
-"first roll out the new values in {name} itself; then change its base without --stages or --plan"
-))),
-}
+                Ok(policy) if policy.approvals > 0 => note(&format!("warning: {text}")),
+                Err(error) if is_outage(&error) => return Err(error.into()),
+                _ => {
+                    return Err(Failure::usage(text).detail("nothing was changed").advise(format!(
+                        "first roll out the new values in {name} itself; then change its base without --stages or --plan"
+                    )));
+                }
+            }
         }
         Ok(())
     }
@@ -262,6 +277,7 @@ async fn change(
         (!submission.review.proposes()).then(|| Progress::items("Changing configs", Some(total as u64)));
     let mut done = 0;
     let mut changed = ChangedConfigs::default();
+
     for batch in batches {
         let explain = |error| {
             let failure =
@@ -291,6 +307,7 @@ async fn change(
                 Some(_) => failure.advise(advice),
             }
         };
+
         // After its end, a temporary change would look like a change outside the folder.
         let call = if plan.marks.is_some() && submission.review.rollout.for_seconds.is_none() {
             let TransactionBody { operations, message } = batch::body(batch, submission.message);
@@ -306,6 +323,7 @@ async fn change(
         if let Some(answer) = submission.send_documents(call, explain).await? {
             changed.add_transaction(&answer.json()?);
         }
+
         done += batch.len();
         if let Some(progress) = &progress {
             progress.add(batch.len() as u64);

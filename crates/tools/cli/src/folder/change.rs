@@ -103,6 +103,7 @@ impl PlannedChange {
             named.retain(|new| !stored.iter().any(|old| old != new && is_within(new, old)));
             Document::from_checked(refreshed(file, before).into()).with_secrets(named)
         });
+
         Self {
             is_after_pending: false,
             needs_mark: false,
@@ -293,13 +294,16 @@ impl PlannedChange {
                 .cloned()
                 .collect()
         };
+
         SuspectReport::sealing(&self.environment, &self.key, self.named_secrets());
         let unnamed = places(plain(after).iter().filter(|pointer| !self.named_secrets().contains(pointer)));
         if !unnamed.is_empty() {
             note(&format!("warning: {} has plaintext for {unnamed}, which the server seals", self.place()));
         }
+
         if let Some(before) = &self.before {
             exposure::warn(&self.name(), &plain(&before.content));
+
             let is_older = |pointer: &&String| {
                 at(after, pointer).is_some_and(|new| {
                     is_ciphertext(new.as_str()) && at(&before.content, pointer) != Some(new)
@@ -313,6 +317,7 @@ impl PlannedChange {
                 ));
             }
         }
+
         report.add(&self.environment, &self.key, &self.suspects());
     }
 

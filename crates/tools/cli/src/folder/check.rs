@@ -114,6 +114,7 @@ impl Plan {
         let mut warnings = Vec::new();
         // The completion of an environment depends on all its configs.
         let completes = groups.len() == 1;
+
         for group in groups {
             let (steps, sources): (Vec<_>, Vec<_>) = self.steps(&group, completes).into_iter().unzip();
             let too_large =
@@ -121,6 +122,7 @@ impl Plan {
             if steps.len() > STEPS_MAX {
                 return Ok(too_large);
             }
+
             warnings = match send(self.allowing(project.call(Method::POST, &["plan-checks"])), steps).await {
                 Ok(checked) => {
                     for warning in &checked.warning_details {
@@ -139,6 +141,7 @@ impl Plan {
                 }
             };
         }
+
         for environment in
             self.environments.iter().filter(|environment| !completes && environment.completion().is_some())
         {

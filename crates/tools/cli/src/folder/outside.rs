@@ -59,6 +59,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
     if changes.is_empty() {
         return Ok(());
     }
+
     let ends = crate::temporary::ends(project, None).await;
     let temporary: Vec<_> =
         ends.iter().filter_map(|end| end.ends.as_ref()).flat_map(|ends| &ends.values).collect();
@@ -79,6 +80,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
             FolderDrift::Config => note(&format!(
                 "note: {text}. It is left alone: `guardian pull` fetches it, and --overwrite writes its file"
             )),
+            // A file that was edited after a pull builds on the fetched version, so it may overwrite that version.
             _ if *is_pulled && !is_temporary => {}
             FolderDrift::Unmarked if !(is_temporary || last.as_ref().is_some_and(is_stop)) => {}
             FolderDrift::Unmarked | FolderDrift::Both => conflicts.push(text),

@@ -72,6 +72,7 @@ impl Plan {
                 schema.name,
                 counted(&followers.len(), "config")
             ));
+
             for follower in followers {
                 self.pins.push(follower.rebinding(Some(version)));
                 let planned = self.configs.iter().position(|config| follower.is_changed_by(config));

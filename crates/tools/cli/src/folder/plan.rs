@@ -138,6 +138,7 @@ impl Plan {
         let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside, seal } = options;
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
+
         let (found, marks) = marks::marked_configs(project, environment, is_based)
             .await
             .map_err(|failure| {
@@ -148,6 +149,7 @@ impl Plan {
                 }
             })?
             .unzip();
+
         match &found {
             None => self.environments.push(EnvironmentDifference::new(environment, &settings)),
             // Reading an environment needs a separate permission. So read it only if there are settings to compare: a
@@ -161,9 +163,11 @@ impl Plan {
             }
             Some(_) => {}
         }
+
         let configs = found.unwrap_or_default();
         self.trace(&configs);
         self.add_followers(environment, &configs, manifest)?;
+
         let mut reader = ConfigReader::new(project);
         reader.seals_suspects = seal;
         for schema in &self.schemas {
@@ -229,6 +233,7 @@ impl Plan {
                 }
                 _ => PlannedChange::between(environment, key, before, file, schema),
             };
+
             let is_layered = is_based || configs.has_base;
             let needs_mark = digest.as_deref() != marked;
             if let Some(mut change) = change {

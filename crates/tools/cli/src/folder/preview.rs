@@ -37,6 +37,7 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
     let is_markdown = invocation.out.format() == Some(Format::Markdown);
     let (compared, notes) = with_notes(Box::pin(compare(invocation, &args))).await;
     let mut comment = PlanComment { notes, ..PlanComment::default() };
+
     let checked = async {
         let (project, plan) = compared?;
         if is_markdown {
@@ -44,11 +45,13 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
         } else {
             plan.print(invocation)?;
         }
+
         let ((), warnings) =
             with_notes(async { plan.report_secrets(invocation, &project, FOLDER_ADVICE) }).await;
         let (checked, demands) = with_notes(Box::pin(plan.check(&project))).await;
         comment.notes.splice(..0, demands.into_iter().chain(warnings));
         checked?;
+
         if args.exit_code && (!plan.is_empty() || plan.left_alone() > 0) {
             Err(Failure::silent(exit::DIFFERENT))
         } else {
@@ -56,11 +59,14 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
         }
     }
     .await;
+
     let failure = checked.as_ref().err().filter(|failure| !failure.is_silent());
     let reported = failure.filter(|_| is_markdown || args.annotations.is_wanted());
     let faults = reported.map_or_default(|failure| FileFault::behind(failure, &args.folder));
     let written = args.annotations.write(&faults);
     let printed = if is_markdown { invocation.out.text(&comment.markdown(&faults)) } else { Ok(()) };
+
+    // The failure of the plan matters more than a failure to report it.
     if failure.is_some() { checked } else { written.and(checked).and(printed) }
 }
 

@@ -65,6 +65,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         require_no_documents(&layout)?;
     }
     layout.note_skipped();
+
     for environment in server::environments(&project).await? {
         if let Some(settings) = manifest.environments.get_mut(&environment.name) {
             settings.adopt(&environment);
@@ -72,6 +73,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     }
     let pulled = PulledProject::read(&project, &manifest).await?;
     pulled.bind(&mut manifest)?;
+
     let present = Box::pin(pulled.read_files(&project, &layout)).await?;
     let rewrite = pulled.rewrite(FolderRewrite::new(present), &layout, format, prune)?;
     if !overwrite {
@@ -184,6 +186,7 @@ impl PulledProject {
     ) -> Result<Vec<String>> {
         let replaced = rewrite.replaced();
         let is_lost = |path: &PathBuf| replaced.contains(path) && !is_blank(path);
+
         let mut edits = Vec::new();
         for (name, path) in layout.schemas.documents.iter().filter(|(_, path)| is_lost(path)) {
             let Some(newest) = self.schemas.get(name) else { continue };
@@ -213,6 +216,7 @@ impl PulledProject {
                     }
                     Ok(Some(path.display().to_string()))
                 };
+
                 let is_known = |key: &String| configs.own.contains_key(key) || deleted.contains(key);
                 let checks: Vec<_> = (folder.documents.iter())
                     .filter(|(key, path)| is_known(key) && is_lost(path))
@@ -264,6 +268,7 @@ impl PulledProject {
         // A deleted schema leaves no record, so its file looks like one that was never applied.
         let others = layout.schemas.documents.iter().filter(|(name, _)| !self.schemas.contains_key(*name));
         left.extend(others.map(|(_, path)| (path, false)));
+
         for (environment, (configs, deleted)) in &self.environments {
             for folder in layout.layers(environment) {
                 for (key, config) in configs.own.iter().filter(|(_, config)| config.mode == folder.mode) {
@@ -275,6 +280,7 @@ impl PulledProject {
                 }));
             }
         }
+
         for (path, is_explained) in left {
             if is_explained || prune {
                 rewrite.remove(path)?;

@@ -99,6 +99,7 @@ impl FolderRewrite {
 
         let wanted = compact(document.as_str());
         let is_same = self.present.get(path).is_some_and(|old| compact(old.as_str()) == wanted);
+        // YAML cannot represent every document exactly, so such a document moves to a JSON file.
         if !is_same && Syntax::of(path) == Some(Syntax::Yaml) && !yaml::is_exact(document) {
             self.remove(path)?;
             return self.create(folder, name, ".json", document);
@@ -169,6 +170,7 @@ impl FolderRewrite {
                 );
             }
         }
+
         for FileWrite { path, text, is_new, is_text } in &self.writes {
             // Two new names are one file if the file system ignores letter case.
             if *is_new && is_present(path)? && fs::read_to_string(path).ok().as_ref() != Some(text) {
@@ -179,12 +181,14 @@ impl FolderRewrite {
             let written = fs::create_dir_all(folder).and_then(|()| write(path, text));
             written.map_err(|error| Failure::io(format_args!("cannot write {}", path.display()), &error))?;
         }
+
         // Last, so that a failed write loses no document that moves to another file.
         for path in &self.removals {
             let failed = |error| Failure::io(format_args!("cannot remove {}", path.display()), &error);
             remove_file(path).map_err(failed)?;
             note(&inert(&format!("Removed {}.", path.display())));
         }
+
         if let Some(name) = self.wrapped_texts.first() {
             note(&inert(&format!(
                 "note: wrote {} as JSON or YAML. To get a text as a plain file, declare it in guardian.yaml and pull \

@@ -105,11 +105,14 @@ async fn outdated(
         .iter()
         .cloned()
         .partition(|secret| sealed.iter().any(|pointer| is_within(pointer, secret)));
+
     // The server may have unsealed the value before it changed.
     found.extend(sealed.into_iter().filter(|pointer| !stored.content.secrets().contains(pointer)));
     found.retain(|pointer| {
         value(&stored.content, pointer).is_some_and(|own| Some(own) != value(file, pointer))
     });
+
+    // Plaintext counts as outdated only if an earlier version had it. Any other plaintext is a new value.
     plain.retain(|pointer| at(file, pointer).is_some());
     for version in (1..stored.version).rev().take(exposure::VERSIONS_MAX) {
         if plain.is_empty() {

@@ -66,6 +66,7 @@ impl FolderScan {
         if prefix.matches('/').count() > DEPTH_MAX {
             return Err(Failure::usage(format!("{} is nested too deeply", folder.display())));
         }
+
         for path in entries(folder)? {
             let Some(name) = path.file_name().and_then(|name| name.to_str()) else {
                 return Err(Failure::usage(format!("the name of {} is not UTF-8", path.display())));
@@ -77,6 +78,7 @@ impl FolderScan {
             if path.is_symlink() {
                 check_link_in(&path, root)?;
             }
+
             let kind = fs::metadata(&path).map_err(|error| unreadable(&path, &error))?;
             let syntax = Syntax::of(&path);
             let whole_name = format!("{prefix}{name}");
@@ -95,6 +97,7 @@ impl FolderScan {
                 self.collect(root, &path, &format!("{whole_name}/"), texts)?;
                 continue;
             }
+
             match stem {
                 None => {
                     let may_be_text =

@@ -28,6 +28,7 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
     if folder.documents.is_empty() {
         return Ok(Vec::new());
     }
+
     let existing: BTreeMap<String, u64> =
         server::schemas(project).await?.into_iter().map(|item| (item.name, item.version)).collect();
     let mut differences = Vec::new();
@@ -46,6 +47,7 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
             })?;
             None
         };
+
         let same =
             |schema: &SchemaVersionBody| compact(schema.schema.as_str()) == compact(file.content.as_str());
         let list = if before.as_ref().is_some_and(same) { &mut equal } else { &mut differences };

@@ -83,11 +83,14 @@ impl Plan {
         if !is_printed && !self.configs.iter().any(PlannedChange::concerns_secrets) {
             return;
         }
+
+        // A dry run cannot show the secrets of a base that is not set yet, so they are read from that base.
         let bases: BTreeSet<String> =
             self.environments.iter().filter_map(|environment| environment.new_base().cloned()).collect();
         for base in bases {
             self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
         }
+
         let dry_runs = Box::pin(self.try_configs(project));
         // If schemas or environments change first, only the check of the whole plan has the right warnings.
         let dry_runs =
@@ -98,6 +101,8 @@ impl Plan {
             config.add_secrets(dry_runs.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
             self.traces.entry(config.key.clone()).or_default().add(config.trace());
         }
+
+        // A diff is allowed only if no schema can mark a secret that the dry runs have missed.
         let mut marking = BTreeMap::new();
         let none = KeyTrace::default();
         for config in &mut self.configs {
@@ -119,6 +124,8 @@ impl Plan {
                 config.allow_diff(&trace.secrets);
             }
         }
+
+        // Plaintext in a file always differs from the stored ciphertext, so only a dry run shows that it is unchanged.
         if self.changes_only_configs() && dry_runs.untried.is_empty() {
             let repeats = |config: &mut PlannedChange| {
                 config.has_secrets()

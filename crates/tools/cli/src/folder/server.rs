@@ -76,8 +76,10 @@ pub async fn configs(
         Err(error) if error.code() == Some(Code::EnvironmentNotFound) => return Ok(None),
         items => items?,
     };
+
     let mut bindings = bindings(project, &configs).await?;
     let has_base = has_base || configs.iter().any(|item| item.meta.layers.is_some());
+
     let trace = |item: &ConfigItem| KeyTrace {
         secrets: item.content.iter().flat_map(Document::secrets).cloned().collect(),
         schemas: bindings.get(&item.meta.key).into_iter().flatten().cloned().collect(),
@@ -90,6 +92,8 @@ pub async fn configs(
     let built_in = configs.iter().map(|item| &item.meta).filter(|meta| is_flag(meta) || is_segment(meta));
     let built_in = built_in.filter_map(|meta| Some((meta.key.clone(), meta.schema.as_ref()?.name.clone())));
     let built_in = built_in.collect();
+
+    // With a base, the first list has the effective documents, but the files are the environment's own layers.
     let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
     for item in items {

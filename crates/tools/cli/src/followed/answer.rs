@@ -50,6 +50,7 @@ pub async fn direct_answer(
         }
         _ => return None,
     };
+
     answer.headers.insert("guardian-revision", revision.into());
     Some(answer)
 }

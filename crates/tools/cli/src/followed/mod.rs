@@ -45,6 +45,7 @@ pub async fn follow(
     wait.until(WaitGoal::Started).await?;
     Box::pin(announce(invocation, &project, &wait.request, review)).await;
     wait.until(if review.wait { WaitGoal::Guarded } else { WaitGoal::Applied }).await?;
+
     let request = wait.request;
     if let Some(mut failure) = ending(&request, &invocation.hints) {
         // The user has asked for a change and not for a request, so this is a conflict.

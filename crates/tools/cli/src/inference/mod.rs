@@ -46,6 +46,7 @@ pub async fn run(invocation: &Invocation, args: InferArgs) -> Result {
     for file in files {
         shape.add(&document::argument(file)?).map_err(|failure| failure.during(file))?;
     }
+
     let mut count = args.sources.len() - keys.len();
     let keys = keys.into_iter().chain(&args.keys);
     let mut read = String::new();
@@ -55,6 +56,7 @@ pub async fn run(invocation: &Invocation, args: InferArgs) -> Result {
         let names = environments(invocation, &args).await?;
         let environments: Vec<_> = names.iter().map(|name| client.environment(project, name)).collect();
         let missing = |what: String| Failure::new(exit::NOT_FOUND, format!("{what} in {}", names.join(", ")));
+
         for key in keys {
             let found = add_key(&mut shape, &environments, key).await?;
             let advice = "see what exists with `guardian list`; a file is @FILE";
@@ -66,11 +68,13 @@ pub async fn run(invocation: &Invocation, args: InferArgs) -> Result {
         }
         read = format!(", with the configs of {}", names.join(", "));
     }
+
     let (schema, omissions) = shape.schema(args.closed)?;
     note(&format!("Inferred from {}{read}.", counted(&count, "document")));
     for omission in omissions {
         note(&inert(&format!("warning: {omission}")));
     }
+
     match invocation.out.format() {
         None | Some(Format::Table) => {
             invocation.out.data(&pretty(schema.as_str(), console::colors_enabled()))

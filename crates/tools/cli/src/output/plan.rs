@@ -46,14 +46,17 @@ pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
         let every = every.unwrap_or_default();
         ("Check", inert(&format!("{name} must be {}, asked of {server}{every}: {query}", bounds(check))))
     });
+
     let failures =
         plan.abort_after_failures.map(|count| format!("at {}", counted(&count, "failed instance")));
     let timeout = plan.timeout_seconds.map(|seconds| format!("when a stage waits {}", span(seconds.into())));
     let worse = (plan.signals != Some(false)).then(|| "when a measure of the cohort stays worse".to_owned());
     let aborts: Vec<String> = failures.into_iter().chain(worse).chain(timeout).collect();
+
     let mut facts = vec![("Stages", stages_text(plan))];
     facts.extend(checks);
     facts.extend((!aborts.is_empty()).then(|| ("Aborts", aborts.join(", or "))));
+
     facts.extend(named(plan.ignore.iter().flatten().cloned()).map(|measures| ("Ignores", measures)));
     // Each has its own line, because a name may contain commas.
     facts.extend(
@@ -62,6 +65,7 @@ pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
     facts.extend(
         (plan.enrolled_only == Some(true)).then(|| ("Cohorts", "only enrolled instances".to_owned())),
     );
+
     if let Some(percent) = plan.max_unavailable_percent {
         facts.push(("Pace", format!("at most {percent}% of a service at a time")));
     }
@@ -85,6 +89,7 @@ pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
 pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
     let Some(readers) = &impact.readers else { return Vec::new() };
     let needs_plan = impact.policies.iter().any(|policy| policy.min_plan.is_some());
+
     let mut lines = Vec::new();
     if readers.instances > 0 || !readers.stages.is_empty() {
         lines.push(format!("The change reaches {}.", counted(&readers.instances, "live instance")));
@@ -101,6 +106,7 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
             ));
         }
     }
+
     let has_bakes = !(readers.only_at_start && impact.automatic);
     lines.extend(readers.order.iter().flat_map(|order| order_lines(order, has_bakes)));
     lines.extend(untested_line(&readers.untested).filter(|_| needs_plan || !lines.is_empty()));
@@ -113,6 +119,7 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
                 .to_owned(),
         );
     }
+
     lines.extend(unstaged_lines(readers));
     lines.extend(unpermitted_line(readers));
     lines.extend(readers.contracts.iter().map(|contract| {

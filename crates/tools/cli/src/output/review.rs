@@ -75,6 +75,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
             by.created_by.as_ref().map(|actor| by.detail.replace(actor, &actor_name(&request.names, actor)));
         return format!("is stale: {}", inert(named.as_ref().unwrap_or(&by.detail)));
     }
+
     if request.state != "open" {
         // The cluster ends most rollouts, and its name adds nothing to the reason.
         let is_named = |actor: &&String| request.rollout.is_none() || *actor != "system";
@@ -82,6 +83,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         let by = by.map_or_default(|actor| format!(" by {}", actor_name(&request.names, actor)));
         let reason = request.reason.as_deref().filter(|reason| !reason.is_empty());
         let reason = reason.map_or_default(|reason| format!(": {}", inert(reason.trim_end_matches('.'))));
+
         return match request.applied_revision {
             Some(revision) if request.rollout.as_ref().is_some_and(|rollout| rollout.skipped_bakes) => {
                 let untested = "but nothing has tested it: no instance reads it";
@@ -105,6 +107,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
             None => format!("was {}{by}{reason}", request.state),
         };
     }
+
     if request.stale && !request.follows.is_empty() {
         return "is stale: a request before it cannot be applied, or what it changes was changed".to_owned();
     }
@@ -114,6 +117,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
     if needs_confirmation(request) {
         return format!("is not live, and waits for a person: guardian change confirm {}", request.id);
     }
+
     let needed = request.impact.approvals_needed;
     let freezes = request.impact.policies.iter().filter_map(|policy| policy.freeze.as_ref());
     let parts = [
@@ -126,6 +130,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
             (None, other) => other.map(|other| format!("is locked by the rollout of change request {other}")),
         },
     ];
+
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     match (parts.is_empty(), request.starts_by_itself) {
         (true, true) => "is about to start".to_owned(),
@@ -189,6 +194,7 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
     let starts_when_ready =
         request.state == "open" && request.starts_by_itself && request.not_before.is_none();
     let ended = request.ends.iter().flat_map(|ends| &ends.values).map(crate::temporary::value_name);
+
     let mut facts = vec![
         ("Message", inert(&request.message)),
         ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
@@ -224,6 +230,7 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         let gap = if at == 0 { "\n" } else { "" };
         let _ = write!(page, "{gap}\nwarning: {}", inert(warning));
     }
+
     let effects = request.effects.as_deref().unwrap_or_default();
     let (copies, others): (Vec<_>, Vec<_>) = effects.iter().partition(|effect| is_copy(effect, effects));
     for effect in others {
@@ -234,6 +241,7 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         let _ =
             write!(page, "{gap}\nupdate config {}: only its copies of the segments above", inert(&flag.name));
     }
+
     for comment in request.comments.iter().flatten() {
         let _ = write!(page, "\n\n{}", comment_text(&request.names, comment));
     }

@@ -135,6 +135,7 @@ impl<'a> RolloutView<'a> {
             .column("BAKE", |row| row[2].clone())
             .column("INSTANCES", |row| row[3].clone())
             .column("STATE", |row| row[4].clone());
+
         let mut lines = vec![self.sentence()];
         if is_in_progress(self.request) {
             lines.push(format!("Now: {}: {}", self.place(), self.phase(OffsetDateTime::now_utc())));
@@ -152,6 +153,7 @@ impl<'a> RolloutView<'a> {
         for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
             lines.extend(self.instances(states).iter().map(|line| format!("  {line}")));
         }
+
         lines.extend(self.comparisons());
         lines.extend(self.still_running());
         lines.extend(self.not_recovered());

@@ -53,6 +53,7 @@ impl FollowedValues {
         let work = args.work_source()?.map(ProgramWork::new);
         let environment = invocation.environment()?;
         let name = environment.name().to_owned();
+
         let file = format!("values.{}.{}", environment.project(), environment.name());
         let folder = args.state_dir.as_deref().map(open).transpose()?;
         let copy = folder.as_ref().and_then(|folder| {
@@ -68,6 +69,7 @@ impl FollowedValues {
         let earlier = replica.stable().cloned();
         let proven = watch::Sender::new(earlier.clone().filter(|_| instance.is_some()));
         let (replica, mut receiver) = watch::channel(replica);
+
         let upstream = ClusterUpstream { environment, selection: selection(&patterns)?, instance };
         let mut participant =
             upstream.reporter()?.map(|reporter| Participant::new(replica.clone(), Arc::new(reporter)));
@@ -79,6 +81,7 @@ impl FollowedValues {
         }
         let acceptance = Arc::new(ClusterAcceptance::of(args.accept_cluster.clone()));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica, acceptance }.run());
+
         let answered = receiver.wait_for(Replica::is_answered).await;
         // An error is not expected: the follower keeps the channel open while its task exists.
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
@@ -98,6 +101,7 @@ impl FollowedValues {
         if let Some(state) = replica.stable().filter(|_| replica.is_from_node()) {
             state.require_readable()?;
         }
+
         if let Some(folder) = folder {
             let mut copy = ValuesCopy {
                 folder,
@@ -111,6 +115,7 @@ impl FollowedValues {
             copy.update(&replica);
             tasks.spawn(save(copy, receiver.clone()));
         }
+
         let retention = log_retention(name.clone(), receiver.clone(), "restart guardian run with".to_owned());
         if args.follows() {
             tasks.spawn(retention);

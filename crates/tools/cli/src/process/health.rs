@@ -61,9 +61,11 @@ fn start(
     context: HealthContext<'_>,
 ) -> Result<BoxFuture<'static, HealthResult>> {
     let no_pipe = |error| Failure::io("cannot create a pipe", &error);
+    // The writer is dropped at once, so the check reads an empty input and not that of the supervised command.
     let (empty, _) = io::pipe().map_err(no_pipe)?;
     let (reader, writer) = io::pipe().map_err(no_pipe)?;
     let mut reader = Some(Receiver::from_owned_fd(reader.into()).map_err(no_pipe)?);
+
     let mut command = child.start_beside(Launch {
         words: &["/bin/sh", "-c", line].map(str::to_owned),
         variables: context.variables.iter().collect(),
@@ -71,9 +73,11 @@ fn start(
         output: Some(writer),
         options: context.options,
     })?;
+
     let mask = context.mask.clone();
     Ok(Box::pin(async move {
         let mut output = Vec::new();
+        // The output is read meanwhile, because a full pipe would block the check.
         let status = tokio::select! {
             status = timeout(CHECK_TIMEOUT, command.wait()) => status,
             never = end_of(&mut reader, &mut output).then(|()| pending()) => never,
@@ -82,6 +86,8 @@ fn start(
         if status.success() {
             return Ok(());
         }
+
+        // A process that the check has left behind may keep the pipe open, so this wait has a limit.
         let _ = timeout(OUTPUT_PAUSE, end_of(&mut reader, &mut output)).await;
         Err(failure("sh", status, &mask.apply(&String::from_utf8_lossy(&output))))
     }))

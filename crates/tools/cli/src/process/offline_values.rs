@@ -34,6 +34,7 @@ pub(super) async fn offline_state(invocation: &Invocation, args: &RunArgs) -> Re
     configs.retain(|key, _| {
         args.keys.contains(key) || args.prefixes.iter().any(|prefix| key.starts_with(prefix))
     });
+
     let ciphertext = format!("\"{CIPHERTEXT_PREFIX}");
     if let Some((key, _)) = configs.iter().find(|(_, document)| document.as_str().contains(&ciphertext)) {
         let advice = missing_secrets.into_iter().find(|(other, _)| other == key).map(|(_, advice)| advice);

@@ -34,6 +34,7 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
     if args.keys.is_empty() && args.prefixes.is_empty() {
         return Err(Failure::usage("which configs?").advise("use --key KEY or --prefix PREFIX"));
     }
+
     let followed = tokio::select! {
         values = FollowedValues::open(invocation, args) => values?,
         status = signals.end() => return Ok(status),
@@ -45,6 +46,7 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
         }
         failure
     })?;
+
     let mut child = values.start().await?;
     let mut earliest = Instant::now();
     let is_stopping = |child: &Child| args.restarts() && child.received(&SHUTDOWN).is_some();
@@ -66,6 +68,7 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
                 },
             },
         }
+
         if let Some(signal) = args.signal {
             child.signal(signal);
         } else {
@@ -78,6 +81,8 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
         }
         earliest = Instant::now() + Duration::from_millis(args.debounce);
     };
+
+    // A crash is not followed by a goodbye, so that the instance stays in the fleet and can get the fix.
     let has_crashed = status != 0 && !was_asked_to_end(&child, status);
     if has_crashed {
         values.crash(status).await;

@@ -85,6 +85,7 @@ impl<'a> RunningValues<'a> {
                 note(&format!("warning: there is no config with the prefix {prefix:?}"));
             }
         }
+
         let participant = followed.participant.take();
         if let Some(participant) = &participant {
             participant.reporter().measure_cpu(operating_system::cpu::of_descendants);
@@ -93,6 +94,7 @@ impl<'a> RunningValues<'a> {
                 condition.reloads_by_restart = true;
             });
         }
+
         Ok(Self {
             args,
             followed,
@@ -150,6 +152,7 @@ impl<'a> RunningValues<'a> {
                 options: self.args.options,
             });
             let started = started.map(|child| child.stopped_by(self.args.stop_signal));
+
             let Some(participant) = &mut self.participant else { return started };
             match started {
                 Ok(mut child) => {

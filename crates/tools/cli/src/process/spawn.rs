@@ -69,6 +69,7 @@ impl Launch<'_> {
         if self.options.no_credential {
             hide_credential()?;
         }
+
         let mut attributes = PosixSpawnAttr::init()?;
         let mut flags = PosixSpawnFlags::POSIX_SPAWN_SETSIGMASK | PosixSpawnFlags::POSIX_SPAWN_SETSIGDEF;
         flags.set(PosixSpawnFlags::POSIX_SPAWN_SETPGROUP, in_own_group);
@@ -77,6 +78,7 @@ impl Launch<'_> {
         // Rust ignores PIPE. A script ignores INT and QUIT for its background jobs, but they are forwarded to have an
         // effect.
         attributes.set_sigdefault(&(Signal::SIGPIPE | Signal::SIGINT | Signal::SIGQUIT))?;
+
         let mut files = PosixSpawnFileActions::init()?;
         if let Some(input) = &self.input {
             files.add_dup2(input.as_raw_fd(), 0)?;
@@ -85,10 +87,12 @@ impl Launch<'_> {
             files.add_dup2(output.as_raw_fd(), 1)?;
             files.add_dup2(output.as_raw_fd(), 2)?;
         }
+
         let program = CString::new(self.program()?.as_os_str().as_bytes())?;
         let words = self.words.iter().map(|word| Ok(CString::new(word.as_str())?));
         let words = words.collect::<io::Result<Vec<_>>>()?;
         let environment = self.environment()?;
+
         let spawn = |program: &CStr, words: &[CString]| {
             memory::spawn(|| posix_spawnp(program, &files, &attributes, words, &environment))
         };

@@ -122,10 +122,12 @@ async fn follow(
         status = end(signals) => return Ok(status),
         () = &mut closed, if !args.once => return Ok(exit::DONE),
     };
+
     let log = RefCell::new(OutageLog { environment: environment.name().to_owned(), reason: None });
     let candidates = RefCell::default();
     let mut events = pin!(with_outage_log(events, environment, &log, &candidates).peekable());
     let mut present = true;
+
     loop {
         let debounce = Duration::from_millis(args.debounce);
         let earliest = command.ended_at.map_or_else(Instant::now, |at| at + debounce);
@@ -156,6 +158,7 @@ async fn follow(
                     break;
                 }
             };
+
             completed = if let WatchUpdate::Synced { revision, .. } = event { Some(revision) } else { None };
             present &= completed.is_none();
             command.remember(&event);
@@ -182,6 +185,7 @@ async fn follow(
         {
             return Ok(status);
         }
+
         if let Some(error) = error {
             return Err(error.into());
         }

@@ -156,6 +156,7 @@ impl<'a> WatchCommand<'a> {
                 }
                 continue;
             }
+
             let reason = failure_reason(&change, status);
             match change.request {
                 Some(id) => note(&format!("change request {id}: the candidate is rejected: {reason}")),
@@ -198,9 +199,11 @@ async fn execute(
     if let Some(status) = signals.end().now_or_never() {
         return Ok(CommandEnd::Signalled(status));
     }
+
     let failed = |error| Failure::io("cannot create a pipe", &error);
     let (input, writer) = io::pipe().map_err(failed)?;
     let mut writer = pipe::Sender::from_owned_fd(writer.into()).map_err(failed)?;
+
     let revision = change.revision.to_string();
     let version = change.version.map_or_default(|version| version.to_string());
     let request = change.request.map_or_default(|id| id.to_string());
@@ -214,6 +217,7 @@ async fn execute(
     let launch =
         Launch { words: &args.command, variables, input: Some(input), output: None, options: args.options };
     let mut child = Child::start(launch)?;
+
     let content = change.content.clone();
     // Write in a separate task, so that a command that never reads its input does not block the watch.
     tokio::spawn(async move {
@@ -221,6 +225,7 @@ async fn execute(
             let _ = writer.write_all(content.as_str().as_bytes()).await;
         }
     });
+
     let status = child.wait(signals).await;
     let Some(signal) = child.received(&[Signal::INT, Signal::TERM, Signal::QUIT, Signal::HUP]) else {
         return Ok(CommandEnd::Exited(status));

@@ -33,6 +33,7 @@ impl DiffMask {
             |node: Option<&JsonNode<'_>>| matches!(node, Some(JsonNode::Scalar(json)) if is_ciphertext(json));
         let was_secret = is_sealed(before.as_deref());
         let is_secret = is_sealed(after.as_deref()) || self.sealed.contains(pointer);
+
         if !was_secret && !is_secret && !self.hidden.contains(pointer) {
             let mut old = parts(before);
             for (token, new) in parts(after) {
@@ -43,6 +44,7 @@ impl DiffMask {
             }
             return;
         }
+
         // In a layer, `null` removes the value.
         let before = before.filter(|node| !node.is_null());
         let after = after.filter(|node| !node.is_null());

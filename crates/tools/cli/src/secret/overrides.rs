@@ -19,13 +19,16 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, config: &Co
     if sealed.is_empty() {
         return;
     }
+
     let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
     let all = list.pages::<EnvironmentBody>().all().await.unwrap_or_default();
     let base_of = |name: &str| all.iter().find(|environment| environment.name == name)?.base.as_deref();
+
     for EnvironmentBody { name, .. } in &all {
         if !successors(base_of(name), |name| base_of(name)).take(all.len()).any(|base| base == environment) {
             continue;
         }
+
         let call = project.environment(name).call(Method::GET, &["configs", key]).query("layer", "own");
         let Ok(own) = call.json::<ConfigBody>().await else { continue };
         let plain: Vec<_> =

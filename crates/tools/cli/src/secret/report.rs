@@ -42,6 +42,7 @@ impl<'a> SuspectReport<'a> {
         if self.configs > LISTED_MAX {
             return;
         }
+
         let command = |options: &[&str]| {
             let words = [&["set", key], options, &["--env", environment]].concat();
             inert(&self.invocation.suggestion_in(self.project, &words))
@@ -54,6 +55,7 @@ impl<'a> SuspectReport<'a> {
             };
             note(&inert(&format!("warning: {environment}/{key}: {place} {}", reason.text())));
         };
+
         let (ciphers, plain): (Vec<_>, Vec<_>) =
             suspects.iter().partition(|suspect| suspect.reason.is_encrypted());
         plain.into_iter().for_each(warn);
@@ -61,6 +63,7 @@ impl<'a> SuspectReport<'a> {
             let options: Vec<&str> = pointers.iter().flat_map(|pointer| ["--seal", pointer]).collect();
             note(&format!("  To seal what is stored: {}", command(&options)));
         }
+
         for cipher in ciphers {
             warn(cipher);
             let value: &[&str] = match cipher.sealable.as_str() {

@@ -86,6 +86,7 @@ impl MinPlanArgs {
             option: "--min-stages",
         };
         *plan = parts.plan().map_err(Failure::usage)?;
+
         if let Some(plan) = plan
             && self.no_allow_untested
         {

@@ -136,6 +136,7 @@ impl PlanParts<'_> {
         if self.base.is_none() && self.stages.is_none() && self.bake_seconds.is_none() && !has_limit {
             return Ok(None);
         }
+
         let mut plan = self.base.unwrap_or_else(|| RolloutPlanBody::new(Vec::new()));
         if let Some(StageList(stages)) = self.stages {
             // New stages must not shorten the bake time unasked.
@@ -147,6 +148,7 @@ impl PlanParts<'_> {
                 stage.bake_seconds = bake_seconds;
             }
         }
+
         if plan.stages.is_empty() {
             return Err(format!("the plan has no stages; give them, as in {} 1%,25%", self.option));
         }
@@ -156,6 +158,7 @@ impl PlanParts<'_> {
                 plan.stages.len()
             ));
         }
+
         plan.guard_seconds = self.guard_seconds.or(plan.guard_seconds);
         plan.max_unavailable_percent = self.max_unavailable_percent.or(plan.max_unavailable_percent);
         plan.untested = self.untested.or(plan.untested);

@@ -108,12 +108,14 @@ impl FaultSources {
             let pointer = unexpected_member(error).unwrap_or_else(|| error.pointer.clone());
             let lines =
                 |path: &Path| lines_along(&read_text(path).unwrap_or_default(), syntax(path), &pointer);
+            // Of several layers, the error is placed in the file that has the longest part of the pointer.
             let nearest =
                 files.iter().map(|path| (*path, lines(path))).min_by_key(|(_, lines)| Reverse(lines.len()));
             let (path, lines) = nearest.unwrap_or((named, Vec::new()));
             let quote = (error.keyword == "flag").then(|| error.message.clone());
             FileFault { quote, ..FileFault::new(path, lines.last().copied(), &problem.title, message) }
         };
+
         let mut faults = Vec::new();
         let files = match (&problem.environment, &problem.key) {
             (Some(environment), Some(key)) => self.layers(environment, key),
@@ -127,6 +129,7 @@ impl FaultSources {
             };
             faults.push(fault(&files, error, format!("{text} ({reason})")));
         }
+
         let failures = problem.failures.as_deref().unwrap_or_default();
         // An error in the file of a base comes once for each environment that inherits it.
         let mut seen: BTreeMap<_, usize> = BTreeMap::new();
@@ -143,6 +146,7 @@ impl FaultSources {
                 }
             }
         }
+
         let unlisted = problem.total.unwrap_or_default().saturating_sub(failures.len() as u64);
         if unlisted > 0 {
             faults.push(FileFault::new(
