@@ -19,17 +19,22 @@ impl Plan {
     /// change is tried on the present state, which may refuse it.
     pub(super) async fn print_impact_of_steps(&self, project: &ProjectClient) {
         let policies = project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await;
-        let protected: Vec<String> =
-            policies.unwrap_or_default().into_iter().map(|policy| policy.environment).collect();
+        let Ok(policies) = policies else {
+            note("The policies could not be read, so their demands are not shown.");
+            return;
+        };
+        let protected: Vec<String> = policies.into_iter().map(|policy| policy.environment).collect();
         if protected.is_empty() {
             return;
         }
+
         let existing = self.environments.iter().filter(|environment| !environment.is_new);
         let environments = existing.flat_map(|environment| {
             [environment.preparation(), environment.completion()]
                 .map(|step| environment.call(project, step, None))
         });
         let calls = environments.flatten().chain(self.schemas.iter().map(|schema| schema.call(project)));
+
         let mut impacts = Vec::new();
         for call in calls {
             impacts.push(
@@ -42,6 +47,7 @@ impl Plan {
         for batch in self.batches() {
             impacts.push(self.try_batch(project, batch).await.ok());
         }
+
         let is_complete = impacts.iter().all(Option::is_some);
         let mut total = None;
         for impact in impacts.into_iter().flatten() {
