@@ -1,17 +1,16 @@
 //! `guardian policy exception`: other rules for some configs. An exception is known by what it matches.
 
-use super::policy::{ProtectedArg, approvals_text, plan_lines};
+use super::draft::ProtectedArg;
+use super::text::options_text;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::inert;
 use crate::staging::MinPlanArgs;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
-use guardian_client::api::{PolicyBody, PolicyExceptionBody, PolicyPut, RolloutPlanBody};
+use guardian_client::api::{PolicyExceptionBody, PolicyPut, RolloutPlanBody};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use std::collections::BTreeSet;
 
 /// `guardian policy exception`.
 #[derive(Debug, Subcommand)]
@@ -141,26 +140,4 @@ fn edit_plan(
         exception.min_plan = plan;
     }
     Ok(())
-}
-
-/// What an exception matches, as the options that name it, sorted.
-fn options_text(exception: &PolicyExceptionBody) -> String {
-    let keys = exception.keys.iter().map(|key| ["--key", key]);
-    let prefixes = exception.prefixes.iter().map(|prefix| ["--prefix", prefix]);
-    let schema = exception.schema.iter().map(|schema| ["--schema", schema]);
-    let options: BTreeSet<[&str; 2]> = keys.chain(prefixes).chain(schema).collect();
-    inert(&shell_words::join(options.into_iter().flatten()))
-}
-
-/// An exception of the policy.
-pub fn describe(exception: &PolicyExceptionBody, policy: &PolicyBody) -> String {
-    let approvals = approvals_text(exception.approvals.unwrap_or(policy.approvals));
-    let rollout = match &exception.min_plan {
-        Some(plan) => format!("a rollout at least as careful as this:\n{}", plan_lines(plan).join("\n")),
-        None if exception.rollout != Some(false) && policy.min_plan.is_some() => {
-            "the policy's rollout.".to_owned()
-        }
-        None => "no rollout.".to_owned(),
-    };
-    format!("Exception for {}: {approvals}, and {rollout}", options_text(exception))
 }

@@ -1,19 +1,14 @@
 //! `guardian policy weekly-freeze`. The server checks days, times and zones.
 
-use super::policy::ProtectedArg;
+use super::draft::ProtectedArg;
+use super::text::long_length;
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
-use crate::output::inert;
 use crate::prompt::{confirm, is_terminal};
 use clap::Subcommand;
-use guardian_client::api::{Code, PolicyBody, PolicyPut, WeeklyFreezeBody};
+use guardian_client::api::{Code, PolicyPut, WeeklyFreezeBody};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-
-const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-const WEEK_HOURS: usize = 7 * 24;
-/// A weekly freeze of more hours than this likely has a wrong day.
-const LONG_FREEZE_HOURS: usize = 120;
 
 /// `guardian policy weekly-freeze`.
 #[derive(Debug, Subcommand)]
@@ -95,31 +90,4 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
             })
         }
     }
-}
-
-/// The sentence about a freeze that covers most of the week; `None` for any other.
-fn long_length(from: &str, until: &str) -> Option<String> {
-    let minutes = |text: &str| {
-        let (day, time) = text.split_once(' ')?;
-        let day = DAYS.iter().position(|name| day.to_ascii_lowercase().starts_with(name))?;
-        let (hour, minute) = time.split_once(':')?;
-        Some(
-            (day * 24 + usize::from(hour.parse::<u8>().ok()?)) * 60 + usize::from(minute.parse::<u8>().ok()?),
-        )
-    };
-    let week = WEEK_HOURS * 60;
-    let hours = (minutes(until)? + week - minutes(from)? % week) % week / 60;
-    (hours > LONG_FREEZE_HOURS).then(|| format!("It lasts {hours} of the week's {WEEK_HOURS} hours."))
-}
-
-pub(super) fn describe(policy: &PolicyBody) -> impl Iterator<Item = String> {
-    let rules = policy.weekly_freezes.iter().zip(1..).map(|(freeze, number)| {
-        let WeeklyFreezeBody { from, until, time_zone, reason, .. } = freeze;
-        let length = long_length(from, until).map_or_default(|length| format!("\n  {length}"));
-        format!("Weekly freeze {number}, from {from} until {until} in {time_zone}: {}{length}", inert(reason))
-    });
-    let next = policy.next_weekly_freeze.iter();
-    rules.chain(
-        next.map(|next| format!("The present or next one is from {} until {}.", next.from, next.until)),
-    )
 }

@@ -1,11 +1,12 @@
 //! `guardian change undo`, `retry` and `confirm`: the changes that are made from an earlier request.
 
-use super::change_request::{ApplyArgs, IdArg, page, print_status};
-use super::rollout::note_still_running;
+use super::action::{ApplyArgs, IdArg};
 use super::state_advice::advised;
+use super::text::{page, print_status};
 use crate::change::{ChangeArgs, ReviewArgs, WithRollout};
 use crate::followed::{follow, is_due};
 use crate::invocation::Invocation;
+use crate::noun::rollout::note_still_running;
 use crate::prompt::confirm;
 use crate::readers::{ChangedConfigs, revision_of};
 use crate::staging::{IgnoreArgs, RolloutTerms};

@@ -1,7 +1,7 @@
 //! The variables with which an application uses a new API key.
 
-use super::whole;
 use crate::invocation::Invocation;
+use crate::noun::whole;
 use crate::output::note;
 use crate::prompt;
 use guardian_client::Method;
