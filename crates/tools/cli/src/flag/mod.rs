@@ -1,6 +1,7 @@
 //! `guardian flag`: configs that are bound to the built-in schema of feature flags.
 
 mod change;
+mod commands;
 mod edit;
 mod evaluate;
 mod heirs;
@@ -32,16 +33,16 @@ pub enum FlagVerb {
     #[command(
         after_help = "Examples:\n  guardian flag set new-cart\n  guardian flag set new-cart --split on=25\n  guardian flag set theme --variant light --variant dark --default light --on\n  guardian flag set theme --targeting @rule.yaml"
     )]
-    Set(Box<change::SetArgs>),
+    Set(Box<commands::SetArgs>),
     /// Switch a flag on, also after a kill: it serves what its rule chooses, or else its default variant
     #[command(after_help = "Example: guardian flag on new-cart --env prod -m 'launch'")]
     On(change::ChangedFlagArgs),
     /// Switch a flag off: everyone gets its off variant. The same as `guardian flag kill`
     #[command(after_help = "Example: guardian flag off sale --env prod --at 10h")]
-    Off(change::KillArgs),
+    Off(commands::KillArgs),
     /// Serve the off variant to everyone. The rule is kept, and `guardian flag on` brings it back
     #[command(after_help = "Example: guardian flag kill new-cart --env prod -m 'carts are lost'")]
-    Kill(change::KillArgs),
+    Kill(commands::KillArgs),
     /// Serve no variant, so that applications use the default in their code. The rule is kept
     ///
     /// This is the state DISABLED of flagd. `guardian flag on` ends it.
@@ -63,10 +64,10 @@ pub enum FlagVerb {
 pub async fn run(invocation: &Invocation, command: FlagVerb) -> Result {
     match command {
         FlagVerb::List(args) => list::run(invocation, args).await,
-        FlagVerb::Set(args) => change::set(invocation, *args).await,
-        FlagVerb::On(args) => change::switch(invocation, &args, FlagEdit::switch(true)).await,
-        FlagVerb::Off(args) | FlagVerb::Kill(args) => change::kill(invocation, args).await,
-        FlagVerb::Disable(args) => change::switch(invocation, &args, FlagEdit::switch(false)).await,
+        FlagVerb::Set(args) => commands::set(invocation, *args).await,
+        FlagVerb::On(args) => commands::switch(invocation, &args, FlagEdit::switch(true)).await,
+        FlagVerb::Off(args) | FlagVerb::Kill(args) => commands::kill(invocation, args).await,
+        FlagVerb::Disable(args) => commands::switch(invocation, &args, FlagEdit::switch(false)).await,
         FlagVerb::Manifest(args) => manifest::run(invocation, args).await,
         FlagVerb::Evaluate(args) => evaluate::run(invocation, args).await,
     }
