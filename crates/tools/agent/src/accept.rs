@@ -1,8 +1,8 @@
 //! `guardian agent --accept-cluster`: asks an agent to remove the configs that it retains because a cluster lacks them.
 //! The request is a file in the agent's state folder, so it also reaches an agent that starts later.
 
-use super::core::AgentPlan;
 use super::disk::{Attributes, NewFile};
+use super::plan::AgentPlan;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::follow::StateFolder;

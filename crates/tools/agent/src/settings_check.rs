@@ -1,6 +1,6 @@
 //! `guardian check-config` for the settings of an agent. It writes nothing, and contacts no node.
 
-use crate::AgentSetup;
+use super::setup::AgentSetup;
 use clap::Command;
 use guardian_toolkit::context::{Options, with_options};
 use guardian_toolkit::failure::{Failure, Result};
