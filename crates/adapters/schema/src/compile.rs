@@ -2,9 +2,10 @@
 
 use crate::closure::{ClosureSchema, SchemaOrigin, UnloadedSchema};
 use crate::evaluate::{CheckResult, Stop, evaluate, passes_short_check};
+use crate::json_reader::JsonFault;
 use crate::link::{LinkedProgram, link};
 use crate::program::Program;
-use crate::value::{Json, JsonFault};
+use crate::value::Json;
 use crate::violation::in_schema;
 use crate::{cost, dialect, limits, meta};
 use application::ports::{SchemaWarnings, Violation};

@@ -1,7 +1,8 @@
 //! Limits on the JSON of a submitted schema: size, nesting, number of values.
 
 use crate::closure::ClosureSchema;
-use crate::value::{Json, JsonFault};
+use crate::json_reader::JsonFault;
+use crate::value::Json;
 use domain::limits::{NESTING_MAX, SCHEMA_BYTES_MAX, SCHEMA_NODES_MAX};
 
 /// Parses a schema within the limits and deducts the number of its values from `left`.
