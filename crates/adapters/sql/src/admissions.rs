@@ -1,5 +1,4 @@
-//! Registration, invitations, and the epoch outbox. Raising a user's epoch in the cluster invalidates the rights that
-//! were resolved earlier. The outbox queues the users whose epoch must be raised.
+//! Registration and invitations.
 
 use crate::connection::PooledConnection;
 use crate::epoch_outbox::raise_user;
@@ -10,12 +9,12 @@ use crate::statement::values;
 use crate::{Database, users};
 use application::identity::INVITATIONS_MAX;
 use application::ports::identity::{
-    AdmissionStore, EpochOutbox, IdentityError, Invitation, NewInvitation, NewUser, PendingEpoch, RegisterBy,
-    RoleBinding, RoleScope, Subject, User,
+    AdmissionStore, IdentityError, Invitation, NewInvitation, NewUser, RegisterBy, RoleBinding, RoleScope,
+    Subject, User,
 };
 use application::{IdentityLimit, ResourceKind, UniqueField};
 use async_trait::async_trait;
-use domain::{Actor, BuiltInRole, Digest, Email, RoleName, Timestamp, UserId};
+use domain::{Actor, BuiltInRole, Digest, Email, RoleName, Timestamp};
 
 fn invitation(row: &SqlRow) -> Result<Invitation, SqlError> {
     let role = row.parsed_option("role", RoleName::parse)?;
@@ -135,32 +134,5 @@ impl AdmissionStore for Database {
         let done = transaction.execute("DELETE FROM invitations WHERE token = $1", &values![*token]).await?;
         transaction.commit().await?;
         Ok(done > 0)
-    }
-}
-
-#[async_trait]
-impl EpochOutbox for Database {
-    async fn pending(&self, limit: u32) -> Result<Vec<PendingEpoch>, IdentityError> {
-        let page = "SELECT id, user_id FROM epoch_outbox ORDER BY id LIMIT $1";
-        let rows = self.read(page, &values![limit]).await?;
-        let pending = rows.iter().map(|row| {
-            Ok::<_, SqlError>(PendingEpoch {
-                id: row.get("id")?,
-                user: row.parsed("user_id", UserId::parse)?,
-            })
-        });
-        Ok(pending.collect::<Result<_, _>>()?)
-    }
-
-    async fn done(&self, ids: &[i64]) -> Result<(), IdentityError> {
-        let mut transaction = self.begin().await?;
-        // Delete in order, so that two transactions that remove the same entries do not deadlock.
-        let mut ids = ids.to_vec();
-        ids.sort_unstable();
-        for id in ids {
-            transaction.execute("DELETE FROM epoch_outbox WHERE id = $1", &values![id]).await?;
-        }
-        transaction.commit().await?;
-        Ok(())
     }
 }

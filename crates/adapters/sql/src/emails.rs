@@ -2,7 +2,7 @@
 
 use crate::Database;
 use crate::error::SqlError;
-use crate::roles::list;
+use crate::list_columns::list;
 use crate::statement::{Statement, values};
 use application::ports::identity::{EmailStore, IdentityError, VisibleEmails};
 use async_trait::async_trait;

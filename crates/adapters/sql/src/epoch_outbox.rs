@@ -1,13 +1,15 @@
-//! The users affected by a change of rights, and the check for the last administrator.
+//! The users affected by a change of rights.
 //!
 //! Raising a user's epoch in the cluster invalidates the rights that were resolved earlier. The epoch outbox queues the
 //! users for whom this must be done. Users are added to the outbox in the same transaction as the change. If the change
 //! deletes the rows through which the affected users are found, the users are added first.
 
+use crate::Database;
 use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::values;
-use application::ports::identity::{IdentityError, RoleScope, Subject};
+use application::ports::identity::{EpochOutbox, IdentityError, PendingEpoch, RoleScope, Subject};
+use async_trait::async_trait;
 use domain::{OrganisationName, ProjectName, RoleName, UserId};
 
 /// Builds a statement that adds users to the outbox. `$touched` is a query that selects users and groups. A group
@@ -104,41 +106,29 @@ pub(crate) async fn raise_organisation(
     Ok(())
 }
 
-/// The active platform administrators. A role limited to environments or key prefixes does not count.
-const ADMINISTRATORS: &str = "
-    WITH RECURSIVE within (name) AS (
-        SELECT subject FROM bindings
-        WHERE subject_kind = 'group' AND scope_kind = 'platform' AND role = 'platform-admin'
-          AND environments IS NULL AND key_prefixes IS NULL
-        UNION
-        SELECT g.name FROM user_groups g JOIN within w ON g.parent = w.name
-    )
-    SELECT u.id FROM users u
-    WHERE u.active AND (
-        u.id IN (SELECT subject FROM bindings
-                 WHERE subject_kind = 'user' AND scope_kind = 'platform' AND role = 'platform-admin'
-                   AND environments IS NULL AND key_prefixes IS NULL)
-        OR u.id IN (SELECT p.user_id FROM group_members p JOIN within w ON p.group_name = w.name))
-    LIMIT 1";
-
-/// Checks that a change leaves an active platform administrator, if there was one. The directory lock must be
-/// held from before the change to the end of the transaction, or two concurrent changes would not see each
-/// other.
-pub(crate) struct AdministratorCheck {
-    had_one: bool,
-}
-
-impl AdministratorCheck {
-    /// Must be called before the change.
-    pub(crate) async fn before(transaction: &mut PooledConnection) -> Result<Self, SqlError> {
-        Ok(Self { had_one: transaction.any(ADMINISTRATORS, &[]).await? })
+#[async_trait]
+impl EpochOutbox for Database {
+    async fn pending(&self, limit: u32) -> Result<Vec<PendingEpoch>, IdentityError> {
+        let page = "SELECT id, user_id FROM epoch_outbox ORDER BY id LIMIT $1";
+        let rows = self.read(page, &values![limit]).await?;
+        let pending = rows.iter().map(|row| {
+            Ok::<_, SqlError>(PendingEpoch {
+                id: row.get("id")?,
+                user: row.parsed("user_id", UserId::parse)?,
+            })
+        });
+        Ok(pending.collect::<Result<_, _>>()?)
     }
 
-    /// Must be called after the change. Fails with `LastAdministrator` if no administrator is left.
-    pub(crate) async fn after(self, transaction: &mut PooledConnection) -> Result<(), IdentityError> {
-        if self.had_one && !transaction.any(ADMINISTRATORS, &[]).await? {
-            return Err(IdentityError::LastAdministrator);
+    async fn done(&self, ids: &[i64]) -> Result<(), IdentityError> {
+        let mut transaction = self.begin().await?;
+        // Delete in order, so that two transactions that remove the same entries do not deadlock.
+        let mut ids = ids.to_vec();
+        ids.sort_unstable();
+        for id in ids {
+            transaction.execute("DELETE FROM epoch_outbox WHERE id = $1", &values![id]).await?;
         }
+        transaction.commit().await?;
         Ok(())
     }
 }

@@ -3,8 +3,8 @@
 
 use crate::Database;
 use crate::error::SqlError;
+use crate::list_columns::{limits, permissions};
 use crate::role_columns::read_scope;
-use crate::roles::{limits, permissions};
 use crate::row::SqlRow;
 use crate::statement::values;
 use application::ports::identity::{DirectRights, GrantHorizon, HolderStore, IdentityError, RoleHolder};

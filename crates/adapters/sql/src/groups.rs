@@ -1,7 +1,8 @@
 //! Groups of users, which may be nested.
 
+use crate::administrator_check::AdministratorCheck;
 use crate::connection::PooledConnection;
-use crate::epoch_outbox::{AdministratorCheck, raise_subject, raise_user};
+use crate::epoch_outbox::{raise_subject, raise_user};
 use crate::error::{Meaning, SqlError};
 use crate::row::SqlRow;
 use crate::statement::values;

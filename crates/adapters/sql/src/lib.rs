@@ -5,6 +5,7 @@
 //! Statements are written once, in SQL that both databases accept. Where the dialects differ, the two versions are
 //! side by side. This crate contains no authentication logic and does not access the replicated state.
 
+mod administrator_check;
 mod admissions;
 mod audit;
 mod audit_filters;
@@ -23,6 +24,7 @@ mod grants;
 mod groups;
 mod key_uses;
 mod keyed_credentials;
+mod list_columns;
 mod locks;
 mod migrations;
 mod organisations;

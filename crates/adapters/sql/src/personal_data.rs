@@ -1,7 +1,8 @@
 //! Personal values, and the export and erasure of a user's rows. A new table with data of users belongs in [`FACTS`] and
 //! in [`DELETIONS`].
 
-use crate::epoch_outbox::{AdministratorCheck, raise_user};
+use crate::administrator_check::AdministratorCheck;
+use crate::epoch_outbox::raise_user;
 use crate::error::{Meaning, SqlError};
 use crate::row::SqlRow;
 use crate::statement::{Value, values};

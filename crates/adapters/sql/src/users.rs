@@ -1,7 +1,8 @@
 //! User accounts.
 
+use crate::administrator_check::AdministratorCheck;
 use crate::connection::PooledConnection;
-use crate::epoch_outbox::{AdministratorCheck, raise_user};
+use crate::epoch_outbox::raise_user;
 use crate::error::{Meaning, SqlError};
 use crate::role_columns::actor_column;
 use crate::row::SqlRow;
