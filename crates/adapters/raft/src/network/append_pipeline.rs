@@ -25,22 +25,16 @@ use openraft::raft::{AppendEntriesRequest, AppendResult};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::append_stream::AppendStream;
-use super::client::{PeerNetwork, RpcError, nonsense};
+use super::append_window::{WINDOW_BYTES, WINDOW_REQUESTS};
+use super::peer_network::PeerNetwork;
 use super::regression::Acknowledged;
+use super::rpc_error::{RpcError, nonsense};
 use crate::codec::{AppendRange, proto};
 use crate::space::Level;
 use crate::type_config::{LogEntry, LogId, TypeConfig, Vote};
 
 type Append = AppendEntriesRequest<TypeConfig>;
 
-/// Maximum number of appends without a reply. While the window is full, new entries gather for one larger append.
-///
-/// The follower polls as many appends in one task, and relies on their reaching openraft in order. tokio wakes futures in
-/// reverse order once a task has used its budget of 128 operations, of which an append takes about two. So a much larger
-/// window, or a runtime with several threads, needs `Raft::stream_append` in `append_serve.rs`.
-pub(super) const WINDOW_REQUESTS: usize = 32;
-/// No further append is sent while the commands without a reply have this size, in bytes.
-pub(super) const WINDOW_BYTES: u64 = 2 * 1024 * 1024;
 /// Time limit of an append without entries. openraft proposes less than one heartbeat interval, so a member with a longer
 /// round trip or flush would never acknowledge anything.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(1);

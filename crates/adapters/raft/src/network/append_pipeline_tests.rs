@@ -13,7 +13,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-use super::append_pipeline::{WINDOW_BYTES, WINDOW_REQUESTS};
+use super::append_window::{WINDOW_BYTES, WINDOW_REQUESTS};
 use super::fixture::{Ca, Node};
 use super::{PeerHandler as _, PeerNetwork, Peers, Tcp};
 use crate::codec::proto;

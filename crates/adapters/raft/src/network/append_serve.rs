@@ -12,9 +12,9 @@ use openraft::raft::{AppendEntriesRequest, AppendError};
 use openraft::storage::RaftStateMachine;
 use tonic::{Status, Streaming};
 
-use super::append_pipeline::WINDOW_REQUESTS;
+use super::append_window::WINDOW_REQUESTS;
 use super::authorize::Sender;
-use super::server::{nonsense, own_vote, stopped};
+use super::refusals::{nonsense, own_vote, stopped};
 use super::{PeerHandler, SnapshotFile};
 use crate::codec::{AppendRange, proto};
 use crate::type_config::{LogId, TypeConfig};

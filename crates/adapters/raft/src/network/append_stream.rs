@@ -4,9 +4,9 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use super::append_pipeline::WINDOW_REQUESTS;
+use super::append_window::WINDOW_REQUESTS;
 use super::channel::PeerConnection;
-use super::client::{RpcError, broken, unreachable};
+use super::rpc_error::{RpcError, broken, unreachable};
 use crate::codec::proto;
 
 #[derive(Debug)]

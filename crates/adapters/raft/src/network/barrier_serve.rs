@@ -22,7 +22,7 @@ use openraft::{Raft, ReadPolicy};
 use tonic::Status;
 
 use super::SnapshotFile;
-use super::server::stopped;
+use super::refusals::stopped;
 use crate::type_config::{LogId, NodeId, TypeConfig, Vote};
 
 /// The log id that `sender` must apply before it serves its reads. `vote` is the one it had after they began.

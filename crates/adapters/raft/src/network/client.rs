@@ -2,11 +2,10 @@
 //! `append_pipeline.rs` sends.
 
 use std::future::Future;
-use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::stream::{self, BoxStream, Stream, StreamExt as _};
-use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
+use openraft::errors::{ReplicationClosed, StreamingError};
 use openraft::network::{RPCOption, RPCTypes, RaftNetworkV2};
 use openraft::raft::{
     AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
@@ -17,13 +16,11 @@ use tokio::time::timeout;
 use tonic::{Response, Status};
 
 use super::append_pipeline::AppendPipeline;
-use super::append_stream::AppendStream;
-use super::channel::{PeerChannels, PeerConnection};
+use super::peer_network::PeerNetwork;
+use super::rpc_error::{RpcError, broken, nonsense, unreachable};
 use super::{Peers, SnapshotFile, snapshot_send};
-use crate::codec::{DecodeError, proto};
+use crate::codec::proto;
 use crate::type_config::{NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
-
-pub(super) type RpcError = RPCError<TypeConfig>;
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
     type Network = PeerNetwork;
@@ -47,36 +44,7 @@ impl RaftNetworkFactory<TypeConfig> for Peers {
     }
 }
 
-/// openraft's network connection to one peer.
-#[derive(Debug)]
-pub struct PeerNetwork {
-    pub(super) peers: Peers,
-    pub(super) target: NodeId,
-    /// The name of the target.
-    pub(super) name: String,
-    pub(super) append: PeerConnection,
-    control: PeerConnection,
-    snapshot: PeerConnection,
-    /// An open stream on which every append has its reply. It is kept between calls, because the member takes the end of
-    /// the stream as a hint that the leader has crashed.
-    pub(super) idle_stream: Option<AppendStream>,
-}
-
 impl PeerNetwork {
-    fn new(peers: Peers, target: NodeId, name: &str, append: PeerConnection, channels: PeerChannels) -> Self {
-        let control = channels.control;
-        let snapshot = channels.snapshot;
-        Self { peers, target, name: name.to_owned(), append, control, snapshot, idle_stream: None }
-    }
-
-    fn timeout(&self, action: RPCTypes, after: Duration) -> Timeout<TypeConfig> {
-        Timeout { action, id: self.peers.node_id(), target: self.target, timeout: after }
-    }
-
-    pub(super) fn append_timeout(&self, after: Duration) -> RpcError {
-        self.timeout(RPCTypes::AppendEntries, after).into()
-    }
-
     /// Fails while the log of this node ends before entries that it has lost: it must not count its own vote.
     fn check_campaign(&self, rpc: &VoteRequest<TypeConfig>) -> Result<(), RpcError> {
         self.peers.lost_entries().check_candidate(rpc.last_log_id).map_err(|status| unreachable(&status))
@@ -95,20 +63,6 @@ impl PeerNetwork {
             Ok(Ok(response)) => Ok(response.into_inner()),
         }
     }
-}
-
-/// An error after which openraft backs off before it retries.
-pub(super) fn unreachable(status: &Status) -> RpcError {
-    Unreachable::new(status).into()
-}
-
-/// An error after which openraft retries immediately, on a new stream.
-pub(super) fn broken(status: &Status) -> RpcError {
-    NetworkError::new(status).into()
-}
-
-pub(super) fn nonsense(cause: &DecodeError) -> RpcError {
-    NetworkError::new(cause).into()
 }
 
 impl RaftNetworkV2<TypeConfig> for PeerNetwork {

@@ -21,6 +21,7 @@ use super::append_serve::serve_appends;
 use super::authorize::{Authorize, Sender};
 use super::barrier_serve::serve_barrier;
 use super::forward_serve::serve_forwards;
+use super::refusals::{nonsense, own_vote, stopped, unfit};
 use super::snapshot_receive::IncomingSnapshot;
 use super::{
     CONNECTION_WINDOW_BYTES, FORWARD_IN_FLIGHT_MAX, FleetFailure, KEEP_ALIVE, MESSAGE_BYTES_MAX, PeerHandler,
@@ -152,31 +153,6 @@ where
             () = too_late => Ok(()),
         }
     }
-}
-
-pub(super) fn nonsense(cause: &DecodeError) -> Status {
-    Status::invalid_argument(cause.to_string())
-}
-
-/// The error for a snapshot that cannot be installed.
-fn unfit(cause: &io::Error) -> Status {
-    match cause.kind() {
-        io::ErrorKind::StorageFull => {
-            Status::resource_exhausted("this node has no disk space for a snapshot")
-        }
-        _ => Status::data_loss(cause.to_string()),
-    }
-}
-
-/// The error for a node that is stopping or has stopped.
-pub(super) fn stopped(cause: &impl std::error::Error) -> Status {
-    Status::unavailable(cause.to_string())
-}
-
-/// Checks that the vote in a message names the sender of the message.
-pub(super) fn own_vote(sender: Sender, vote: Option<&proto::Vote>) -> Result<(), Status> {
-    let vote = required(vote, "vote").map_err(|cause| nonsense(&cause))?;
-    sender.must_be(vote.node_id)
 }
 
 #[tonic::async_trait]
