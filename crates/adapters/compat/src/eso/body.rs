@@ -6,6 +6,8 @@ use super::request::{EsoMembers, EsoRequest};
 use domain::Revision;
 use drop_in::{Code, DropInError};
 use exact_json::{JsonMember, JsonNode};
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
 use std::collections::BTreeMap;
 
 /// Maximum length of a key of a Secret, in bytes.
@@ -15,10 +17,20 @@ const DATA_BYTES_MAX: usize = 1024 * 1024;
 /// The members around the values, in bytes.
 const FRAME_BYTES: usize = 64;
 
+/// The members of a response. Its strings are raw JSON, so that they keep the escapes of the document.
+#[derive(Serialize)]
+struct EsoBody {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<Box<RawValue>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    data: Option<BTreeMap<String, Box<RawValue>>>,
+    revision: u64,
+}
+
 /// The keys of a Secret, with their values as JSON strings.
 #[derive(Default)]
 struct SecretData {
-    entries: BTreeMap<String, String>,
+    entries: BTreeMap<String, Box<RawValue>>,
     bytes: usize,
 }
 
@@ -35,28 +47,22 @@ pub(super) fn bytes_at_most(request: &EsoRequest, document: &str) -> usize {
 }
 
 pub(super) fn write(request: &EsoRequest, document: &str, revision: Revision) -> Result<String, DropInError> {
-    let root = exact_json::parse(document)
-        .ok_or_else(|| DropInError::Refused(Code::Internal, "a stored document is not JSON".to_owned()))?;
+    let root = exact_json::parse(document).ok_or_else(not_json)?;
     let node = request.property.iter().try_fold(&root, |node, token| child(node, token));
     let node = node.ok_or_else(|| request.missing("property"))?;
-    let mut body = String::from("{");
-    if request.members != EsoMembers::Data {
-        body.extend([r#""value":"#, &as_string(node), ","]);
-    }
-    match (request.members, node) {
+
+    let value = (request.members != EsoMembers::Data).then(|| as_string(node)).transpose()?;
+    let data = match (request.members, node) {
         (EsoMembers::Both | EsoMembers::Data, JsonNode::Object(members)) => {
             let mut data = SecretData::default();
             data.add("", members)?;
-            let entries: Vec<_> =
-                data.entries.iter().map(|(key, value)| format!("\"{key}\":{value}")).collect();
-            body.extend([r#""data":{"#, &entries.join(","), "},"]);
+            Some(data.entries)
         }
         (EsoMembers::Data, _) => return Err(unusable("the value is not an object")),
         // An empty `data` would empty a Secret. Without the member, the operator reports an error.
-        (EsoMembers::Both | EsoMembers::Value, _) => {}
-    }
-    body.extend([r#""revision":"#, &revision.to_string(), "}"]);
-    Ok(body)
+        (EsoMembers::Both | EsoMembers::Value, _) => None,
+    };
+    serde_json::to_string(&EsoBody { value, data, revision: revision.0 }).map_err(|_| not_json())
 }
 
 impl SecretData {
@@ -83,8 +89,8 @@ impl SecretData {
         if self.entries.contains_key(&key) {
             return Err(unusable(&format!("two values would have the key {key:?}")));
         }
-        let value = as_string(leaf);
-        self.bytes += key.len() + value.len();
+        let value = as_string(leaf)?;
+        self.bytes += key.len() + value.get().len();
         if self.bytes > DATA_BYTES_MAX {
             return Err(unusable(&format!("the keys and values have more than {DATA_BYTES_MAX} bytes")));
         }
@@ -104,11 +110,12 @@ fn child<'n, 'a>(node: &'n JsonNode<'a>, token: &str) -> Option<&'n JsonNode<'a>
 }
 
 /// A JSON string: a string stays as it is, and any other value becomes its JSON text.
-fn as_string(node: &JsonNode<'_>) -> String {
-    match node {
-        JsonNode::Scalar(text) if text.starts_with('"') => (*text).to_owned(),
-        other => serde_json::Value::String(other.text()).to_string(),
-    }
+fn as_string(node: &JsonNode<'_>) -> Result<Box<RawValue>, DropInError> {
+    let json = match node {
+        JsonNode::Scalar(text) if text.starts_with('"') => RawValue::from_string((*text).to_owned()),
+        other => to_raw_value(&other.text()),
+    };
+    json.map_err(|_| not_json())
 }
 
 fn is_secret_key(key: &str) -> bool {
@@ -116,6 +123,10 @@ fn is_secret_key(key: &str) -> bool {
         && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
         && key != "."
         && !key.starts_with("..")
+}
+
+fn not_json() -> DropInError {
+    DropInError::Refused(Code::Internal, "a stored document is not JSON".to_owned())
 }
 
 fn unusable(reason: &str) -> DropInError {
