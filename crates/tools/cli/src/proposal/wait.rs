@@ -1,6 +1,5 @@
-//! A change request after its submission: prints it, and follows it to its end.
+//! Follows a change request until it has reached a goal or a deadline, and shows its progress.
 
-use crate::change::ReviewArgs;
 use crate::interruption::interruptible;
 use crate::invocation::Invocation;
 use crate::output::{
@@ -8,7 +7,6 @@ use crate::output::{
     request_status,
 };
 use crate::readers::ChangedConfigs;
-use crate::staging::warn_of_gaps;
 use crate::temporary;
 use crate::verdict::ending;
 use guardian_client::api::{ChangeRequestBody, Code};
@@ -34,84 +32,12 @@ const EXPLAINED_AFTER: Duration = Duration::from_secs(15);
 /// How long the wait goes on after the expiry, so that the cluster can report the end even if its clock differs.
 const EXPIRY_GRACE: Duration = Duration::from_mins(1);
 
-/// Prints a new request with its link. With `--wait`, follows it to its end.
-pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
-    let Invocation { target, out, .. } = invocation;
-    let id = request.id;
-    let link = target.console_url(&request.console_path)?;
-    let project = target.client()?.project(&request.project);
-    let mut wait = RequestWait::new(invocation, project, request, review.rollout.wait_timeout);
-    let request = &wait.request;
-
-    let text = match request.state.as_str() {
-        "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(request)),
-        _ if request.rollout.is_some() => format!("Started the rollout of change request {id}.\n{link}"),
-        _ => return wait.print_end(review.wait).await,
-    };
-
-    warn_of_expiry(request);
-    if !review.wait && request.state != "aborted" {
-        warn_of_gaps(&invocation.hints, &wait.project, request).await;
-        return out.value(request, &id.to_string(), || text);
-    }
-
-    // Whoever has read the text may interrupt the command at once, and must then get advice.
-    wait.defer_signals();
-    let request = &wait.request;
-    // A closed output ends other commands with success, which here would claim that the request was applied.
-    if out.remark(&text).is_err() {
-        note(&text);
-    }
-
-    // The advice of the warnings depends on whether the rollout has started.
-    if request.ready {
-        wait.until(WaitGoal::Started).await?;
-    }
-    warn_of_gaps(&invocation.hints, &wait.project, &wait.request).await;
-    wait.run().await
-}
-
 /// Reads a request with its progress, without its diffs and comments.
 pub async fn brief_request(
     project: &ProjectClient,
     id: u64,
 ) -> std::result::Result<ChangeRequestBody, Error> {
     project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true).json().await
-}
-
-/// For a command that sends only what differs from the present documents: warns of requests that are due before `--at`.
-pub async fn warn_of_earlier_steps(project: &ProjectClient, review: &ReviewArgs) {
-    let Some(time) = &review.at else { return };
-    let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
-    let is_earlier = |request: &&ChangeRequestBody| {
-        let start = request.not_before.as_deref().and_then(parse_time);
-        !request.stale
-            && request.ends.is_none()
-            && review.replaces != Some(request.id)
-            && start.is_some_and(|start| start <= time.instant())
-    };
-    if let Some(earlier) = open.all().await.unwrap_or_default().iter().find(is_earlier) {
-        note(&format!(
-            "warning: change request {} is scheduled before that time, but the files are compared with the present \
-             documents; to return a config to its present document, use `guardian set --at`",
-            earlier.id
-        ));
-    }
-}
-
-/// Warns if a freeze holds the request for as long as it is open.
-fn warn_of_expiry(request: &ChangeRequestBody) {
-    let ChangeRequestBody { id, expires_at, .. } = request;
-    let freezes = request.impact.policies.iter().filter_map(|policy| policy.freeze.as_ref());
-    if request.state == "open"
-        && let Some(until) = freezes.map(|freeze| &freeze.until).max_by_key(|until| parse_time(until))
-        && parse_time(expires_at) <= parse_time(until)
-    {
-        note(&format!(
-            "warning: change request {id} expires at {expires_at}, before the freeze ends; to outlast the freeze, \
-             propose it again with --replaces {id} and a --not-after later than {until}"
-        ));
-    }
 }
 
 /// How far a request must get before a wait is over. Its failure always ends the wait.
@@ -127,7 +53,7 @@ pub enum WaitGoal {
 #[derive(Debug)]
 pub struct RequestWait<'a> {
     invocation: &'a Invocation,
-    project: ProjectClient,
+    pub(super) project: ProjectClient,
     /// The request as it was last read.
     pub request: ChangeRequestBody,
     /// Whether to let the request start by itself, if it does not yet.
@@ -190,7 +116,7 @@ impl<'a> RequestWait<'a> {
     }
 
     /// Prints how the request has ended. The readers of a rollout have answered by then.
-    async fn print_end(&self, awaits_readers: bool) -> Result {
+    pub(super) async fn print_end(&self, awaits_readers: bool) -> Result {
         let Invocation { target, out, hints, .. } = self.invocation;
         let request = &self.request;
         let id = self.request.id.to_string();
