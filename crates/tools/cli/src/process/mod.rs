@@ -18,6 +18,7 @@ mod terminal;
 mod tree;
 mod watch;
 mod watch_command;
+mod watch_events;
 mod watched_change;
 
 pub use run::run;
