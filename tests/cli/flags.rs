@@ -1,6 +1,7 @@
 //! `guardian flag`, and the other commands with the built-in schema.
 
 use crate::dev_cluster::cluster;
+use crate::nginx::Nginx;
 use crate::shell::Shell;
 use std::fs;
 use testkit::{EVENTUALLY, until};
@@ -228,6 +229,25 @@ async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
     shell.run_line("flag kill cart").ok();
     assert!(shell.run_line("flag on cart").fails(0).contains("eu overrides the flag, so it is still killed"));
     assert_eq!(values(), ["true", "false"]);
+}
+
+#[tokio::test]
+async fn a_kill_that_cannot_look_at_the_heirs_is_made_and_fails() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --unprotected --base default").ok();
+    shell.run_line("flag set cart --on").ok();
+    shell.run_line("flag set cart --split on=100 -e prod").ok();
+    let server = cluster().await.url(0);
+    let proxy = format!(
+        "server {{ listen ADDRESS; location ~ /environments$ {{ return 500; }} location / {{ proxy_pass {server}; }} }}"
+    );
+    let Some(nginx) = Nginx::start(&proxy).await else { return };
+
+    let message = shell.run_line(&format!("flag kill cart --server {} --timeout 2s", nginx.url())).err;
+    assert!(message.contains("error: ") && message.contains("could not be checked"), "{message}");
+    assert_eq!(value(&shell, "cart"), "false");
+    shell.run_line("flag kill cart").ok();
+    assert_eq!(value(&shell, "cart -e prod -t ann"), "false");
 }
 
 #[tokio::test]

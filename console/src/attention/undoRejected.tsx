@@ -6,7 +6,6 @@ import { ALERTS, rejectingIn } from '../alerts/kinds';
 import { CONFIG, request, withQuery, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { CHANGE, isGuarded, subject, type ChangeRequest } from '../changes/change';
-import { isHeldBack } from '../fleet/blame';
 import { INSTANCES } from '../fleet/useFleets';
 import { askToEnd } from '../changes/Temporary';
 import { review } from '../review/Review';
@@ -31,9 +30,7 @@ async function readEvidence({ project, environment, key }: ConfigPlace): Promise
   const rejecting = fleet.body.items.filter(({ rejected }) => rejected?.some((one) => one.key === key));
   return {
     processed: rejecting.length > 0 ? Math.max(...rejecting.map((one) => one.applied_revision)) : undefined,
-    isAmongOthers: rejecting.every(
-      ({ rejected = [] }) => rejected.filter(({ reason }) => !isHeldBack(reason)).length > 1,
-    ),
+    isAmongOthers: rejecting.every(({ rejected = [], held_back = [] }) => rejected.length - held_back.length > 1),
     since: lists.flatMap(({ body }) => body.items).find((alert) => rejectingIn(alert) === environment)?.created_at,
   };
 }

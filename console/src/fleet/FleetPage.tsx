@@ -16,7 +16,6 @@ import { counted, isProduction } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
-import { isHeldBack } from './blame';
 import { ErrorRates } from './ErrorRates';
 import { Health } from './Health';
 import { KeyLink, Reads, type InstanceProps } from './Reads';
@@ -105,13 +104,12 @@ function State({
   );
 }
 
-function runsText({ runs, rejected, needs_restart }: Instance, key: string): string {
+function runsText({ runs, rejected, held_back, needs_restart }: Instance, key: string): string {
   if (needs_restart?.includes(key)) return 'Needs a restart';
   if (runs?.change_request) return `Candidate of #${runs.change_request}`;
   if (runs?.revision) return `${runs.version ? `v${runs.version}` : 'Inherited'}, revision ${runs.revision}`;
-  const rejection = rejected?.find((one) => one.key === key);
-  if (!rejection) return 'No known version';
-  return isHeldBack(rejection.reason) ? 'Holds it back' : 'Rejects it';
+  if (held_back?.includes(key)) return 'Holds it back';
+  return rejected?.some((rejection) => rejection.key === key) ? 'Rejects it' : 'No known version';
 }
 
 function Versions({ items, name, hasMore }: { items: Instance[]; name: string; hasMore: boolean }): ReactElement {

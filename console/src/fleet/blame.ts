@@ -11,9 +11,6 @@ export interface Blame {
   role: 'alone' | 'cause' | 'suspect' | 'along';
 }
 
-/** An instance lists a held-back key among its rejected ones, with this reason. */
-export const isHeldBack = (reason: string): boolean => reason.startsWith('held back, ');
-
 function isNamed(reason: string, name: string): boolean {
   const escaped = name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
   return new RegExp(`(?<![\\w-])${escaped}(?![\\w-])`).test(reason);

@@ -200,6 +200,9 @@ pub struct InstanceBody {
     /// The stable configs that it refuses or holds back, as far as the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rejected: Vec<RejectedKeyBody>,
+    /// The keys of `rejected` that it lacks only because it refuses another config.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub held_back: Vec<String>,
     /// What it did with candidates, as far as the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<CandidateReportBody>,

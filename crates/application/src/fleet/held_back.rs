@@ -115,7 +115,7 @@ fn holds_back_silently(report: &InstanceReport) -> bool {
 }
 
 /// Lists the keys among the rejected ones, where the command line sees them. The reason names only keys that are
-/// still in the report. The command line and the console recognise its first two words.
+/// still in the report.
 pub(super) fn list_as_rejected(report: &mut InstanceReport) {
     let obstacle = report.rejected.first().map_or("another config", |(key, _)| key.as_str());
     let others = if report.rejected.len() > 1 { " and more" } else { "" };

@@ -26,6 +26,7 @@ mod last_use;
 mod migration;
 mod misspelt;
 mod noun;
+mod optional_read;
 mod output;
 mod process;
 mod prompt;

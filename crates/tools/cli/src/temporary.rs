@@ -1,26 +1,28 @@
 //! Says which values are temporary, and until when. The end of a temporary change is a scheduled request of the system.
 
 use crate::invocation::Invocation;
+use crate::optional_read::unless_refused;
 use crate::output::{actor_name, ago, inert};
 use guardian_client::api::{ChangeRequestBody, TemporaryValueBody};
 use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::failure::Result;
 
 /// Maximum number of values that one note names.
 const NAMED_VALUES_MAX: usize = 3;
 
 /// The ends that are still to come in an environment, or in all, the newest first. None if the caller may not list them.
-pub async fn ends(project: &ProjectClient, environment: Option<&str>) -> Vec<ChangeRequestBody> {
+pub async fn ends(project: &ProjectClient, environment: Option<&str>) -> Result<Vec<ChangeRequestBody>> {
     let open =
         project.call(Method::GET, &["changes"]).query("state", "open").query_if("environment", environment);
-    let mut ends: Vec<ChangeRequestBody> = open.pages().all().await.unwrap_or_default();
+    let mut ends: Vec<ChangeRequestBody> = unless_refused(open.pages().all().await)?.unwrap_or_default();
     ends.retain(|request| request.ends.is_some());
-    ends
+    Ok(ends)
 }
 
 /// Names the temporary values of the selected configs in the environment of the command.
 pub async fn note_values(invocation: &Invocation, is_selected: impl Fn(&str) -> bool) {
     let Ok(project) = invocation.project() else { return };
-    for end in ends(&project, Some(invocation.target.environment_name())).await {
+    for end in ends(&project, Some(invocation.target.environment_name())).await.unwrap_or_default() {
         note_end(invocation, &end, &is_selected);
     }
 }
@@ -29,7 +31,7 @@ pub async fn note_values(invocation: &Invocation, is_selected: impl Fn(&str) -> 
 pub async fn note_new_end(invocation: &Invocation, project: &ProjectClient, request: Option<u64>) {
     let is_own =
         |end: &&ChangeRequestBody| end.ends.as_ref().is_some_and(|ends| ends.change_request == request);
-    if let Some(end) = ends(project, None).await.iter().find(is_own) {
+    if let Some(end) = ends(project, None).await.unwrap_or_default().iter().find(is_own) {
         note_end(invocation, end, |_| true);
     }
 }

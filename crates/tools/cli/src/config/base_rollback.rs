@@ -6,7 +6,7 @@ use crate::invocation::Invocation;
 use crate::output::{compact, counted};
 use exact_json::parse;
 use futures_util::StreamExt as _;
-use guardian_client::api::{ConfigItem, Document, EffectBody, LayerBody, List};
+use guardian_client::api::{Code, ConfigItem, Document, EffectBody, LayerBody, List};
 use guardian_client::{Call, EnvironmentClient, Method};
 use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,7 +93,7 @@ async fn lines(
                 words.extend(kept);
                 let command = invocation.suggestion(&words, base);
                 let list = first_config(&invocation.client()?.environment(environment.project(), base));
-                let is_refused = list.send().await.is_err_and(|error| error.problem().is_some());
+                let is_refused = list.send().await.is_err_and(|error| error.code() == Some(Code::Forbidden));
                 lines.push(format!(
                     "The base {base} changed {keys} after {state}. A rollback of {name} does not undo that."
                 ));

@@ -13,6 +13,7 @@ use crate::complete;
 use crate::flag::has_kill;
 use crate::invocation::{Confirmation, Invocation};
 use crate::key_rollout::KeyRollout;
+use crate::optional_read::unless_refused;
 use crate::output::note;
 use crate::secret::exposure;
 use clap::Args;
@@ -194,7 +195,7 @@ impl ConfigRollback<'_> {
             Err(failure) if failure.code == Some(Code::ConfigNotFound) && !changes.is_empty() => None,
             version => version?.filter(|version| version.kind != "delete"),
         };
-        let layer = if version.is_none() && self.is_inherited(Some(time)).await {
+        let layer = if version.is_none() && self.is_inherited(Some(time)).await? {
             LastLayerChange::read(environment, key).await?
         } else {
             None
@@ -253,7 +254,7 @@ impl ConfigRollback<'_> {
         let LastLayerChange { newest, change, .. } = own.as_ref().ok_or_else(no_previous)?;
         let is_deleted = newest.kind == "delete";
         let version = if is_deleted { 0 } else { newest.version };
-        if is_deleted && !self.is_inherited(None).await {
+        if is_deleted && !self.is_inherited(None).await? {
             return Err(refused(exit::CONFLICT, format!("{key} is deleted"))
                 .advise(format!("to restore it: {}", self.instead(&["undelete", key]))));
         }
@@ -262,7 +263,7 @@ impl ConfigRollback<'_> {
         }
 
         if let Some(cause) =
-            recent_stop(invocation, key, change, own.as_ref().and_then(|own| own.previous.as_ref())).await
+            recent_stop(invocation, key, change, own.as_ref().and_then(|own| own.previous.as_ref())).await?
         {
             let failure =
                 refused(exit::CONFLICT, format!("{cause}, so the bad change of {key} may be gone already"));
@@ -281,23 +282,24 @@ impl ConfigRollback<'_> {
             // The version that was read is the precondition, so a change that arrives meanwhile is not undone unseen.
             return self.write(previous.version, Some(version)).await;
         }
-        if !self.is_inherited(Some(&EarlierState::Revision(changed - 1))).await {
+        if !self.is_inherited(Some(&EarlierState::Revision(changed - 1))).await? {
             return Err(no_previous());
         }
         self.inherit(newest, newest.schema != change.schema).await
     }
 
     /// Whether the environment inherits the whole document, now or in an earlier state.
-    async fn is_inherited(&self, state: Option<&EarlierState>) -> bool {
+    async fn is_inherited(&self, state: Option<&EarlierState>) -> Result<bool> {
         let call = self.environment.call(Method::GET, &["configs", self.key]);
         let call = state.into_iter().fold(call, |call, state| state.read(call));
-        call.json::<ConfigBody>().await.is_ok_and(|config| config.meta.inherited == Some(true))
+        let config = unless_refused(call.json::<ConfigBody>().await)?;
+        Ok(config.is_some_and(|config| config.meta.inherited == Some(true)))
     }
 
     /// Removes the layer, or empties it if its binding must stay.
     async fn inherit(&self, newest: &HistoryItem, keeps_binding: bool) -> Result {
         let Self { invocation, environment, key, args } = *self;
-        let layer = exposure::layer(environment, key, newest.version).await;
+        let layer = exposure::layer(environment, key, newest.version).await?;
         if layer.as_ref().is_some_and(|layer| !layer.secrets().is_empty()) && !args.secrets.restore_secrets {
             let name = environment.name();
             let message = format!(

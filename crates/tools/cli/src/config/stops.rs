@@ -2,8 +2,10 @@
 //! against its abort, its guard or a colleague. A rollback would then bring it back, or take back the good one before it.
 
 use crate::invocation::Invocation;
+use crate::optional_read::unless_refused;
 use guardian_client::Method;
 use guardian_client::api::{ChangeRequestBody, HistoryItem, List};
+use guardian_toolkit::failure::Result;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 
@@ -16,10 +18,10 @@ pub(super) async fn recent_stop(
     key: &str,
     last: &HistoryItem,
     previous: Option<&HistoryItem>,
-) -> Option<String> {
+) -> Result<Option<String>> {
     let HistoryItem { version, created_at, .. } = last;
-    if let Some(id) = later_abort(invocation, key, created_at).await {
-        return Some(format!("change request {id} was aborted after version {version}"));
+    if let Some(id) = later_abort(invocation, key, created_at).await? {
+        return Ok(Some(format!("change request {id} was aborted after version {version}")));
     }
 
     let cause = match (last.kind.as_str(), last.from_version, previous) {
@@ -28,23 +30,23 @@ pub(super) async fn recent_stop(
         ("delete", _, Some(previous)) if previous.kind == "create" => {
             format!("version {version} has removed the override of version {}", previous.version)
         }
-        _ => return None,
+        _ => return Ok(None),
     };
-    is_recent(created_at).then_some(cause)
+    Ok(is_recent(created_at).then_some(cause))
 }
 
 /// The id of a request for the key whose rollout was aborted after the time `changed_at`.
-async fn later_abort(invocation: &Invocation, key: &str, changed_at: &str) -> Option<u64> {
-    let call = invocation.project().ok()?.call(Method::GET, &["changes"]).query("state", "aborted");
+async fn later_abort(invocation: &Invocation, key: &str, changed_at: &str) -> Result<Option<u64>> {
+    let call = invocation.project()?.call(Method::GET, &["changes"]).query("state", "aborted");
     let newest = call.query("environment", invocation.target.environment_name()).json().await;
-    let List::<ChangeRequestBody> { items, .. } = newest.ok()?;
+    let Some(List::<ChangeRequestBody> { items, .. }) = unless_refused(newest)? else { return Ok(None) };
 
     // The server writes all times in one form, which sorts as text.
     let is_later = |request: &&ChangeRequestBody| {
         request.closed_at.as_deref().is_some_and(|closed_at| closed_at > changed_at && is_recent(closed_at))
             && request.targets.iter().any(|target| target.name == key)
     };
-    items.iter().find(is_later).map(|request| request.id)
+    Ok(items.iter().find(is_later).map(|request| request.id))
 }
 
 fn is_recent(time: &str) -> bool {

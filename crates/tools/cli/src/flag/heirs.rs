@@ -5,6 +5,7 @@ use super::object::TextObject;
 use super::summary::TARGETING;
 use crate::change::ReviewArgs;
 use crate::config::update::ConfigUpdate;
+use crate::optional_read::unless_refused;
 use crate::output::note;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{
@@ -19,9 +20,9 @@ use std::future::ready;
 const VERSIONS_MAX: usize = 100;
 
 /// The environments that inherit from `base`, each after its own base. None if the caller may not list them.
-pub async fn names(project: &ProjectClient, base: &str) -> Vec<String> {
-    let mut others: Vec<EnvironmentBody> =
-        project.call(Method::GET, &["environments"]).pages().all().await.unwrap_or_default();
+pub async fn names(project: &ProjectClient, base: &str) -> Result<Vec<String>> {
+    let listed = project.call(Method::GET, &["environments"]).pages().all().await;
+    let mut others: Vec<EnvironmentBody> = unless_refused(listed)?.unwrap_or_default();
     let mut found = Vec::new();
     let mut bases = vec![base.to_owned()];
     while let Some(base) = bases.pop() {
@@ -30,7 +31,7 @@ pub async fn names(project: &ProjectClient, base: &str) -> Vec<String> {
             found.push(heir.name);
         }
     }
-    found
+    Ok(found)
 }
 
 /// The writes that make the readable layers follow `wanted`, the definition of the base with or without a kill.
@@ -45,7 +46,8 @@ pub async fn followers(
     let mut operators = wanted.object(TARGETING);
     let mut operations = Vec::new();
 
-    for name in names(project, base.name()).await {
+    // A failed read must not hold a kill back. The look at the result reports what the kill has missed.
+    for name in names(project, base.name()).await.unwrap_or_default() {
         let heir = project.environment(&name);
         let Ok(update) = ConfigUpdate::read(&heir, key, None, reading).await else { continue };
         if !update.config.meta.layers.iter().flatten().any(|layer| layer.environment == base.name()) {

@@ -57,7 +57,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     let attempt = async || {
         let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.review.allow).await?;
         let yes = args.yes || args.review.only_proposes();
-        plan.find_secrets(&project, !yes).await;
+        plan.find_secrets(&project, !yes).await?;
         plan.add_pins(&project).await;
         is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
         changes_schemas.set(!plan.schemas.is_empty());

@@ -60,7 +60,7 @@ pub async fn report(project: &ProjectClient, changes: &[OutsideChange]) -> Resul
         return Ok(());
     }
 
-    let ends = crate::temporary::ends(project, None).await;
+    let ends = crate::temporary::ends(project, None).await?;
     let temporary: Vec<_> =
         ends.iter().filter_map(|end| end.ends.as_ref()).flat_map(|ends| &ends.values).collect();
     let last_changes: Vec<_> = stream::iter(changes)

@@ -47,7 +47,7 @@ impl RotatedSecretArgs {
         for (key, file) in files {
             let Some(stored) = configs.own.get(key) else { continue };
             keep_omitted(stored, file)?;
-            let pointers = outdated(environment, key, stored, &file.content).await;
+            let pointers = outdated(environment, key, stored, &file.content).await?;
             for pointer in &pointers {
                 if let Some(present) = at(&stored.content, pointer) {
                     file.content = replaced(&file.content, pointer, present)?;
@@ -96,7 +96,7 @@ async fn outdated(
     key: &str,
     stored: &ServerConfig,
     file: &Document,
-) -> Vec<String> {
+) -> Result<Vec<String>> {
     let value = |document: &Document, pointer: &str| at(document, pointer).map(|part| compact(part.as_str()));
     let sealed = mask::sealed_pointers(file);
     let (mut found, mut plain): (Vec<_>, Vec<_>) = stored
@@ -118,7 +118,7 @@ async fn outdated(
         if plain.is_empty() {
             break;
         }
-        if let Some(earlier) = exposure::layer(environment, key, version).await {
+        if let Some(earlier) = exposure::layer(environment, key, version).await? {
             // Plaintext that the caller may no longer see is most likely that of the file.
             found.extend(plain.extract_if(.., |pointer| {
                 let old = value(&earlier, pointer);
@@ -126,5 +126,5 @@ async fn outdated(
             }));
         }
     }
-    found
+    Ok(found)
 }

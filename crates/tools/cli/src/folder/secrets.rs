@@ -16,7 +16,8 @@ use guardian_client::api::{
     BindingField, DryRunAnswer, FolderFileBody, ImpactBody, TransactionAnswer, TransactionBody,
 };
 use guardian_client::{Method, ProjectClient};
-use guardian_toolkit::warnings;
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::{exit, warnings};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The advice for suspects in a folder.
@@ -79,16 +80,21 @@ impl Plan {
 
     /// Finds the values that will be sealed, and drops the changes that only repeat a secret. A plan has no diffs of
     /// configs before this. One that is not printed and has no sign of a secret needs no request.
-    pub async fn find_secrets(&mut self, project: &ProjectClient, is_printed: bool) {
+    pub async fn find_secrets(&mut self, project: &ProjectClient, is_printed: bool) -> Result {
         if !is_printed && !self.configs.iter().any(PlannedChange::concerns_secrets) {
-            return;
+            return Ok(());
         }
 
         // A dry run cannot show the secrets of a base that is not set yet, so they are read from that base.
         let bases: BTreeSet<String> =
             self.environments.iter().filter_map(|environment| environment.new_base().cloned()).collect();
         for base in bases {
-            self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
+            match server::configs(project, &base, false).await {
+                Ok(configs) => self.trace(&configs.unwrap_or_default()),
+                // The check of the plan says that the caller may not use this base.
+                Err(failure) if failure.status == exit::FORBIDDEN => {}
+                Err(failure) => return Err(failure),
+            }
         }
 
         let dry_runs = Box::pin(self.try_configs(project));
@@ -139,6 +145,7 @@ impl Plan {
             }
             self.dry_runs = Some(dry_runs);
         }
+        Ok(())
     }
 
     async fn try_configs(&self, project: &ProjectClient) -> PlanDryRuns {

@@ -125,7 +125,7 @@ impl Migration {
         let mut plan = layers.plan(&project, base).await?;
         plan.allowed.clone_from(&review.allow);
         let yes = self.yes || review.only_proposes();
-        plan.find_secrets(&project, self.dry_run || !yes).await;
+        plan.find_secrets(&project, self.dry_run || !yes).await?;
         plan.check(&project).await?;
 
         let shows_plan = self.dry_run || !yes || plan.is_empty();

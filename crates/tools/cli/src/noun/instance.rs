@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::{
     INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, named, note, span, tally,
 };
-use crate::readers::{crash_text, is_held_back, key_and_reason, list_instances};
+use crate::readers::{crash_text, key_and_reason, list_instances};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
@@ -194,7 +194,7 @@ fn health(instance: &InstanceBody) -> String {
 
 fn problems(instance: &InstanceBody) -> Vec<String> {
     let (held_back, rejected): (Vec<_>, Vec<_>) =
-        instance.rejected.iter().partition(|rejection| is_held_back(rejection));
+        instance.rejected.iter().partition(|rejection| instance.held_back.contains(&rejection.key));
     let configs = rejected.into_iter().map(|rejection| format!("rejects {}", key_and_reason(rejection)));
     let candidates =
         instance.changes.iter().filter(|candidate| candidate.state == CandidateStateBody::Rejected);

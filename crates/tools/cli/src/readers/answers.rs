@@ -1,6 +1,6 @@
 //! Sorts the readers of a change by their answers, and turns those into the result of the wait.
 
-use super::instances::{crash_text, is_held_back, key_and_reason};
+use super::instances::{crash_text, key_and_reason};
 use crate::output::{INSTANCES_SHOWN_MAX, counted, inert, named, note, span, tally};
 use guardian_client::api::{HealthStateBody, InstanceBody, REPORT_WITHIN_MS_MAX};
 use guardian_toolkit::exit;
@@ -78,7 +78,7 @@ impl ReaderAnswers {
 
         self.may_report_restart |= !has_answered && instance.measures.is_some();
         match instance.rejected.iter().find(|rejected| is_changed(&rejected.key)) {
-            Some(rejected) if has_answered && is_held_back(rejected) => {
+            Some(rejected) if has_answered && instance.held_back.contains(&rejected.key) => {
                 self.held_back.push(line(&key_and_reason(rejected)));
             }
             Some(rejected) if has_answered => {

@@ -51,11 +51,6 @@ pub fn key_and_reason(rejected: &RejectedKeyBody) -> String {
     format!("{prefix}{}", rejected.reason.strip_prefix(prefix.as_str()).unwrap_or(&rejected.reason))
 }
 
-/// Whether the server lists the key only because the application refuses another one.
-pub fn is_held_back(rejected: &RejectedKeyBody) -> bool {
-    rejected.reason.starts_with("held back, ")
-}
-
 /// The reason is empty for a caller who may not read it.
 pub fn crash_text(instance: &InstanceBody) -> Option<String> {
     let reason = instance.crash.as_ref()?;

@@ -6,4 +6,4 @@ mod instances;
 mod wait;
 
 pub use changed::ChangedConfigs;
-pub use instances::{crash_text, is_held_back, key_and_reason, list_instances, revision_of};
+pub use instances::{crash_text, key_and_reason, list_instances, revision_of};

@@ -1,11 +1,13 @@
 //! Warns when a value is sealed at a place where readers have seen plaintext. Backups keep that too.
 
 use super::{is_within, mask, places};
+use crate::optional_read::unless_refused;
 use crate::output::note;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Document, HistoryVersion};
 use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::document::{self, leaves};
+use guardian_toolkit::failure::Result;
 
 /// Maximum number of earlier versions that are read.
 pub const VERSIONS_MAX: usize = 20;
@@ -16,7 +18,7 @@ pub const WITHHELD: &str = r#""guardian:secret:v1:withheld""#;
 pub async fn check_written(environment: &EnvironmentClient, key: &str, version: u64) {
     // The response of the write also lists inherited secrets.
     if version > 1
-        && let Some(layer) = layer(environment, key, version).await
+        && let Ok(Some(layer)) = layer(environment, key, version).await
     {
         check(environment, key, version - 1, layer.secrets().to_vec()).await;
     }
@@ -34,7 +36,7 @@ pub async fn check_restored(environment: &EnvironmentClient, key: &str, version:
     let Ok(config) = environment.config(key).await else { return };
     let secrets = config.content.secrets();
     if !secrets.is_empty()
-        && let Some(layer) = layer(environment, key, version).await
+        && let Ok(Some(layer)) = layer(environment, key, version).await
     {
         let exposed = places(secrets.iter().filter(|pointer| has_plaintext(&layer, pointer)));
         if !exposed.is_empty() {
@@ -53,17 +55,17 @@ async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut poin
         if pointers.is_empty() {
             break;
         }
-        let Some(layer) = layer(environment, key, version).await else { continue };
+        let Ok(Some(layer)) = layer(environment, key, version).await else { continue };
         exposed.extend(pointers.extract_if(.., |pointer| has_plaintext(&layer, pointer)));
         pointers.retain(|pointer| !layer.secrets().iter().any(|sealed| is_within(pointer, sealed)));
     }
     warn(key, &exposed);
 }
 
-/// The own layer of a version; `None` if it cannot be read.
-pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
+/// The own layer of a version; `None` if it is pruned, or the caller may not read it.
+pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Result<Option<Document>> {
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
-    call.json::<HistoryVersion>().await.ok()?.content
+    Ok(unless_refused(call.json::<HistoryVersion>().await)?.and_then(|version| version.content))
 }
 
 /// Whether the document has something at the pointer that is neither ciphertext nor a placeholder.

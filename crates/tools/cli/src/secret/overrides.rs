@@ -12,7 +12,7 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, config: &Co
     let ConfigMeta { environment, key, version, .. } = &config.meta;
     let mut sealed = config.content.secrets().to_vec();
     if *version > 1
-        && let Some(previous) = exposure::layer(&project.environment(environment), key, version - 1).await
+        && let Ok(Some(previous)) = exposure::layer(&project.environment(environment), key, version - 1).await
     {
         sealed.retain(|pointer| !previous.secrets().contains(pointer));
     }

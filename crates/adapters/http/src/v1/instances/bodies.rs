@@ -222,6 +222,7 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
         boot_id: report.boot_id.clone(),
         applied_revision: report.applied.0,
         rejected: rejected.collect(),
+        held_back: report.vitals.held_back.iter().map(ToString::to_string).collect(),
         changes: report.changes.iter().map(|(id, verdict)| candidate_body(*id, verdict)).collect(),
         keys: report.reads.keys().iter().map(ToString::to_string).collect(),
         prefixes: report.reads.prefixes().iter().cloned().collect(),

@@ -52,7 +52,8 @@ async fn a_second_bad_version_does_not_hide_what_a_minimal_client_holds_back() {
     }
 
     let held = json!({ "key": "shared", "reason": "held back, because the application rejects own" });
-    assert_eq!(site.get(INSTANCE).await["rejected"][1], held);
+    let instance = site.get(INSTANCE).await;
+    assert_eq!([&instance["rejected"][1], &instance["held_back"]], [&held, &json!(["shared"])]);
     assert_eq!(site.report(json!({ "sdk": "go/0.3.0" })).await["state"], "current");
 }
 
