@@ -7223,6 +7223,10 @@ components:
         health:
           $ref: '#/components/schemas/InstanceHealth'
           description: The result of its health check. The reason is shown to a caller who may read all configs.
+        held_back:
+          type: array
+          items: {type: string}
+          description: The keys of `rejected` that it lacks only because it refuses another config.
         id: {type: string, description: The id. It is unique for one credential.}
         keys:
           type: array
