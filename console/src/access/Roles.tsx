@@ -14,6 +14,8 @@ export function Roles(): ReactElement {
   const list = usePaged(request('get', '/roles'));
   const refusal = useRefusals()('platform:role:write');
   const all = [...new Set(list.items.flatMap(({ permissions }) => permissions))].sort();
+  // The form offers the permissions that the listed roles have.
+  const unread = all.length === 0 && 'The roles have not been read yet.';
   const edit = (role?: Schemas['AccessRole']): void =>
     ask({
       title: role ? `Role ${role.name}` : 'New role',
@@ -39,7 +41,7 @@ export function Roles(): ReactElement {
     <Section
       title="Roles"
       actions={
-        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => edit()}>
+        <Button tone="primary" icon="plus" refusal={refusal ?? unread} onClick={() => edit()}>
           New role
         </Button>
       }
