@@ -28,6 +28,16 @@ ALSO_BREAKING = [
 ]
 # How the texts of oasdiff name a part: before or after the word for its kind.
 PART = re.compile(r"(?:parameter|property|header|schema|scheme) `([^`]+)`|`([^`]+)` (?:request|response)\S* property")
+# How they describe a change between two patterns that are lists of words.
+WORD_LISTS = re.compile(r"from `\^\(([\w|]+)\)\$` to `\^\(([\w|]+)\)\$`")
+
+
+def accepts_more_words(change: dict[str, str]) -> bool:
+    """oasdiff cannot compare patterns. A parameter that keeps all its words still accepts every earlier request."""
+    lists = WORD_LISTS.search(change["text"])
+    if lists is None or change["id"] != "request-parameter-pattern-changed":
+        return False
+    return set(lists[1].split("|")) <= set(lists[2].split("|"))
 
 
 def named(change: dict[str, str]) -> Break:
@@ -47,7 +57,8 @@ def breaks(oasdiff: str) -> list[Break]:
         levels.write_text("".join(f"{check} err\n" for check in ALSO_BREAKING))
         options = ["--format=json", "--flatten-allof", "--allow-external-refs=false", f"--severity-levels={levels}"]
         command = [oasdiff, "breaking", str(released), str(DOCUMENT), *options]
-        return [named(change) for change in json.loads(subprocess.check_output(command, timeout=300))]
+        changes = json.loads(subprocess.check_output(command, timeout=300))
+        return [named(change) for change in changes if not accepts_more_words(change)]
 
 
 if __name__ == "__main__":

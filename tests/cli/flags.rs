@@ -236,7 +236,8 @@ async fn a_kill_that_cannot_look_at_the_heirs_is_made_and_fails() {
     let shell = Shell::new().await;
     shell.run_line("env create prod --unprotected --base default").ok();
     shell.run_line("flag set cart --on").ok();
-    shell.run_line("flag set cart --split on=100 -e prod").ok();
+    let own = r#"{"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"on"}"#;
+    shell.run_line(&format!("set cart {own} --replace -e prod")).ok();
     let server = cluster().await.url(0);
     let proxy = format!(
         "server {{ listen ADDRESS; location ~ /environments$ {{ return 500; }} location / {{ proxy_pass {server}; }} }}"
@@ -246,8 +247,7 @@ async fn a_kill_that_cannot_look_at_the_heirs_is_made_and_fails() {
     let message = shell.run_line(&format!("flag kill cart --server {} --timeout 2s", nginx.url())).err;
     assert!(message.contains("error: ") && message.contains("could not be checked"), "{message}");
     assert_eq!(value(&shell, "cart"), "false");
-    shell.run_line("flag kill cart").ok();
-    assert_eq!(value(&shell, "cart -e prod -t ann"), "false");
+    assert!(shell.run_line("flag kill cart").fails(4).contains("but not in prod"));
 }
 
 #[tokio::test]

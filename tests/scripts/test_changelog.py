@@ -73,6 +73,11 @@ class NamesTest(unittest.TestCase):
             change = {"id": "a-check", "operation": "GET", "path": "/api/v1/groups", "text": text}
             self.assertEqual(breaking_changes.named(change).name, expected)
 
+    def test_a_changed_pattern_is_no_break_only_if_it_keeps_every_word(self):
+        for new, expected in {"^(a|b|c)$": True, "^(a|c)$": False, "^(a|b).+$": False}.items():
+            change = {"id": "request-parameter-pattern-changed", "text": f"changed from `^(a|b)$` to `{new}`"}
+            self.assertEqual(breaking_changes.accepts_more_words(change), expected)
+
     def test_commands_flags_settings_and_metrics(self):
         released = public_names.parse("command guardian get: --env --plain\ncommand guardian set: --env\n"
                                       "command guardian old: --env\nsetting a.b\nmetric up: gauge node=")

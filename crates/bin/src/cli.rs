@@ -244,7 +244,8 @@ mod tests {
         let mut listed: Vec<&str> = groups.flat_map(|(_, names)| names.iter().copied()).collect();
         let mut program = Cli::command();
         program.build();
-        let mut commands: Vec<&str> = program.get_subcommands().map(clap::Command::get_name).collect();
+        let shown = program.get_subcommands().filter(|command| !command.is_hide_set());
+        let mut commands: Vec<&str> = shown.map(clap::Command::get_name).collect();
         listed.sort_unstable();
         commands.sort_unstable();
         assert_eq!(listed, commands);
