@@ -172,11 +172,13 @@ async fn one_user_deletes_a_project_with_its_configs_after_all_checks() {
     write_folder(&shell, project);
     shell.run_line("apply -f f --yes").ok();
     shell.run_line("api-key create web").ok();
-    shell.run_line("policy set prod --approvals 1").ok();
+    // This policy holds only the last step, because its environment has no configs.
+    shell.run_line("env create vault").ok();
+    shell.run_line("policy set vault --approvals 1").ok();
     let delete = |options: &str| shell.run_line(format!("project delete {project} {options}").trim());
 
     assert!(delete("").fails(4).contains("API keys that depend on it: web"));
-    assert!(delete("--with-configs --yes").fails(4).contains("needs 1 approval for prod"));
+    assert!(delete("--with-configs --yes").fails(4).contains("needs 1 approval for vault"));
     shell.run_line("get db -e dev").ok();
     delete("--with-configs --yes --emergency alone").ok();
     shell.run_line(&format!("project get {project}")).fails(3);
