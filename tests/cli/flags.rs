@@ -240,11 +240,11 @@ async fn a_kill_that_cannot_look_at_the_heirs_is_made_and_fails() {
     shell.run_line(&format!("set cart {own} --replace -e prod")).ok();
     let server = cluster().await.url(0);
     let proxy = format!(
-        "server {{ listen ADDRESS; location ~ /environments$ {{ return 500; }} location / {{ proxy_pass {server}; }} }}"
+        "server {{ listen ADDRESS; location ~ /environments$ {{ return 200 portal; }} location / {{ proxy_pass {server}; }} }}"
     );
     let Some(nginx) = Nginx::start(&proxy).await else { return };
 
-    let message = shell.run_line(&format!("flag kill cart --server {} --timeout 2s", nginx.url())).err;
+    let message = shell.run_line(&format!("flag kill cart --server {}", nginx.url())).err;
     assert!(message.contains("error: ") && message.contains("could not be checked"), "{message}");
     assert_eq!(value(&shell, "cart"), "false");
     assert!(shell.run_line("flag kill cart").fails(4).contains("but not in prod"));
