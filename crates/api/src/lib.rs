@@ -1,13 +1,13 @@
-//! The wire types of Guardian's HTTP API: request and response bodies, problems, watch events.
+//! Guardian's HTTP API: its [`operations`], and their request and response bodies, problems and watch events.
 //!
 //! - Used by the server and by clients: every type can be serialized and deserialized.
 //! - An unknown JSON member is an error in a request body, and is ignored in a response body.
 //! - Later releases add fields and codes. Build a request with its `new`, and give a `match` on [`Code`] a last arm `_`.
 //! - Strings such as names and times are not validated here. The server validates them when it converts a body.
 //!
-//! This crate does no I/O and does not depend on the server. The feature `openapi` adds the schemas of `openapi.yaml`.
-//! In these schemas, a value such as `pattern = "name"` is a placeholder; the server replaces it with the regular
-//! expression.
+//! This crate does no I/O and does not depend on the server. Only the generator of `openapi.yaml` compiles it with the
+//! feature `openapi`. In its schemas, a value such as `pattern = "name"` is a placeholder, which the generator replaces
+//! with the regular expression.
 
 mod access;
 mod account;
@@ -18,6 +18,8 @@ mod api_key;
 mod audit;
 mod audit_retention;
 mod auth;
+#[cfg(feature = "openapi")]
+pub mod body_schemas;
 mod change_request;
 mod cluster;
 mod code;
@@ -44,6 +46,8 @@ mod measure;
 mod member;
 mod members;
 mod offboarding;
+pub mod operation;
+pub mod operations;
 mod overview;
 mod patch;
 mod personal_data;

@@ -1,12 +1,9 @@
 //! Pages of lists.
 
 use serde::{Deserialize, Serialize};
-#[cfg(feature = "openapi")]
-use utoipa::ToSchema;
 
 /// A page of a list.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct List<T> {
     /// The items.
     pub items: Vec<T>,

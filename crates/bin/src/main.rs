@@ -48,7 +48,7 @@ fn main() -> ExitCode {
         },
         ProgramCommand::TemporaryNode => guardian::temporary_node::run(),
         ProgramCommand::Openapi => {
-            terminal::print(adapter_http::openapi_yaml());
+            terminal::print(adapter_http::OPENAPI_YAML);
             Ok(())
         }
         ProgramCommand::Version => {

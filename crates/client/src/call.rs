@@ -6,41 +6,61 @@ use crate::error::Error;
 use crate::pages::Pages;
 use crate::precondition::CallPrecondition;
 use crate::proposal::ProposalOptions;
-use crate::request::Request;
+use crate::request::{JSON, Request};
 use crate::secrets::{REVEAL, unquoted};
 use crate::transport::Transport;
 use futures_util::Stream;
-use guardian_api::{ChangeRequestBody, Code, Secret};
+use guardian_api::operation::{self, AnyBody, Holds};
+use guardian_api::{ChangeRequestBody, Code, List, Secret};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Body, Method};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
 use std::io;
+use std::marker::PhantomData;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The media type of bodies.
-const JSON: &str = "application/json";
-
-/// A call that has not been made yet.
+/// A call that has not been made yet. `Response` is the body that its operation declares.
 ///
 /// ```no_run
 /// # async fn example(client: guardian_client::Client) -> Result<(), guardian_client::Error> {
-/// use guardian_client::{Method, api::ProjectBody};
-/// let project: ProjectBody = client.call(Method::GET, &["projects", "shop"]).json().await?;
+/// use guardian_client::api::{ProjectBody, operations};
+/// let project: ProjectBody = client.project("shop").request(operations::get_project()).json().await?;
 /// # Ok(()) }
 /// ```
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 #[must_use = "a call is made by `send`, `json`, `pages` or `download`"]
-pub struct Call {
+pub struct Call<Response = AnyBody> {
     pub(crate) transport: Arc<Transport>,
     pub(crate) request: Request,
+    response: PhantomData<fn() -> Response>,
 }
 
-impl Call {
-    pub(crate) fn new(transport: Arc<Transport>, method: Method, path: String) -> Self {
-        Self { transport, request: Request::new(method, path) }
+impl<Response> Clone for Call<Response> {
+    fn clone(&self) -> Self {
+        Self { transport: self.transport.clone(), request: self.request.clone(), response: PhantomData }
+    }
+}
+
+impl<Response> Call<Response> {
+    /// `scope` has the first parameters of the path.
+    pub(crate) fn declared<Scope>(
+        transport: &Arc<Transport>,
+        scope: &[&str],
+        request: operation::Request<Scope, Response>,
+    ) -> Self {
+        Self {
+            transport: transport.clone(),
+            request: Request::declared(scope, request),
+            response: PhantomData,
+        }
+    }
+
+    /// The same call, whose response may be read as any type.
+    pub fn untyped(self) -> Call {
+        Call { transport: self.transport, request: self.request, response: PhantomData }
     }
 
     pub(crate) fn endpoints(&self) -> &Endpoints {
@@ -86,16 +106,6 @@ impl Call {
             CallPrecondition::Absent => self.header("If-None-Match", "*"),
             CallPrecondition::Any => self.query("overwrite", true),
         }
-    }
-
-    /// Sets a JSON body.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the value cannot be serialized as JSON: a map has non-string keys, or `Serialize` returns an error.
-    pub fn body<T: Serialize + ?Sized>(self, body: &T) -> Self {
-        let text = serde_json::to_vec(body).expect("the types of the API can be written as JSON");
-        self.bytes(JSON, text)
     }
 
     /// Sets a body of any media type.
@@ -145,46 +155,35 @@ impl Call {
     ///
     /// ```no_run
     /// # async fn example(project: guardian_client::ProjectClient) -> Result<(), guardian_client::Error> {
-    /// use guardian_client::{Method, ProposalOptions};
-    /// let call = project.call(Method::DELETE, &["environments", "prod", "policy"]);
+    /// use guardian_client::{ProposalOptions, api::operations};
+    /// let call = project.environment("prod").request(operations::delete_policy());
     /// if let Some(request) = call.propose(&ProposalOptions::default()).await? {
     ///     println!("{} approvals are missing", request.impact.approvals_needed);
     /// }
     /// # Ok(()) }
     /// ```
-    pub async fn propose(self, options: &ProposalOptions) -> Result<Option<ChangeRequestBody>, Error> {
-        match self.as_proposal(options).send().await {
-            Err(Error::Proposed(request)) => Ok(Some(*request)),
-            other => other.map(|_| None),
-        }
+    pub fn propose(
+        self,
+        options: &ProposalOptions,
+    ) -> impl Future<Output = Result<Option<ChangeRequestBody>, Error>> {
+        self.untyped().as_proposal(options).run_proposal()
     }
 
     /// Makes the call.
-    pub async fn send(self) -> Result<ApiResponse, Error> {
-        self.unless_proposed(self.transport.run(&self.request, ApiResponse::read).await?)
+    pub fn send(self) -> impl Future<Output = Result<ApiResponse, Error>> {
+        self.untyped().run()
     }
 
     /// As [`Self::send`], but asks for ciphertext if the server refuses a document because it has secret values.
-    pub async fn send_sealed(self) -> Result<ApiResponse, Error> {
-        // Most operations do not have the parameter.
-        match Box::pin(self.clone().send()).await {
-            Err(error) if error.code() == Some(Code::RevealRequired) => {
-                Box::pin(self.query(REVEAL, false).send()).await
-            }
-            answer => answer,
-        }
-    }
-
-    /// Within a project, the status 202 means that the change became a change request.
-    fn unless_proposed(&self, answer: ApiResponse) -> Result<ApiResponse, Error> {
-        if answer.status == 202 && self.request.path().starts_with("/api/v1/projects/") {
-            return Err(Error::Proposed(answer.json()?));
-        }
-        Ok(answer)
+    pub fn send_sealed(self) -> impl Future<Output = Result<ApiResponse, Error>> {
+        self.untyped().run_sealed()
     }
 
     /// Makes the call and returns the body of the response.
-    pub async fn json<T: DeserializeOwned>(self) -> Result<T, Error> {
+    pub async fn json<T: DeserializeOwned>(self) -> Result<T, Error>
+    where
+        Response: Holds<T>,
+    {
         let reveals = self.request.query.iter().any(|(name, value)| name == REVEAL && value == "true");
         let answer = self.send().await?;
         match answer.json() {
@@ -196,14 +195,33 @@ impl Call {
     }
 
     /// Reads a list, page by page. All pages have the revision of the first one.
-    pub fn pages<T: DeserializeOwned + Send + 'static>(self) -> Pages<T> {
-        Pages::new(self)
+    pub fn pages<T: DeserializeOwned + Send + 'static>(self) -> Pages<T>
+    where
+        Response: Holds<List<T>>,
+    {
+        Pages::new(self.untyped())
     }
 
     /// Makes the call and returns the response as soon as it begins. [`Download`] reads the body.
-    pub async fn download(self) -> Result<Download, Error> {
-        let response = self.transport.run(&self.request, async |response| Ok(response)).await?;
-        Ok(Download { response, timeout: self.request.timeout.unwrap_or(self.transport.timeout) })
+    pub fn download(self) -> impl Future<Output = Result<Download, Error>> {
+        self.untyped().run_download()
+    }
+}
+
+// The work is done here, so that it is compiled once, and not for each type of response.
+impl Call {
+    pub(crate) fn new(transport: Arc<Transport>, method: Method, path: String) -> Self {
+        Self { transport, request: Request::new(method, path), response: PhantomData }
+    }
+
+    /// Sets a JSON body.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the value cannot be serialized as JSON: a map has non-string keys, or `Serialize` returns an error.
+    pub fn body<T: Serialize + ?Sized>(self, body: &T) -> Self {
+        let text = serde_json::to_vec(body).expect("the types of the API can be written as JSON");
+        self.bytes(JSON, text)
     }
 
     /// Makes the call with a streamed body and without retries. The timeout is one hour.
@@ -213,5 +231,39 @@ impl Call {
     {
         self = self.header(CONTENT_TYPE.as_str(), media_type);
         self.unless_proposed(self.transport.run_once(&self.request, Body::wrap_stream(body)).await?)
+    }
+
+    async fn run(self) -> Result<ApiResponse, Error> {
+        self.unless_proposed(self.transport.run(&self.request, ApiResponse::read).await?)
+    }
+
+    async fn run_proposal(self) -> Result<Option<ChangeRequestBody>, Error> {
+        match self.run().await {
+            Err(Error::Proposed(request)) => Ok(Some(*request)),
+            other => other.map(|_| None),
+        }
+    }
+
+    async fn run_sealed(self) -> Result<ApiResponse, Error> {
+        // Most operations do not have the parameter.
+        match Box::pin(self.clone().run()).await {
+            Err(error) if error.code() == Some(Code::RevealRequired) => {
+                Box::pin(self.query(REVEAL, false).run()).await
+            }
+            answer => answer,
+        }
+    }
+
+    async fn run_download(self) -> Result<Download, Error> {
+        let response = self.transport.run(&self.request, async |response| Ok(response)).await?;
+        Ok(Download { response, timeout: self.request.timeout.unwrap_or(self.transport.timeout) })
+    }
+
+    /// Within a project, the status 202 means that the change became a change request.
+    fn unless_proposed(&self, answer: ApiResponse) -> Result<ApiResponse, Error> {
+        if answer.status == 202 && self.request.path().starts_with("/api/v1/projects/") {
+            return Err(Error::Proposed(answer.json()?));
+        }
+        Ok(answer)
     }
 }

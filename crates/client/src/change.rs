@@ -1,27 +1,36 @@
 //! Changes to configs, with their options. A change is sent when it is awaited.
 
 use crate::call::Call;
+use crate::environment::EnvironmentClient;
 use crate::error::Error;
+use crate::precondition::CallPrecondition;
 use crate::proposal::ProposalOptions;
 use futures_util::future::BoxFuture;
 use guardian_api::{
-    BindingBody, BindingField, ChangeRequestBody, ConfigBody, ConfigPut, Document, DryRunAnswer,
+    BindingBody, BindingField, ChangeRequestBody, ConfigBody, ConfigPut, Document, DryRunAnswer, operations,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt;
 use std::future::IntoFuture;
-use std::marker::PhantomData;
 
 /// A new document. See [`EnvironmentClient::put`](crate::EnvironmentClient::put).
 #[must_use = "the change is made when it is awaited"]
 pub struct Put {
-    call: Call,
+    environment: EnvironmentClient,
+    key: String,
+    precondition: CallPrecondition,
+    emergency: Option<String>,
     body: Result<ConfigPut, serde_json::Error>,
 }
 
 impl Put {
-    pub(crate) fn new<T: Serialize + ?Sized>(call: Call, document: &T) -> Self {
+    pub(crate) fn new<T: Serialize + ?Sized>(
+        environment: EnvironmentClient,
+        key: &str,
+        document: &T,
+        precondition: CallPrecondition,
+    ) -> Self {
         let body = Document::from_value(&document);
         let body = body.map(|content| ConfigPut {
             content,
@@ -30,7 +39,7 @@ impl Put {
             inherit_schema: false,
             message: None,
         });
-        Self { call, body }
+        Self { environment, key: key.to_owned(), precondition, emergency: None, body }
     }
 
     /// Binds the config to the newest version of a schema. Without this, the binding is unchanged.
@@ -69,12 +78,12 @@ impl Put {
 
     /// Checks the change and commits nothing.
     pub async fn dry_run(self) -> Result<DryRunAnswer<ConfigBody>, Error> {
-        self.ready()?.query("dry_run", true).json().await
+        self.ready()?.untyped().query("dry_run", true).json().await
     }
 
     /// See [`Call::emergency`].
     pub fn emergency(self, reason: impl AsRef<str>) -> Self {
-        Self { call: self.call.emergency(reason.as_ref()), ..self }
+        Self { emergency: Some(reason.as_ref().to_owned()), ..self }
     }
 
     /// Submits the change as a change request. Returns `None` if it would change nothing.
@@ -82,16 +91,17 @@ impl Put {
         self.ready()?.propose(options).await
     }
 
-    fn ready(self) -> Result<Call, Error> {
+    fn ready(self) -> Result<Call<ConfigBody>, Error> {
         let body = self.body.map_err(|error| Error::Invalid(format!("the document is not JSON: {error}")))?;
-        Ok(self.call.body(&body))
+        let call = self.environment.request(operations::put_config(&self.key, &body));
+        Ok(call.precondition(self.precondition).query_if("emergency", self.emergency))
     }
 }
 
 /// Leaves out the document: only the server knows all its secret pointers.
 impl fmt::Debug for Put {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Put").field("call", &self.call).finish_non_exhaustive()
+        f.debug_struct("Put").field("key", &self.key).finish_non_exhaustive()
     }
 }
 
@@ -108,13 +118,12 @@ impl IntoFuture for Put {
 #[derive(Debug)]
 #[must_use = "the change is made when it is awaited"]
 pub struct Change<T> {
-    call: Call,
-    answer: PhantomData<fn() -> T>,
+    call: Call<T>,
 }
 
 impl<T: DeserializeOwned + Send + 'static> Change<T> {
-    pub(crate) fn new(call: Call) -> Self {
-        Self { call, answer: PhantomData }
+    pub(crate) fn new(call: Call<T>) -> Self {
+        Self { call }
     }
 
     /// The reason for the change.
@@ -124,7 +133,7 @@ impl<T: DeserializeOwned + Send + 'static> Change<T> {
 
     /// Checks the change and commits nothing.
     pub async fn dry_run(self) -> Result<DryRunAnswer<T>, Error> {
-        self.call.query("dry_run", true).json().await
+        self.call.untyped().query("dry_run", true).json().await
     }
 
     /// See [`Call::emergency`].

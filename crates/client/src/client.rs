@@ -7,6 +7,7 @@ use crate::environment::EnvironmentClient;
 use crate::operation;
 use crate::project::ProjectClient;
 use crate::transport::Transport;
+use guardian_api::operation::{InCluster, Request};
 use reqwest::Method;
 use std::sync::Arc;
 
@@ -35,6 +36,11 @@ impl Client {
     /// An environment of a project.
     pub fn environment(&self, project: impl Into<String>, name: impl Into<String>) -> EnvironmentClient {
         EnvironmentClient::new(self.0.clone(), project.into(), name.into())
+    }
+
+    /// Builds the call of an operation that needs no project, such as `operations::list_projects()`.
+    pub fn request<Response>(&self, request: Request<InCluster, Response>) -> Call<Response> {
+        Call::declared(&self.0, &[], request)
     }
 
     /// Builds an API call from path segments, such as `["projects", "shop"]` for `/api/v1/projects/shop`. Each element

@@ -12,8 +12,10 @@ use crate::secrets::{SecretReading, mismatch};
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
 use crate::watch::{Selection, Watch, WatchCalls};
+use guardian_api::operation::{InEnvironment, Request};
 use guardian_api::{
     ConfigBody, ConfigItem, Document, HistoryItem, INSTANCE_HEADER, JsonPatch, NoBody, RollbackBody,
+    operations,
 };
 use reqwest::Method;
 use serde::Serialize;
@@ -56,6 +58,11 @@ impl EnvironmentClient {
         &self.name
     }
 
+    /// Builds the call of an operation in the environment, such as `operations::list_configs()`.
+    pub fn request<Response>(&self, request: Request<InEnvironment, Response>) -> Call<Response> {
+        Call::declared(&self.transport, &[&self.project, &self.name], request)
+    }
+
     /// Builds an API call. `segments` is the path relative to the environment, such as `["configs"]`.
     pub fn call(&self, method: Method, segments: &[&str]) -> Call {
         let mut path = vec!["projects", self.project.as_str(), "environments", self.name.as_str()];
@@ -66,7 +73,7 @@ impl EnvironmentClient {
     /// Reads a document and deserializes it. The result reflects every change that was acknowledged before the call.
     /// Secret values are plaintext, and need `config:secret:read`.
     pub async fn get<T: DeserializeOwned>(&self, key: &str) -> Result<T, Error> {
-        let call = self.call(Method::GET, &["configs", key, "content"]);
+        let call = self.request(operations::get_config_content(key));
         let (answer, is_revealed) = self.secrets.read(call, Call::send).await?;
         let differs = |source| mismatch(key, source, is_revealed);
         serde_json::from_slice(&answer.body).map_err(differs)
@@ -75,7 +82,7 @@ impl EnvironmentClient {
     /// Reads a config: document, version, schema, author. Secret values are ciphertext, unless the client is
     /// [`Self::revealed`]; [`Document::secrets`] lists their pointers.
     pub async fn config(&self, key: &str) -> Result<ConfigBody, Error> {
-        self.secrets.first(self.call(Method::GET, &["configs", key])).json().await
+        self.secrets.first(self.request(operations::get_config(key))).json().await
     }
 
     /// Evaluates a feature flag on the server. `context` is an object with the attributes that the flag's rule reads;
@@ -115,7 +122,7 @@ impl EnvironmentClient {
     /// # Ok(()) }
     /// ```
     pub fn put<T: Serialize + ?Sized>(&self, key: &str, document: &T, precondition: CallPrecondition) -> Put {
-        Put::new(self.call(Method::PUT, &["configs", key]).precondition(precondition), document)
+        Put::new(self.clone(), key, document, precondition)
     }
 
     /// Changes members of a document (JSON Merge Patch, RFC 7396): `null` removes a member.
@@ -140,31 +147,33 @@ impl EnvironmentClient {
         patch: &T,
         state: CallPrecondition,
     ) -> Change<ConfigBody> {
-        let call = self.call(Method::PATCH, &["configs", key]).precondition(state.of_existing());
-        Change::new(call.body(patch).header("Content-Type", media_type))
+        let call = self.request(operations::patch_config(key)).precondition(state.of_existing());
+        let patch = serde_json::to_vec(patch).expect("a patch can be written as JSON");
+        Change::new(call.bytes(media_type, patch))
     }
 
     /// Deletes a config. Its history is kept.
     pub fn delete(&self, key: &str, state: CallPrecondition) -> Change<NoBody> {
-        Change::new(self.call(Method::DELETE, &["configs", key]).precondition(state.of_existing()))
+        Change::new(self.request(operations::delete_config(key)).precondition(state.of_existing()))
     }
 
     /// Writes the document of an earlier version again. With [`CallPrecondition::Absent`], this restores a deleted
     /// config.
     pub fn rollback(&self, key: &str, to_version: u64, state: CallPrecondition) -> Change<ConfigBody> {
-        let call = self.call(Method::POST, &["configs", key, "rollback"]).precondition(state.of_existing());
-        Change::new(call.body(&RollbackBody { to_version, message: None }))
+        let call =
+            self.request(operations::rollback_config(key, &RollbackBody { to_version, message: None }));
+        Change::new(call.precondition(state.of_existing()))
     }
 
     /// The configs whose keys begin with `prefix`, without documents, sorted by key.
     pub fn list(&self, prefix: &str) -> Pages<ConfigItem> {
-        let call = self.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
+        let call = self.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX);
         call.query_if("prefix", (!prefix.is_empty()).then_some(prefix)).pages()
     }
 
     /// The versions of a config, newest first.
     pub fn history(&self, key: &str) -> Pages<HistoryItem> {
-        self.call(Method::GET, &["configs", key, "history"]).pages()
+        self.request(operations::list_config_history(key)).pages()
     }
 
     /// Follows the changes to the selected configs. Fails if the first connection fails.
@@ -207,10 +216,11 @@ impl EnvironmentClient {
         options: &InstanceOptions,
         selection: &Selection,
     ) -> Result<WatchCalls, Error> {
-        let watch = self.selecting("watch", selection).header(INSTANCE_HEADER, options.header()?);
+        let watch =
+            self.selecting(operations::watch_configs(), selection).header(INSTANCE_HEADER, options.header()?);
         Ok(WatchCalls {
             watch,
-            stable: Some(self.selecting("configs", selection)),
+            stable: Some(self.selecting(operations::list_configs(), selection)),
             secrets: self.secrets,
             wants_state: false,
             rounds: None,
@@ -219,7 +229,7 @@ impl EnvironmentClient {
 
     pub(crate) fn watch_call(&self, selection: &Selection) -> WatchCalls {
         WatchCalls {
-            watch: self.selecting("watch", selection),
+            watch: self.selecting(operations::watch_configs(), selection),
             stable: None,
             secrets: self.secrets,
             wants_state: false,
@@ -227,8 +237,8 @@ impl EnvironmentClient {
         }
     }
 
-    fn selecting(&self, resource: &str, selection: &Selection) -> Call {
-        let call = self.call(Method::GET, &[resource]);
+    fn selecting<Response>(&self, request: Request<InEnvironment, Response>, selection: &Selection) -> Call {
+        let call = self.request(request).untyped();
         let call = selection.keys.iter().fold(call, |call, key| call.query("key", key));
         selection.prefixes.iter().fold(call, |call, prefix| call.query("prefix", prefix))
     }

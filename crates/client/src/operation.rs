@@ -1,6 +1,7 @@
 //! Properties of an operation that follow from its method and path: whether it changes something, and whether
 //! a retry is safe.
 
+use guardian_api::operations;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Method;
 
@@ -13,6 +14,17 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'
 /// The path of an operation below `/api/v1`.
 pub(crate) fn path(segments: &[&str]) -> String {
     below(BASE, segments)
+}
+
+/// The declared path of an operation, with the values in place of its parameters.
+pub(crate) fn filled<'a>(path: &'a str, mut values: impl Iterator<Item = &'a str>) -> String {
+    let segments: Vec<&str> = path
+        .split('/')
+        .skip(1)
+        .map(|segment| if segment.starts_with('{') { values.next() } else { Some(segment) })
+        .map(|segment| segment.expect("a declaration compiles only with an argument for each parameter"))
+        .collect();
+    below("", &segments)
 }
 
 /// The path that evaluates a feature flag.
@@ -39,23 +51,11 @@ pub(crate) fn is_change(method: &Method, path: &str) -> bool {
     !method.is_safe() && !is_evaluation(path)
 }
 
-/// Whether the operation accepts an `Idempotency-Key`. Changes to the replicated state accept one, except imports.
-/// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook, the reports of an
-/// instance and alarms.
+/// Whether the operation at a path accepts an `Idempotency-Key`. The path may have a query.
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
-    if path.starts_with("/api/v1/api-keys") {
-        return is_change(method, path);
-    }
-    let Some(rest) = path.strip_prefix("/api/v1/projects") else { return false };
-    let below_project: Vec<&str> = rest.split('?').next().unwrap_or_default().split('/').skip(2).collect();
-    is_change(method, path)
-        && !matches!(
-            below_project[..],
-            ["import" | "members", ..]
-                | ["webhooks", _, "test" | "redeliver"]
-                | ["environments", _, "instances", _]
-                | ["environments", _, "alarms"]
-        )
+    let path = path.split('?').next().unwrap_or_default();
+    let mut changes = operations::all().filter(|declared| declared.takes_idempotency_key());
+    changes.any(|declared| declared.method.as_str() == method && declared.has_path(path))
 }
 
 #[cfg(test)]
@@ -95,6 +95,7 @@ mod tests {
 
     #[test]
     fn names_are_encoded_as_one_segment() {
+        assert_eq!(filled("/a/{b}/c/{d}", ["{d}", "x/y"].into_iter()), "/a/%7Bd%7D/c/x%2Fy");
         assert_eq!(path(&["projects", "a/b c"]), "/api/v1/projects/a%2Fb%20c");
         assert_eq!(path(&["projects", "größe~1.x-y_z"]), "/api/v1/projects/gr%C3%B6%C3%9Fe~1.x-y_z");
     }

@@ -2,7 +2,8 @@
 
 use crate::error::Error;
 use crate::operation;
-use reqwest::header::HeaderValue;
+use guardian_api::operation::{self as declared, Operation};
+use reqwest::header::{CONTENT_TYPE, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 use std::fmt;
 use std::time::Duration;
@@ -10,6 +11,9 @@ use uuid::Uuid;
 
 /// A node explains its lower limits itself, but stops reading a request whose URL and headers exceed 32 KiB.
 const HEAD_BYTES_MAX: usize = 28 * 1024;
+
+/// The media type of bodies.
+pub(crate) const JSON: &str = "application/json";
 
 /// The request of a call.
 #[derive(Clone)]
@@ -30,6 +34,27 @@ pub(crate) struct Request {
 impl Request {
     pub(crate) fn new(method: Method, path: String) -> Self {
         let has_key = operation::accepts_idempotency_key(&method, &path);
+        Self::plain(method, path, has_key)
+    }
+
+    /// `scope` has the first parameters of the path.
+    pub(crate) fn declared<Scope, Body>(scope: &[&str], request: declared::Request<Scope, Body>) -> Self {
+        Self::of(request.operation, scope, &request.arguments, request.body)
+    }
+
+    fn of(declared: &Operation, scope: &[&str], arguments: &[String], body: Option<Vec<u8>>) -> Self {
+        let method = declared.method.as_str().parse().expect("a declared method is one of HTTP");
+        let values = scope.iter().copied().chain(arguments.iter().map(String::as_str));
+        let path = operation::filled(declared.path, values);
+
+        let mut request = Self::plain(method, path, declared.takes_idempotency_key());
+        if body.is_some() {
+            request.set_header(CONTENT_TYPE.as_str(), JSON.to_owned());
+        }
+        Self { body, ..request }
+    }
+
+    fn plain(method: Method, path: String, has_key: bool) -> Self {
         Self {
             // Repeating a PUT sets the same state again.
             is_repeatable: has_key || !operation::is_change(&method, &path) || method == Method::PUT,

@@ -19,7 +19,7 @@ pub(crate) enum SecretReading {
 
 impl SecretReading {
     /// The first attempt.
-    pub(crate) fn first(self, call: Call) -> Call {
+    pub(crate) fn first<Response>(self, call: Call<Response>) -> Call<Response> {
         call.query_if(REVEAL, (self != Self::OnDemand).then_some(self == Self::Revealed))
     }
 

@@ -4,11 +4,9 @@ use crate::answer::ApiResponse;
 use crate::disposition::AttemptFailure;
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes, new_request_id};
-use crate::operation;
 use crate::private_file;
 use crate::request::Request;
-use guardian_api::{RefreshBody, Secret, SignInBody};
-use reqwest::Method;
+use guardian_api::{RefreshBody, Secret, SignInBody, operations};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io;
@@ -146,10 +144,8 @@ impl SessionFile {
 
 /// Exchanges a refresh token at the first node that responds.
 async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
-    let mut request = Request::new(Method::POST, operation::path(&["auth", "refresh"]));
-    request.set_header("Content-Type", "application/json".to_owned());
-    let body = serde_json::to_vec(&RefreshBody { refresh_token: Some(token) });
-    request.body = Some(body.map_err(|error| Error::Invalid(error.to_string()))?);
+    let request = Request::declared(&[], operations::refresh(&RefreshBody { refresh_token: Some(token) }));
+
     // A frozen node would use up the time for retries, and might present the token once it counts as stolen.
     Box::pin(nodes.find_responsive()).await;
     let request_id = new_request_id();

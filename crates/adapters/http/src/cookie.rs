@@ -13,7 +13,7 @@ use secrecy::ExposeSecret;
 use time::Duration;
 
 /// The cookie with the access token.
-pub(crate) const ACCESS: &str = "__Host-guardian_session";
+pub(crate) const ACCESS: &str = guardian_api::operation::SESSION_COOKIE;
 /// The cookie with the refresh token.
 pub(crate) const REFRESH: &str = "__Host-guardian_refresh";
 /// The cookie that binds a sign-in through an identity provider to the browser that started it.

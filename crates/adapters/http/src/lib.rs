@@ -4,11 +4,11 @@
 //! - `problem` maps every refusal to a problem document.
 //! - `edge` is the middleware of every response.
 //! - `dialects` serves the drop-in endpoints of another adapter, behind the same middleware.
-//! - Every operation is registered together with its documentation.
+//! - `guardian_api::operations` declares each operation, and its handler has the same name.
 //! - [`server`] accepts connections.
 //!
 //! The modules import each other in one direction, which `tests/tidy/circles.rs` enforces. From the top, the main ones
-//! are `router`, `v1`, `server`, `edge`, `openapi`, `extract`, `state`, `watchers`, `convert`, `limit` and `problem`.
+//! are `router`, `v1`, `server`, `edge`, `extract`, `state`, `watchers`, `convert`, `limit` and `problem`.
 //!
 //! This crate does not depend on storage or consensus, and reads no certificates.
 
@@ -27,18 +27,19 @@ mod header_value;
 mod layer;
 mod limit;
 mod media_type;
-mod openapi;
 mod operation;
 mod page;
-mod path_item;
 mod ports;
 mod prefix;
 mod probes;
 mod problem;
+#[cfg(test)]
+mod query_tests;
 mod reply;
 mod request_info;
 mod resource_path;
 mod router;
+mod routes;
 pub mod server;
 mod state;
 mod strict;
@@ -49,11 +50,12 @@ mod v1;
 mod watchers;
 
 pub use client_address::TlsConnection;
+pub use docs::OPENAPI_YAML;
 pub use edge::{AccessRecord, LoggedRequest, LoggedResponse, ProbesOnly};
 pub use limit::{LimitRules, RateLimit};
 pub use ports::{
     ConsoleBundle, EdgeRules, FinishedRequest, HttpObserver, HttpPorts, LogControl, MetricsFormat, NodeLog,
     Probes, Readiness, SiteRules, Traffic, WatchRules,
 };
-pub use router::{openapi_json, openapi_yaml, router};
+pub use router::router;
 pub use tenant_limits::{ResponseBudgetRules, ResponseReservation};

@@ -1,11 +1,12 @@
 //! Probes and metrics for orchestrators and monitoring: without authentication, answered immediately.
 
 use crate::extract::{Query, ReadyQuery};
-use crate::openapi::refusals;
 use crate::ports::MetricsFormat;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
+use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
@@ -13,29 +14,16 @@ use axum::routing::get;
 use guardian_api::{Health, HealthCheck};
 use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, StatusCode};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Aliases of the probe paths, and the routes that they map to.
 pub(crate) const ALIASES: [(&str, &str); 3] =
     [("/live", "/livez"), ("/ready", "/readyz"), ("/health", "/startupz")];
 
-pub(crate) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(livez))
-        .routes(routes!(readyz))
-        .routes(routes!(startupz))
-        .routes(routes!(metrics))
+pub(crate) fn routes() -> Router<Api> {
+    routes![livez, readyz, startupz, metrics]
         .route(ALIASES[0].0, get(livez))
         .route(ALIASES[1].0, get(readyz))
         .route(ALIASES[2].0, get(startupz))
-}
-
-refusals! {
-    LivenessRefusals: &[Code::NotLive];
-    ReadinessRefusals: &[Code::InvalidParameter, Code::NotReady];
-    StartupRefusals: &[Code::NotStarted];
-    InternalRefusals: &[Code::Internal];
 }
 
 fn passed(checks: Vec<HealthCheck>) -> Result<Response, Problem> {
@@ -43,12 +31,6 @@ fn passed(checks: Vec<HealthCheck>) -> Result<Response, Problem> {
     Ok(Reply::json(StatusCode::OK, &Health { status, checks })?.done())
 }
 
-/// Check whether the process works
-///
-/// Whether requests are handled and the disk responds. Does not depend on other nodes. Also at `/live`.
-#[utoipa::path(get, path = "/livez", tag = "operations", security(()),
-    extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The process works", body = Health), LivenessRefusals))]
 async fn livez(State(api): State<Api>) -> Result<Response, Problem> {
     match api.ports.probes.live() {
         Ok(()) => passed(Vec::new()),
@@ -56,12 +38,6 @@ async fn livez(State(api): State<Api>) -> Result<Response, Problem> {
     }
 }
 
-/// Check whether the node should receive traffic
-///
-/// A refusal includes the `checks` and the reason, such as members that do not respond. Also at `/ready`.
-#[utoipa::path(get, path = "/readyz", tag = "operations", security(()), params(ReadyQuery),
-    extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The node is ready", body = Health), ReadinessRefusals))]
 async fn readyz(State(api): State<Api>, Query(query): Query<ReadyQuery>) -> Result<Response, Problem> {
     let readiness = api.ports.probes.ready(query.traffic);
     let check = |(name, ok, detail): (&str, bool, String)| HealthCheck { name: name.to_owned(), ok, detail };
@@ -75,12 +51,6 @@ async fn readyz(State(api): State<Api>, Query(query): Query<ReadyQuery>) -> Resu
     Err(Problem::new(Code::NotReady, detail).with("checks", checks))
 }
 
-/// Check whether the node has started
-///
-/// Whether this node has opened its data. Does not depend on other nodes. Also at `/health`.
-#[utoipa::path(get, path = "/startupz", tag = "operations", security(()),
-    extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The node has started", body = Health), StartupRefusals))]
 async fn startupz(State(api): State<Api>) -> Result<Response, Problem> {
     if !api.ports.probes.started() {
         return Err(Problem::new(Code::NotStarted, "the node is still starting"));
@@ -88,17 +58,6 @@ async fn startupz(State(api): State<Api>) -> Result<Response, Problem> {
     passed(Vec::new())
 }
 
-/// Read the metrics
-///
-/// In the Prometheus text format 0.0.4, or as `application/openmetrics-text` if the `Accept` header prefers that.
-#[utoipa::path(get, path = "/metrics", tag = "operations", security(()),
-    extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The metrics", content(
-        (String = "application/openmetrics-text",
-            example = json!("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n# EOF\n")),
-        (String = "text/plain",
-            example = json!("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n")))),
-        InternalRefusals))]
 async fn metrics(State(api): State<Api>, headers: HeaderMap) -> Response {
     let (format, kind) = if prefers_openmetrics(&headers) {
         (MetricsFormat::OpenMetrics, "application/openmetrics-text; version=1.0.0; charset=utf-8")

@@ -1,20 +1,18 @@
-//! The router with all routes, and the `OpenAPI` document that is generated from them.
+//! The router with all routes.
 
-use crate::compress::PrecompressedText;
 use crate::edge::{EdgeLayer, GuardLayer};
-use crate::operation::{Operations, remove_handling};
+use crate::operation::Operations;
 use crate::ports::HttpPorts;
 use crate::problem::{Code, Problem};
-use crate::state::{Api, ApiDescription, ApiState};
-use crate::{console, dialects, docs, openapi, prefix, probes, v1};
+use crate::state::{Api, ApiState};
+use crate::{console, dialects, docs, prefix, probes, v1};
 use application::Application;
 use axum::Router;
 use http::{HeaderName, HeaderValue, Method};
-use std::sync::{Arc, LazyLock, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tower::util::option_layer;
 use tower_http::cors::CorsLayer;
-use utoipa_axum::router::OpenApiRouter;
 
 /// How long a browser may cache the response to a preflight request.
 const PREFLIGHT_MAX_AGE: Duration = Duration::from_mins(10);
@@ -22,25 +20,17 @@ const PREFLIGHT_MAX_AGE: Duration = Duration::from_mins(10);
 // Built once, because a simulation creates many routers. `router` fills them: an initializer here would make the
 // unit tests of this crate compile all handlers.
 static ROUTES: OnceLock<(Router<Api>, Operations)> = OnceLock::new();
-static DESCRIPTION: OnceLock<LazyLock<ApiDescription>> = OnceLock::new();
 
 /// The complete HTTP service, with its own limits, timeouts and panic handling. Needs no outer layer.
 pub fn router(app: Application, ports: HttpPorts) -> Router {
     let (routes, operations) = ROUTES.get_or_init(|| {
-        let (routes, mut document) = documented().split_for_parts();
-        openapi::complete(&mut document);
-        (routes, Operations::of(&mut document, &probes::ALIASES))
-    });
-    let description = DESCRIPTION.get_or_init(|| {
-        LazyLock::new(|| ApiDescription {
-            yaml: PrecompressedText::new(openapi_yaml().into()),
-            json: PrecompressedText::new(openapi_json().into()),
-        })
+        let routes = v1::routes().merge(probes::routes()).merge(docs::routes());
+        (routes, Operations::declared(&probes::ALIASES))
     });
 
     let cors = cors(&ports.edge.cors_origins);
     let site = ports.edge.site.clone();
-    let api: Api = Arc::new(ApiState::new(app, ports, operations, description));
+    let api: Api = Arc::new(ApiState::new(app, ports, operations));
 
     let service = routes
         .clone()
@@ -55,23 +45,6 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
         .layer((EdgeLayer(api.clone()), option_layer(cors), GuardLayer(api.clone())))
         .with_state(api);
     prefix::below(site.prefix, service)
-}
-
-/// The text of `openapi.yaml`, generated from the handlers; deterministic.
-pub fn openapi_yaml() -> String {
-    let mut document = documented().into_openapi();
-    openapi::complete(&mut document);
-    remove_handling(&mut document);
-    openapi::compact(&mut document);
-    openapi::to_yaml(&document)
-}
-
-/// The document as JSON, with headers, parameters and responses inline.
-pub fn openapi_json() -> String {
-    let mut document = documented().into_openapi();
-    openapi::complete(&mut document);
-    remove_handling(&mut document);
-    openapi::to_json(&document)
 }
 
 /// The CORS layer for these origins; `None` without origins.
@@ -115,12 +88,4 @@ fn cors(origins: &[String]) -> Option<CorsLayer> {
             .expose_headers(exposed.map(HeaderName::from_static))
             .max_age(PREFLIGHT_MAX_AGE),
     )
-}
-
-/// The router of every operation, with its documentation.
-fn documented() -> OpenApiRouter<Api> {
-    OpenApiRouter::with_openapi(openapi::base())
-        .merge(v1::routes())
-        .merge(probes::routes())
-        .merge(docs::routes())
 }

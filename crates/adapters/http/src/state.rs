@@ -1,6 +1,5 @@
 //! The state that handlers and middleware share.
 
-use crate::compress::PrecompressedText;
 use crate::limit::RateLimits;
 use crate::operation::Operations;
 use crate::ports::HttpPorts;
@@ -8,7 +7,7 @@ use crate::tenant_limits::{DocumentThreads, RequestSlots, ResponseBudget, Transf
 use crate::watchers::Watchers;
 use application::Application;
 use http::HeaderValue;
-use std::sync::{Arc, LazyLock, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 /// The state of the router.
 pub(crate) type Api = Arc<ApiState>;
@@ -25,27 +24,12 @@ pub(crate) struct ApiState {
     pub(crate) request_slots: RequestSlots,
     /// The properties of all operations.
     pub(crate) operations: &'static Operations,
-    /// The `OpenAPI` document, generated on first use.
-    pub(crate) description: &'static LazyLock<ApiDescription>,
     /// The cluster id, once known.
     pub(crate) cluster_id: OnceLock<HeaderValue>,
 }
 
-/// The `OpenAPI` document in the forms that are served.
-pub(crate) struct ApiDescription {
-    /// As YAML, for `/openapi.yaml`.
-    pub(crate) yaml: PrecompressedText,
-    /// As JSON with references resolved, for the page `/docs`.
-    pub(crate) json: PrecompressedText,
-}
-
 impl ApiState {
-    pub(crate) fn new(
-        app: Application,
-        ports: HttpPorts,
-        operations: &'static Operations,
-        description: &'static LazyLock<ApiDescription>,
-    ) -> Self {
+    pub(crate) fn new(app: Application, ports: HttpPorts, operations: &'static Operations) -> Self {
         let limiters = &ports.edge.limiters;
         Self {
             watchers: Watchers::new(&ports),
@@ -55,7 +39,6 @@ impl ApiState {
             limits: RateLimits::of_member(&ports.edge.limits, &app.exchange),
             request_slots: RequestSlots::new(ports.edge.requests_max, limiters),
             operations,
-            description,
             cluster_id: OnceLock::new(),
             app,
             ports,

@@ -10,7 +10,6 @@ use crate::credential::Credential;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::nodes::{Extra, new_request_id};
-use crate::operation;
 use crate::panics::caught_async;
 use crate::patience::patient;
 use crate::request::Request;
@@ -18,9 +17,8 @@ use crate::watch::Selection;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use guardian_api::{
     ALL_ROUTES_HEADER, Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION_HEADER,
-    RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION, Secret,
+    RESTART_HEADER, ROUTES_HEADER, ROUTES_REPORT_VERSION, Secret, operations,
 };
-use reqwest::Method;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
@@ -202,11 +200,11 @@ impl ReportSender {
         environment: &EnvironmentClient,
         body: &InstanceReportBody,
     ) -> Result<ApiResponse, Error> {
-        let mut call = environment.call(Method::PUT, &["instances", self.options.id()]);
+        let mut call = environment.request(operations::report_instance(self.options.id(), body));
         if self.content.used_keys().is_known {
             call = call.header(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION);
         }
-        let sent = Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send()).await;
+        let sent = Box::pin(call.timeout(patient(REPORT_TIMEOUT)).send()).await;
 
         if sent.as_ref().err().is_none_or(|error| error.problem().is_some()) {
             environment.transport.nodes.endpoints.note_contact();
@@ -226,7 +224,7 @@ impl ReportSender {
     /// After a failure, the instance counts as lost later.
     async fn say_goodbye(&mut self, environment: &EnvironmentClient) {
         self.follow_key(environment).await;
-        let call = environment.call(Method::DELETE, &["instances", self.options.id()]);
+        let call = environment.request(operations::delete_instance(self.options.id()));
         let call = call.query("boot_id", &self.content.fixed.boot_id).timeout(patient(CLOSE_TIMEOUT));
         let _ = Box::pin(call.send()).await;
     }
@@ -245,8 +243,8 @@ impl ReportSender {
     async fn retire_key(&self, environment: &EnvironmentClient) -> bool {
         let Some(key) = &self.key else { return true };
         let id = self.options.id();
-        let path = ["projects", environment.project(), "environments", environment.name(), "instances", id];
-        let mut request = Request::new(Method::DELETE, operation::path(&path));
+        let scope = [environment.project(), environment.name()];
+        let mut request = Request::declared(&scope, operations::delete_instance(id));
         request.query.push(("boot_id".to_owned(), self.content.fixed.boot_id.clone()));
         let request_id = new_request_id();
         let limit = patient(CLOSE_TIMEOUT);

@@ -16,7 +16,7 @@ use crate::nodes::Nodes;
 use crate::private_file;
 use guardian_api::{
     Code, EnrolledInstanceBody, InstanceAssertionBody, ProblemBody, Secret, ShortLivedTokenBody,
-    TokenExchangeBody,
+    TokenExchangeBody, operations,
 };
 use post::post;
 use std::io;
@@ -225,11 +225,13 @@ impl Proof {
                     ForeignToken::File(_) | ForeignToken::Text(_) => input.unwrap_or_else(|| "".into()),
                 };
                 let body = TokenExchangeBody::new(project, rule, token);
-                return post(nodes, "exchange", &body).await;
+                return post(nodes, operations::exchange_token(&body)).await;
             }
         };
-        let prove =
-            async || post(nodes, "instance-token", &InstanceAssertionBody::new(folder.assertion()?)).await;
+        let prove = async || {
+            post(nodes, operations::create_instance_token(&InstanceAssertionBody::new(folder.assertion()?)))
+                .await
+        };
         let Some((token, (_, instance))) = input.zip(join.as_ref()) else { return prove().await };
         if folder.enrolment()?.is_some() {
             match prove().await {
@@ -238,7 +240,8 @@ impl Proof {
             }
         }
         let token = JoinToken::parse(token.expose())?;
-        let enrolled: EnrolledInstanceBody = post(nodes, "enrol", &folder.request(&token, instance)?).await?;
+        let enrolled: EnrolledInstanceBody =
+            post(nodes, operations::enrol_instance(&folder.request(&token, instance)?)).await?;
         folder.store(&token, enrolled)?;
         prove().await
     }

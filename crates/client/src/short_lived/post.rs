@@ -4,11 +4,9 @@ use crate::answer::ApiResponse;
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes, new_request_id};
-use crate::operation;
 use crate::patience::patient;
 use crate::request::Request;
-use reqwest::Method;
-use serde::Serialize;
+use guardian_api::operation::{self, InCluster};
 use serde::de::DeserializeOwned;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -19,15 +17,12 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 const PATIENCE: Duration = Duration::from_secs(8);
 const ROUND_PAUSE: Duration = Duration::from_millis(500);
 
-/// Posts to `/api/v1/auth/NAME`, at one node after another. Gives up at once if no node accepts a connection.
+/// Sends the request to one node after another. Gives up at once if no node accepts a connection.
 pub(super) async fn post<T: DeserializeOwned>(
     nodes: &Nodes,
-    name: &str,
-    body: &impl Serialize,
+    request: operation::Request<InCluster, T>,
 ) -> Result<T, Error> {
-    let mut request = Request::new(Method::POST, operation::path(&["auth", name]));
-    request.set_header("Content-Type", "application/json".to_owned());
-    request.body = Some(serde_json::to_vec(body).map_err(|error| Error::Invalid(error.to_string()))?);
+    let request = Request::declared(&[], request);
     if nodes.is_urgent {
         Box::pin(nodes.find_responsive()).await;
     }

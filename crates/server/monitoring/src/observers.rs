@@ -232,7 +232,7 @@ mod tests {
 
     #[test]
     fn config_operations_exist_in_the_openapi_document() {
-        let contract = adapter_http::openapi_yaml();
+        let contract = adapter_http::OPENAPI_YAML;
         for (id, name) in CONFIG_OPERATIONS {
             assert!(contract.contains(&format!("operationId: {id}\n")), "{id} is not an operation");
             assert_eq!(config_operation(id), Some(name));

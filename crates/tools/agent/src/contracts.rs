@@ -1,8 +1,8 @@
 //! Registers the contracts of the application: what it can read, so that the cluster refuses other documents.
 
 use super::settings::ContractSettings;
-use guardian_client::api::{ContractPut, Document};
-use guardian_client::{Client, Method};
+use guardian_client::Client;
+use guardian_client::api::{ContractPut, Document, operations};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::output::note;
 use guardian_toolkit::pauses::doubling;
@@ -43,8 +43,8 @@ impl AgentContract {
         let mut logged = None;
         for pause in doubling(RETRY_MIN, RETRY_MAX) {
             let environment = client.borrow().environment(&project, &environment);
-            let call = environment.call(Method::PUT, &["configs", &key, "contracts", &consumer]);
-            let Err(error) = call.body(&body).send().await else {
+            let call = environment.request(operations::put_contract(&key, &consumer, &body));
+            let Err(error) = call.send().await else {
                 return note(&format!("{name} is registered"));
             };
             if !error.is_temporary() && logged.replace(error.code()) != Some(error.code()) {

@@ -1,7 +1,8 @@
 //! What the commands with `--all-projects` share.
 
 use crate::invocation::Invocation;
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::operation::{InCluster, Request};
 use guardian_toolkit::failure::Result;
 use serde::{Deserialize, Serialize};
 
@@ -16,9 +17,7 @@ pub struct InProject<T> {
 
 /// The call for `list` of all projects. It covers all environments, unless `--env` names one: a default from the context
 /// would hide results without a sign.
-pub fn in_all_projects(invocation: &Invocation, list: &str) -> Result<Call> {
+pub fn in_all_projects<List>(invocation: &Invocation, list: Request<InCluster, List>) -> Result<Call<List>> {
     invocation.target.refuse_project("--all-projects")?;
-    Ok(invocation
-        .call(Method::GET, &[list])?
-        .query_if("environment", invocation.target.explicit_environment()))
+    Ok(invocation.request(list)?.query_if("environment", invocation.target.explicit_environment()))
 }

@@ -2,8 +2,7 @@
 
 use crate::invocation::Invocation;
 use crate::output::{named, note};
-use guardian_client::Method;
-use guardian_client::api::{Code, MatrixBody, MatrixColumnBody};
+use guardian_client::api::{Code, MatrixBody, MatrixColumnBody, operations};
 use guardian_toolkit::context::DEFAULT_ENVIRONMENT;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -15,7 +14,7 @@ pub async fn refuse_stray_key(invocation: &Invocation, key: &str) -> Result {
     }
     // The key sorts before every longer key with this prefix, so one row is enough.
     let call =
-        invocation.project()?.call(Method::GET, &["matrix"]).query("prefix", key).query("page_size", 1);
+        invocation.project()?.request(operations::get_matrix()).query("prefix", key).query("page_size", 1);
     let matrix: MatrixBody = match call.json().await {
         Ok(matrix) => matrix,
         // The caller may read no other environment, or the write will be refused for the same reason. An agent
@@ -70,7 +69,7 @@ async fn sentence(invocation: &Invocation) -> Option<String> {
     }
 
     // Unlike the list of environments, the matrix needs no permission beyond reading configs.
-    let call = invocation.project().ok()?.call(Method::GET, &["matrix"]).query("page_size", 1);
+    let call = invocation.project().ok()?.request(operations::get_matrix()).query("page_size", 1);
     let matrix: MatrixBody = call.json().await.ok()?;
     let names = || matrix.environments.iter().map(|column| column.name.clone());
     let others = named(names().filter(|name| name != DEFAULT_ENVIRONMENT))?;

@@ -104,7 +104,7 @@ pub fn count_text(transactions: usize) -> String {
 
 impl BatchArgs {
     /// Makes a dry run of each transaction. With `--batches`, says how many there are.
-    pub async fn plan(self, call: &Call, review: &ReviewArgs) -> Result<BatchPlan> {
+    pub async fn plan(self, call: &Call<TransactionAnswer>, review: &ReviewArgs) -> Result<BatchPlan> {
         if self.batches && review.proposes() {
             let failure = Failure::usage("a change request is one transaction, so it cannot have --batches");
             return Err(failure.advise("propose the change in parts, with --prefix"));
@@ -144,7 +144,7 @@ impl BatchArgs {
     pub async fn commit(
         self,
         invocation: &Invocation,
-        call: &Call,
+        call: &Call<TransactionAnswer>,
         review: &ReviewArgs,
         planned: Option<usize>,
     ) -> Result<Option<TransactionAnswer>> {
@@ -171,8 +171,8 @@ impl BatchArgs {
         Ok(Some(all))
     }
 
-    fn batch(self, call: &Call, after: Option<String>) -> Call {
-        call.another().query_if("batch", self.batches.then_some(true)).query_if("after_key", after)
+    fn batch(self, call: &Call<TransactionAnswer>, after: Option<String>) -> Call {
+        call.another().untyped().query_if("batch", self.batches.then_some(true)).query_if("after_key", after)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The built-in schemas of flags and segments. Each is in no list of schemas, has only the version 0, and cannot be changed.
 
-use guardian_client::api::{BindingBody, BindingField, Code, ConfigMeta, SchemaVersionBody};
-use guardian_client::{Error, FLAG_SCHEMA, Method, ProjectClient};
+use guardian_client::api::{BindingBody, BindingField, Code, ConfigMeta, SchemaVersionBody, operations};
+use guardian_client::{Error, FLAG_SCHEMA, ProjectClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -30,7 +30,7 @@ pub async fn version(project: &ProjectClient) -> std::result::Result<Option<u64>
 }
 
 async fn version_of(project: &ProjectClient, name: &str) -> std::result::Result<Option<u64>, Error> {
-    match project.call(Method::GET, &["schemas", name]).json::<SchemaVersionBody>().await {
+    match project.request(operations::get_schema(name)).json::<SchemaVersionBody>().await {
         Err(error) if error.code() == Some(Code::SchemaNotFound) => Ok(None),
         schema => Ok(Some(schema?.item.version)),
     }

@@ -215,12 +215,12 @@ impl ReviewArgs {
     }
 
     /// Adds only the hazards that the user allows.
-    pub fn attach_allowed(&self, call: Call) -> Call {
+    pub fn attach_allowed<Response>(&self, call: Call<Response>) -> Call<Response> {
         call.query_if("allow", (!self.allow.is_empty()).then(|| self.allow.join(",")))
     }
 
     /// Adds the options to a change or to its dry run.
-    pub fn attach(&self, call: Call) -> Call {
+    pub fn attach<Response>(&self, call: Call<Response>) -> Call<Response> {
         let call = call.query_if("for_seconds", self.rollout.for_seconds).query_if("apply", self.start());
         let call = self.attach_allowed(call).query_if("seal", self.seals_suspects.then_some(true));
         if let Some(reason) = &self.emergency {

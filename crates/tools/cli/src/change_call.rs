@@ -3,7 +3,7 @@
 use crate::change::ReviewArgs;
 use crate::output::Progress;
 use futures_util::stream;
-use guardian_client::api::ImpactBody;
+use guardian_client::api::{ImpactBody, ImportReportBody};
 use guardian_client::{ApiResponse, Call, Error, Method};
 use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::warnings;
@@ -24,15 +24,15 @@ pub struct ChangeCall {
     export: Option<Arc<String>>,
 }
 
-impl From<Call> for ChangeCall {
-    fn from(call: Call) -> Self {
-        Self { call, export: None }
+impl<Response> From<Call<Response>> for ChangeCall {
+    fn from(call: Call<Response>) -> Self {
+        Self { call: call.untyped(), export: None }
     }
 }
 
 impl ChangeCall {
-    pub fn import(call: Call, export: String) -> Self {
-        Self { call, export: Some(Arc::new(export)) }
+    pub fn import(call: Call<ImportReportBody>, export: String) -> Self {
+        Self { call: call.untyped(), export: Some(Arc::new(export)) }
     }
 
     /// Makes or proposes the change, as the options say.

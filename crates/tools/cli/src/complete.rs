@@ -3,8 +3,8 @@
 use crate::built_in::is_flag;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
 use clap_complete::env::{CompleteEnv, Shells};
-use guardian_client::api::{ConfigItem, PERMISSIONS, SchemaItem};
-use guardian_client::{FLAG_SCHEMA, Method, PAGE_SIZE_MAX};
+use guardian_client::api::{ConfigItem, PERMISSIONS, SchemaItem, operations};
+use guardian_client::{FLAG_SCHEMA, PAGE_SIZE_MAX};
 use guardian_toolkit::context::Target;
 use guardian_toolkit::context::complete::fetch;
 use guardian_toolkit::failure::{Failure, Result};
@@ -57,7 +57,7 @@ fn configs(typed: &OsStr, deleted: bool, key: fn(ConfigItem) -> Option<String>) 
         &prefix.clone(),
         move |target| {
             let call =
-                target.environment()?.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
+                target.environment()?.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX);
             let call = call.query_if("deleted", deleted.then_some(true));
             Ok(call.query_if("prefix", (!prefix.is_empty()).then_some(prefix)))
         },
@@ -82,7 +82,7 @@ pub fn usable_schemas() -> ArgValueCompleter {
 }
 
 fn registered_schemas(typed: &str) -> Vec<CompletionCandidate> {
-    let call = |target: &Target| Ok(target.project()?.call(Method::GET, &["schemas"]));
+    let call = |target: &Target| Ok(target.project()?.request(operations::list_schemas()));
     fetch(typed, call, |item: SchemaItem| Some(item.name))
 }
 

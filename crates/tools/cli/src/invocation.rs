@@ -3,7 +3,8 @@
 use crate::change::ReviewArgs;
 use crate::hints::HintOptions;
 use crate::output::{Output, note};
-use guardian_client::{Call, Client, EnvironmentClient, Method, ProjectClient};
+use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::{Call, Client, EnvironmentClient, ProjectClient};
 use guardian_toolkit::context::{Options, Target};
 use guardian_toolkit::failure::Result;
 use std::sync::Once;
@@ -67,9 +68,9 @@ impl Invocation {
         self.target.environment()
     }
 
-    /// Builds an API call. `segments` is the path below `/api/v1`, such as `["users"]`.
-    pub fn call(&self, method: Method, segments: &[&str]) -> Result<Call> {
-        Ok(self.client()?.call(method, segments))
+    /// Builds the call of an operation that needs no project.
+    pub fn request<Response>(&self, request: Request<InCluster, Response>) -> Result<Call<Response>> {
+        Ok(self.client()?.request(request))
     }
 
     /// After an emergency change, reminds of its alert.

@@ -2,8 +2,8 @@
 
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
-use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, EnvironmentBody, operations};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
 
@@ -21,7 +21,7 @@ impl<'a> KeyRollout<'a> {
     pub async fn find(invocation: &'a Invocation, key: &'a str) -> Option<Self> {
         let project = invocation.project().ok()?;
         let environment = invocation.target.environment_name();
-        let call = project.call(Method::GET, &["changes"]).query("state", "rolling");
+        let call = project.request(operations::list_changes()).query("state", "rolling");
         let mut rolling =
             call.query("environment", environment).pages::<ChangeRequestBody>().all().await.ok()?;
         rolling.retain(|request| request.targets.iter().any(|target| target.name == key));
@@ -65,7 +65,7 @@ impl<'a> KeyRollout<'a> {
         }
 
         let reason = change.review.emergency.as_deref().or(change.message.as_deref()).unwrap_or(reason);
-        let call = invocation.project()?.call(Method::POST, &["changes", &id.to_string(), "abort"]);
+        let call = invocation.project()?.request(operations::abort_change(id));
         let request: ChangeRequestBody = call.query("message", reason).json().await?;
         invocation.out.value(&request, key, || format!("Aborted {text}"))
     }
@@ -73,7 +73,7 @@ impl<'a> KeyRollout<'a> {
 
 /// Whether the request only checks the key or writes it again as it is. Its targets do not show that, but its diffs do.
 async fn leaves_unchanged(project: &ProjectClient, id: u64, key: &str) -> bool {
-    let request = project.call(Method::GET, &["changes", &id.to_string()]).json::<ChangeRequestBody>().await;
+    let request = project.request(operations::get_change(id)).json::<ChangeRequestBody>().await;
     let Some(effects) = request.ok().and_then(|request| request.effects) else { return false };
     !effects.is_empty() && effects.iter().all(|effect| effect.name.rsplit('/').next() != Some(key))
 }
@@ -83,7 +83,13 @@ async fn chain(project: &ProjectClient, environment: &str) -> Option<Vec<String>
     let mut chain = Vec::new();
     let mut next = Some(environment.to_owned());
     while let Some(name) = next.filter(|name| !chain.contains(name)) {
-        next = project.call(Method::GET, &["environments", &name]).json::<EnvironmentBody>().await.ok()?.base;
+        next = project
+            .environment(&name)
+            .request(operations::get_environment())
+            .json::<EnvironmentBody>()
+            .await
+            .ok()?
+            .base;
         chain.push(name);
     }
     Some(chain)

@@ -3,8 +3,8 @@
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
 use clap::Args;
-use guardian_client::api::{KeyUseItem, LastUseBody};
-use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_client::PAGE_SIZE_MAX;
+use guardian_client::api::{KeyUseItem, LastUseBody, operations};
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -42,7 +42,8 @@ impl UnusedArgs {
             note(&format!("note: {days} is taken as a key prefix; for {days} days, write --unused={days}"));
         }
 
-        let call = invocation.project()?.call(Method::GET, &["uses"]).query("page_size", PAGE_SIZE_MAX);
+        let call =
+            invocation.project()?.request(operations::list_last_uses()).query("page_size", PAGE_SIZE_MAX);
         let call = call.query("environment", invocation.target.environment_name());
         let call = call.query_if("prefix", prefix).query_if("unused_days", self.unused);
         match call.pages::<KeyUseItem>().all().await {

@@ -2,8 +2,9 @@
 
 use crate::assumed_environment;
 use crate::invocation::Invocation;
-use guardian_client::api::{Code, EnvironmentBody, MatrixBody, ProjectBody};
-use guardian_client::{Call, Method, PAGE_SIZE_MAX};
+use guardian_client::api::List;
+use guardian_client::api::{Code, EnvironmentBody, MatrixBody, ProjectBody, operations};
+use guardian_client::{Call, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Failure;
 use guardian_toolkit::suggest::similar;
 use serde::de::DeserializeOwned;
@@ -33,8 +34,12 @@ pub async fn suggest(invocation: &Invocation, failure: Failure) -> Failure {
 async fn environments_with(invocation: &Invocation, failure: &Failure) -> Option<String> {
     let key =
         failure.problem.as_ref()?.key.as_deref().filter(|_| failure.code == Some(Code::ConfigNotFound))?;
-    let call =
-        invocation.project().ok()?.call(Method::GET, &["matrix"]).query("prefix", key).query("page_size", 1);
+    let call = invocation
+        .project()
+        .ok()?
+        .request(operations::get_matrix())
+        .query("prefix", key)
+        .query("page_size", 1);
     let matrix: MatrixBody = call.json().await.ok()?;
     let cells = matrix.environments.iter().zip(&matrix.items.iter().find(|row| row.key == key)?.cells);
     let names: Vec<_> = cells
@@ -46,10 +51,10 @@ async fn environments_with(invocation: &Invocation, failure: &Failure) -> Option
 
 async fn find(invocation: &Invocation, code: Option<Code>) -> Option<String> {
     let (wanted, names) = if code == Some(Code::ProjectNotFound) {
-        let call = invocation.call(Method::GET, &["projects"]).ok()?;
+        let call = invocation.request(operations::list_projects()).ok()?;
         (invocation.target.project_name().ok()?, names(call, |project: ProjectBody| project.name).await?)
     } else {
-        let call = invocation.project().ok()?.call(Method::GET, &["environments"]);
+        let call = invocation.project().ok()?.request(operations::list_environments());
         (invocation.target.environment_name(), names(call, |item: EnvironmentBody| item.name).await?)
     };
     // If the name exists, suggest nothing: the error is about another name in the command.
@@ -60,7 +65,7 @@ async fn find(invocation: &Invocation, code: Option<Code>) -> Option<String> {
 }
 
 async fn names<T: DeserializeOwned + Send + 'static>(
-    call: Call,
+    call: Call<List<T>>,
     name: fn(T) -> String,
 ) -> Option<Vec<String>> {
     let items = call.query("page_size", PAGE_SIZE_MAX).pages::<T>().all().await.ok()?;

@@ -12,9 +12,9 @@ use crate::user_list;
 use clap::{Args, Subcommand};
 use exact_json::merge_patch;
 use guardian_client::api::{
-    BindingBody, BindingField, Code, ConfigBody, ConfigPut, SegmentUseBody, SegmentUsesBody,
+    BindingBody, BindingField, Code, ConfigBody, ConfigPut, SegmentUseBody, SegmentUsesBody, operations,
 };
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
@@ -89,10 +89,8 @@ pub async fn run(invocation: &Invocation, command: SegmentVerb) -> Result {
         }
         SegmentVerb::UsedBy { key } => {
             require_segment(&environment.config(&key).await?)?;
-            let uses = environment
-                .call(Method::GET, &["configs", &key, "used-by"])
-                .json::<SegmentUsesBody>()
-                .await?;
+            let uses =
+                environment.request(operations::get_segment_uses(&key)).json::<SegmentUsesBody>().await?;
 
             if uses.hidden > 0 {
                 note(&format!("Not listed: {} that you may not read.", counted(&uses.hidden, "flag")));
@@ -116,15 +114,19 @@ async fn set(invocation: &Invocation, environment: &EnvironmentClient, args: &Se
 
 impl SegmentSetArgs {
     /// The call that creates the segment, or changes it as it is now.
-    async fn call(&self, environment: &EnvironmentClient, condition: Option<&TextObject>) -> Result<Call> {
+    async fn call(
+        &self,
+        environment: &EnvironmentClient,
+        condition: Option<&TextObject>,
+    ) -> Result<Call<ConfigBody>> {
         let update = match ConfigUpdate::read(environment, &self.key, None, &self.change.review).await {
             Err(failure) if failure.code == Some(Code::ConfigNotFound) && self.remove.is_empty() => {
                 let text = self.edit(TextObject::default(), condition)?;
                 let schema =
                     BindingField::Named(BindingBody { name: SEGMENT_SCHEMA.to_owned(), version: None });
                 let body = ConfigPut { schema, ..put_body(&tree(&text)?)? };
-                let call = environment.call(Method::PUT, &["configs", &self.key]);
-                return Ok(call.body(&body).precondition(CallPrecondition::Absent));
+                let call = environment.request(operations::put_config(&self.key, &body));
+                return Ok(call.precondition(CallPrecondition::Absent));
             }
             update => update?,
         };

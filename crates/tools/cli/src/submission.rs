@@ -9,6 +9,7 @@ use crate::prompt::is_terminal;
 use crate::readers::{ChangedConfigs, revision_of};
 use crate::{assumed_environment, followed, proposal, secret, temporary};
 use futures_util::future::LocalBoxFuture;
+use guardian_client::api::operation::Holds;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient};
 use guardian_toolkit::exit;
@@ -20,7 +21,7 @@ impl Invocation {
     /// Makes a change and prints the result. For a dry run, prints the effects.
     pub async fn change<T: DeserializeOwned + Serialize>(
         &self,
-        call: Call,
+        call: Call<impl Holds<T>>,
         args: &ChangeArgs,
         done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
@@ -32,7 +33,7 @@ impl Invocation {
     pub async fn change_config<T: DeserializeOwned + Serialize>(
         &self,
         key: &str,
-        call: Call,
+        call: Call<impl Holds<T>>,
         args: &ChangeArgs,
         done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
@@ -106,7 +107,15 @@ impl Invocation {
     }
 
     /// Returns the response if the change was made. A dry run and a change request are printed.
-    pub async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
+    pub fn make<'a, Response>(
+        &'a self,
+        call: Call<Response>,
+        args: &'a ChangeArgs,
+    ) -> impl Future<Output = Result<Option<ApiResponse>>> + use<'a, Response> {
+        self.make_untyped(call.untyped(), args)
+    }
+
+    async fn make_untyped(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
             let answer = Box::pin(ChangeCall::from(call).preview(&args.review)).await?;
@@ -135,9 +144,9 @@ impl Invocation {
 
     /// Makes or proposes a change. If the server makes it a request unasked, follows that. Returns `None` for any other
     /// request, which is printed and, with `--wait`, followed. `explain` turns a refusal of the call into a failure.
-    pub async fn submit(
+    pub async fn submit<Response>(
         &self,
-        call: Call,
+        call: Call<Response>,
         review: &ReviewArgs,
         explain: impl Fn(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {

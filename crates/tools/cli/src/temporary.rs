@@ -3,8 +3,8 @@
 use crate::invocation::Invocation;
 use crate::optional_read::unless_refused;
 use crate::output::{actor_name, ago, inert};
-use guardian_client::api::{ChangeRequestBody, TemporaryValueBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ChangeRequestBody, TemporaryValueBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// Maximum number of values that one note names.
@@ -12,8 +12,10 @@ const NAMED_VALUES_MAX: usize = 3;
 
 /// The ends that are still to come in an environment, or in all, the newest first. None if the caller may not list them.
 pub async fn ends(project: &ProjectClient, environment: Option<&str>) -> Result<Vec<ChangeRequestBody>> {
-    let open =
-        project.call(Method::GET, &["changes"]).query("state", "open").query_if("environment", environment);
+    let open = project
+        .request(operations::list_changes())
+        .query("state", "open")
+        .query_if("environment", environment);
     let mut ends: Vec<ChangeRequestBody> = unless_refused(open.pages().all().await)?.unwrap_or_default();
     ends.retain(|request| request.ends.is_some());
     Ok(ends)

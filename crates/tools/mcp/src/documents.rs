@@ -5,8 +5,7 @@ use crate::answer::{ToolResult, fitted};
 use crate::arguments::{ToolArguments, usage};
 use crate::session::AssistantProject;
 use exact_json::{JsonNode, PasswordMask, parse};
-use guardian_client::Method;
-use guardian_client::api::{CIPHERTEXT_PREFIX, ConfigBody, Document};
+use guardian_client::api::{CIPHERTEXT_PREFIX, ConfigBody, Document, operations};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -22,7 +21,7 @@ struct StoredSchema {
 
 pub(crate) async fn read_config(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResult {
     let environment = project.environment(arguments.needed_text("environment")?);
-    let call = environment.call(Method::GET, &["configs", arguments.needed_text("key")?]);
+    let call = environment.request(operations::get_config(arguments.needed_text("key")?));
     let version = arguments.number("version");
     let response = call.query_if("version", version).query("reveal", false).send().await?;
     let config: ConfigBody = response.json()?;
@@ -46,8 +45,8 @@ pub(crate) async fn read_config(project: &AssistantProject<'_>, arguments: &Tool
     let wants_schema = only.map_or(offset == 0, |only| only == "schema");
     match config.meta.schema.filter(|schema| wants_schema && schema.version != BUILT_IN_VERSION) {
         Some(schema) => {
-            let call = project.get(&["schemas", &schema.name, "versions", &schema.version.to_string()]);
-            let text = call.json::<StoredSchema>().await?.schema;
+            let call = project.request(operations::get_schema_version(&schema.name, schema.version));
+            let text = call.untyped().json::<StoredSchema>().await?.schema;
             let (pointer, offset) = if only.is_some() { (pointer, offset) } else { ("", 0) };
             add_part(&mut answer, "schema", &part_at(text.as_str(), pointer)?, offset)?;
         }

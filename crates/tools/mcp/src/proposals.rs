@@ -4,8 +4,10 @@ use crate::answer::{ToolResult, fitted};
 use crate::arguments::{ToolArguments, usage};
 use crate::reads::diffs;
 use crate::session::AssistantProject;
-use guardian_client::api::{BindingBody, BindingField, ConfigPut, Document, EffectBody, ImpactBody};
-use guardian_client::{Call, CallPrecondition, Error, Method};
+use guardian_client::api::{
+    BindingBody, BindingField, ConfigPut, Document, EffectBody, ImpactBody, RollbackBody, operations,
+};
+use guardian_client::{Call, CallPrecondition, Error};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -56,8 +58,7 @@ fn change(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResu
     refuse_idle_arguments(action, arguments)?;
 
     let call = if action == "undo" {
-        let id = arguments.needed_number("change_request")?.to_string();
-        project.client.project(&project.name).call(Method::POST, &["changes", &id, "undo"])
+        project.request(operations::undo_change(arguments.needed_number("change_request")?)).untyped()
     } else {
         config_change(project, action, arguments)?
     };
@@ -82,23 +83,26 @@ fn config_change(
         serde_json::from_str(text).map_err(|error| usage(format!("json is not JSON: {error}")))
     };
     let patch = |media_type| -> ToolResult<Call> {
-        Ok(environment.call(Method::PATCH, &["configs", key]).bytes(media_type, json()?.as_str().into()))
+        Ok(environment
+            .request(operations::patch_config(key))
+            .untyped()
+            .bytes(media_type, json()?.as_str().into()))
     };
 
     let call = match action {
         "merge_patch" => patch("application/merge-patch+json")?,
         "json_patch" => patch("application/json-patch+json")?,
-        "delete" => environment.call(Method::DELETE, &["configs", key]),
+        "delete" => environment.request(operations::delete_config(key)).untyped(),
         "create" => {
             let mut body = ConfigPut::new(json()?);
             if let Some(name) = arguments.text("schema") {
                 body.schema = BindingField::Named(BindingBody::new(name));
             }
-            environment.call(Method::PUT, &["configs", key]).body(&body)
+            environment.request(operations::put_config(key, &body)).untyped()
         }
         _ => {
-            let body = json!({"to_version": arguments.needed_number("to_version")?});
-            environment.call(Method::POST, &["configs", key, "rollback"]).body(&body)
+            let body = RollbackBody::new(arguments.needed_number("to_version")?);
+            environment.request(operations::rollback_config(key, &body)).untyped()
         }
     };
 

@@ -4,7 +4,7 @@ use crate::answer::{ToolResult, fitted};
 use crate::arguments::{ToolArguments, usage};
 use crate::session::AssistantProject;
 use guardian_client::Call;
-use guardian_client::api::{ChangeRequestBody, ConfigDifferenceBody, Document, EffectBody, List};
+use guardian_client::api::{ChangeRequestBody, ConfigDifferenceBody, Document, EffectBody, List, operations};
 use guardian_toolkit::given_time::GivenTime;
 use serde_json::{Value, json};
 
@@ -16,14 +16,17 @@ const HISTORY_PAGES_MAX: usize = 50;
 /// The number of change requests that `recent_changes` lists.
 const REQUESTS_MAX: usize = 10;
 
-fn paged(call: Call, arguments: &ToolArguments, size: usize) -> Call {
-    call.query("page_size", size).query_if("page_token", arguments.text("page_token"))
+/// The model gets the JSON of the page as it is.
+fn paged<Response>(call: Call<Response>, arguments: &ToolArguments, size: usize) -> Call {
+    call.untyped().query("page_size", size).query_if("page_token", arguments.text("page_token"))
 }
 
 pub(crate) async fn search(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResult {
     let call = match arguments.text("text") {
-        Some(text) => paged(project.get(&["search"]).query("q", text), arguments, PAGE_SIZE),
-        None => paged(project.get(&["uses"]), arguments, KEYS_PAGE_SIZE),
+        Some(text) => {
+            paged(project.request(operations::search_configs()).query("q", text), arguments, PAGE_SIZE)
+        }
+        None => paged(project.request(operations::list_last_uses()), arguments, KEYS_PAGE_SIZE),
     };
     let call = call.query_if("environment", arguments.text("environment"));
     Ok(fitted(&call.query_if("prefix", arguments.text("prefix")).json::<Value>().await?))
@@ -32,7 +35,10 @@ pub(crate) async fn search(project: &AssistantProject<'_>, arguments: &ToolArgum
 /// The activity has the changed values, and the changes of the bases. The history of a config has neither.
 pub(crate) async fn history(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResult {
     let key = arguments.needed_text("key")?;
-    let call = project.get(&["activity"]).query("environment", arguments.needed_text("environment")?);
+    let call = project
+        .request(operations::list_activity())
+        .untyped()
+        .query("environment", arguments.needed_text("environment")?);
     let call = call.query("prefix", key).query("include", "values").query("page_size", PAGE_SIZE);
 
     // The activity takes only a prefix, so a page may have nothing but longer keys.
@@ -59,7 +65,11 @@ pub(crate) async fn recent_changes(project: &AssistantProject<'_>, arguments: &T
         Some(Some((since, token))) => (Some(since).filter(|since| !since.is_empty()), Some(token)),
         Some(None) => return Err(usage("page_token must be a next_page_token of recent_changes")),
     };
-    let call = project.get(&["activity"]).query("include", "values").query("page_size", PAGE_SIZE);
+    let call = project
+        .request(operations::list_activity())
+        .untyped()
+        .query("include", "values")
+        .query("page_size", PAGE_SIZE);
     let call = call.query_if("environment", arguments.text("environment")).query_if("from", since);
     let mut answer: Value = call.query_if("page_token", token).json().await?;
     if let Some(next) = answer["next_page_token"].as_str().filter(|next| !next.is_empty()) {
@@ -70,13 +80,18 @@ pub(crate) async fn recent_changes(project: &AssistantProject<'_>, arguments: &T
     }
 
     // An alert of one environment can have its cause in another, so these are of the whole project.
-    let alerts = project.get(&["alerts"]).query("state", "open").query("page_size", PAGE_SIZE);
+    let alerts = project
+        .request(operations::list_alerts())
+        .untyped()
+        .query("state", "open")
+        .query("page_size", PAGE_SIZE);
     let alerts: List<Value> = alerts.json().await?;
     answer["has_more_alerts"] = (!alerts.next_page_token.is_empty()).then_some(true).into();
     answer["open_alerts"] = alerts.items.into();
 
     // An aborted rollout has made no version, so only its request tells of it.
-    let requests = project.get(&["changes"]).query_if("environment", arguments.text("environment"));
+    let requests =
+        project.request(operations::list_changes()).query_if("environment", arguments.text("environment"));
     let requests: List<ChangeRequestBody> = requests.query("page_size", REQUESTS_MAX).json().await?;
     let brief = |request: &ChangeRequestBody| {
         let ChangeRequestBody { id, state, message, reason, created_at, guard, .. } = request;
@@ -92,7 +107,7 @@ pub(crate) async fn recent_changes(project: &AssistantProject<'_>, arguments: &T
 }
 
 pub(crate) async fn compare(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResult {
-    let call = paged(project.get(&["compare"]), arguments, PAGE_SIZE);
+    let call = paged(project.request(operations::compare_environments()), arguments, PAGE_SIZE);
     let call = call.query("from", arguments.needed_text("from")?).query("to", arguments.needed_text("to")?);
     let page: List<ConfigDifferenceBody> = call.query_if("prefix", arguments.text("prefix")).json().await?;
 
@@ -124,7 +139,7 @@ pub(crate) async fn evaluate_flag(project: &AssistantProject<'_>, arguments: &To
 
 pub(crate) async fn explain_rollout(project: &AssistantProject<'_>, arguments: &ToolArguments) -> ToolResult {
     let id = arguments.needed_number("change_request")?;
-    let mut request: ChangeRequestBody = project.get(&["changes", &id.to_string()]).json().await?;
+    let mut request: ChangeRequestBody = project.request(operations::get_change(id)).json().await?;
     let effects = diffs(&request.effects.take().unwrap_or_default());
     let link = project.link(&request.console_path);
     // A long list loses its end, and the newest comments matter most.
@@ -150,10 +165,15 @@ pub(crate) async fn readers(project: &AssistantProject<'_>, arguments: &ToolArgu
     let environment = arguments.needed_text("environment")?;
     if let Some(key) = arguments.text("key") {
         // The list would take a misspelt key for one that nobody runs.
-        project.get(&["environments", environment, "configs", key]).query("reveal", false).send().await?;
+        project
+            .environment(environment)
+            .request(operations::get_config(key))
+            .query("reveal", false)
+            .send()
+            .await?;
     }
 
-    let call = project.get(&["environments", environment, "instances"]);
+    let call = project.environment(environment).request(operations::list_instances());
     let call = call.query_if("key", arguments.text("key")).query_if("state", arguments.text("state"));
     Ok(fitted(&paged(call, arguments, PAGE_SIZE).json::<Value>().await?))
 }

@@ -1,8 +1,9 @@
 //! The connection to the cluster, and the check that its credential is the key of an assistant.
 
 use crate::answer::{ToolFailure, ToolResult};
-use guardian_client::api::CallerBody;
-use guardian_client::{Call, Client, EnvironmentClient, Method};
+use guardian_client::api::operation::{InProject, Request};
+use guardian_client::api::{CallerBody, operations};
+use guardian_client::{Call, Client, EnvironmentClient};
 use guardian_toolkit::context::{Options, Target};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::output::note;
@@ -47,7 +48,7 @@ impl AssistantSession {
     /// Asks for each call, because the file of the credential may have changed since the last one.
     pub(crate) async fn project(&self) -> ToolResult<AssistantProject<'_>> {
         let refusal = |what: &str| ToolFailure::Usage(format!("the credential is {what}; {ADVICE}"));
-        let key = match self.client.call(Method::GET, &["auth", "me"]).json().await? {
+        let key = match self.client.request(operations::me()).json().await? {
             CallerBody::User(_) => {
                 return Err(refusal("a person's sign-in, which an assistant must not use"));
             }
@@ -65,9 +66,8 @@ impl AssistantSession {
 }
 
 impl AssistantProject<'_> {
-    /// A read of a path below the project.
-    pub(crate) fn get(&self, path: &[&str]) -> Call {
-        self.client.project(&self.name).call(Method::GET, path)
+    pub(crate) fn request<Response>(&self, request: Request<InProject, Response>) -> Call<Response> {
+        self.client.project(&self.name).request(request)
     }
 
     pub(crate) fn environment(&self, name: &str) -> EnvironmentClient {

@@ -11,7 +11,6 @@ use domain::{
 };
 use serde::Serialize;
 use serde_json::{Map, Value};
-use utoipa::ToSchema;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
@@ -178,8 +177,8 @@ fn object<const N: usize>(members: [(&str, Value); N]) -> Value {
     members.into_iter().collect()
 }
 
-/// Takes only bodies of the API: no domain type has a schema.
-fn body_value(body: &(impl Serialize + ToSchema)) -> Value {
+/// For bodies of the API only: the stored form of a domain type must not be shown.
+fn body_value(body: &impl Serialize) -> Value {
     serde_json::to_value(body).expect("the keys of a body are strings")
 }
 

@@ -116,7 +116,7 @@ function showOperation(path, method, operation) {
     prose(operation.description),
     el("p", {},
       "Its id is ", el("a", { href: "#" + operation.operationId }, code(operation.operationId)), ". ",
-      operation.security ? ["It needs ", signIn, "."] : "It needs no sign-in."),
+      operation.security?.length === 0 ? "It needs no sign-in." : ["It needs ", signIn, "."]),
     parameters(operation),
     body ? [el("h3", {}, "Body"), prose(body.description), bodies(body.content)] : null,
     el("h3", {}, "Answers"), answers(operation));
@@ -168,9 +168,20 @@ function showAuthentication(schemes) {
   ];
 }
 
+// The operation with the shared parameters and responses in place of the references to them.
+function resolved(api, operation) {
+  const inPlace = ({ $ref, ...own }) => {
+    const [, , kind, name] = $ref?.split("/") ?? [];
+    return { ...api.components[kind]?.[name], ...own };
+  };
+  const responses = Object.entries(operation.responses).map(([status, answer]) => [status, inPlace(answer)]);
+  return { ...operation, parameters: operation.parameters?.map(inPlace), responses: Object.fromEntries(responses) };
+}
+
 function operationsOf(api, tag) {
   return Object.entries(api.paths).flatMap(([path, item]) =>
-    METHODS.filter((method) => item[method]?.tags?.includes(tag)).map((method) => showOperation(path, method, item[method])));
+    METHODS.filter((method) => item[method]?.tags?.includes(tag))
+      .map((method) => showOperation(path, method, resolved(api, item[method]))));
 }
 
 function show(api) {

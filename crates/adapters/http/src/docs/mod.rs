@@ -4,23 +4,26 @@ mod page;
 mod problems;
 
 use crate::compress::{self, AcceptedEncoding, Coding, PrecompressedText};
-use crate::openapi::refusals;
-use crate::problem::Code;
+use crate::routes::routes;
 use crate::state::Api;
 use axum::Router;
-use axum::extract::State;
 use axum::response::Response;
 use axum::routing::get;
 use page::page;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
+use std::sync::LazyLock;
 
-refusals! {
-    InternalRefusals: &[Code::RateLimited, Code::Internal];
-}
+/// The committed `OpenAPI` document.
+pub const OPENAPI_YAML: &str = include_str!("../../../../../openapi.yaml");
 
-pub(crate) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(openapi)).routes(routes!(docs))
+static YAML: LazyLock<PrecompressedText> = LazyLock::new(|| PrecompressedText::new(OPENAPI_YAML.into()));
+/// The same document for the page, because a browser cannot read YAML.
+static JSON: LazyLock<PrecompressedText> = LazyLock::new(|| {
+    let document: yaml_serde::Value = yaml_serde::from_str(OPENAPI_YAML).expect("openapi.yaml is YAML");
+    PrecompressedText::new(serde_json::to_string(&document).expect("its keys are strings").into())
+});
+
+pub(crate) fn routes() -> Router<Api> {
+    routes![openapi, docs]
 }
 
 /// The script, the style and the data of the page; they are not API operations.
@@ -32,21 +35,14 @@ pub(crate) fn assets() -> Router<Api> {
         .route("/problems/{code}", get(problems::problem_type))
 }
 
-/// Read this document
-#[utoipa::path(get, path = "/openapi.yaml", tag = "operations", security(()),
-    responses((status = 200, description = "This document", body = serde_json::Value,
-        content_type = "application/yaml"), InternalRefusals))]
-async fn openapi(State(api): State<Api>, AcceptedEncoding(coding): AcceptedEncoding) -> Response {
-    precompressed("application/yaml", &api.description.yaml, coding)
+async fn openapi(AcceptedEncoding(coding): AcceptedEncoding) -> Response {
+    precompressed("application/yaml", &YAML, coding)
 }
 
-async fn openapi_json(State(api): State<Api>, AcceptedEncoding(coding): AcceptedEncoding) -> Response {
-    precompressed("application/json", &api.description.json, coding)
+async fn openapi_json(AcceptedEncoding(coding): AcceptedEncoding) -> Response {
+    precompressed("application/json", &JSON, coding)
 }
 
-/// Read this document as a page
-#[utoipa::path(get, path = "/docs", tag = "operations", security(()),
-    responses((status = 200, description = "A page", body = String, content_type = "text/html"), InternalRefusals))]
 async fn docs() -> Response {
     page("text/html; charset=utf-8", include_str!("index.html"))
 }

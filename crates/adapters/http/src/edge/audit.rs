@@ -45,7 +45,7 @@ impl AuditedRequest {
             return;
         }
 
-        let operation = info.operation.map(|operation| operation.id.clone());
+        let operation = info.operation.map(|operation| operation.id.to_owned());
         let path = self.uri.path();
         let refusal = RefusedRequest {
             operation: operation.unwrap_or_else(|| self.method.to_string()),

@@ -61,13 +61,6 @@ pub(super) fn refused(
     response
 }
 
-fn described(id: &str, handling: Handling) -> OperationInfo {
-    OperationInfo {
-        id: id.to_owned(),
-        identifies: true,
-        produces: Vec::new(),
-        parameters: Vec::new(),
-        headers: Vec::new(),
-        handling,
-    }
+fn described(id: &'static str, handling: Handling) -> OperationInfo {
+    OperationInfo { id, identifies: true, produces: Vec::new(), parameters: Vec::new(), handling }
 }

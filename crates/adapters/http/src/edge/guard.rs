@@ -110,7 +110,7 @@ where
         };
 
         Box::pin(async move {
-            let operation = info.operation.map(|operation| operation.id.as_str());
+            let operation = info.operation.map(|operation| operation.id);
             // Create the span only for a traced request, to save an allocation on all other requests.
             let span = if Span::current().is_none() {
                 Span::none()

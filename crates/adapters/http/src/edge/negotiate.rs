@@ -33,7 +33,7 @@ fn came_by_http11(request: &Request) -> bool {
 
 /// Refuses a request if the client accepts none of the available media types. `produces` lists these types, and is
 /// empty for a response without a body.
-pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Problem> {
+pub(super) fn accept(headers: &HeaderMap, produces: &[&str]) -> Result<(), Problem> {
     let lines = headers.get_all(ACCEPT);
     // The usual headers need no parsing.
     if lines.iter().all(|line| line == "*/*" || produces.iter().any(|kind| line == kind)) {
@@ -98,8 +98,7 @@ mod tests {
 
     fn accepted(header: &str, produces: &[&str]) -> bool {
         let headers = HeaderMap::from_iter([(ACCEPT, header.parse().expect("a value"))]);
-        let produces: Vec<String> = produces.iter().map(ToString::to_string).collect();
-        accept(&headers, &produces).is_ok()
+        accept(&headers, produces).is_ok()
     }
 
     #[test]

@@ -68,7 +68,7 @@ impl Drop for RequestObserver {
         self.observer.finished(&FinishedRequest {
             method: self.method,
             route: self.route(),
-            operation: self.operation.map(|known| known.id.as_str()),
+            operation: self.operation.map(|known| known.id),
             status: self.status,
             code: self.problem.as_ref().map(|problem| problem.code().as_str()),
             limit: self.problem.as_ref().map_or_default(Problem::limit),

@@ -4,19 +4,13 @@ use super::query::parsed;
 use application::overview::PrincipalId;
 use domain::{ApiKeyId, Permission, UserId};
 use serde::{Deserialize, Deserializer};
-use utoipa::IntoParams;
 
 /// The filters of a list of grants.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct AccessQuery {
-    /// Only this permission.
-    #[param(value_type = Option<String>, max_length = 64, example = "config:document:write")]
     #[serde(deserialize_with = "permission")]
     pub(crate) permission: Option<Permission>,
-    /// Only this principal: `user:<id>` or `api-key:<id>`.
-    #[param(value_type = Option<String>, max_length = 128, pattern = "^(user|api-key):[a-z0-9_-]+$")]
     #[serde(deserialize_with = "principal")]
     pub(crate) principal: Option<PrincipalId>,
 }

@@ -3,7 +3,6 @@
 use super::query::{parsed, whole_number};
 use domain::limits::{API_KEY_OVERLAP_MS_DEFAULT, API_KEY_OVERLAP_MS_MAX};
 use serde::{Deserialize, Deserializer};
-use utoipa::IntoParams;
 
 /// Maximum length of an actor, in bytes: `api-key:` and an id.
 const ACTOR_BYTES_MAX: usize = 128;
@@ -11,23 +10,17 @@ const ACTOR_BYTES_MAX: usize = 128;
 const OVERLAP_SECONDS_MAX: u64 = API_KEY_OVERLAP_MS_MAX / 1000;
 
 /// The filter of a list of API keys.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct CreatedByQuery {
-    /// Only API keys that this actor created: `user:<id>`, `api-key:<id>` or `system`.
-    #[param(value_type = Option<String>, max_length = 128, pattern = "^[a-z0-9:_-]*$", example = "system")]
     #[serde(deserialize_with = "actor")]
     pub(crate) created_by: Option<String>,
 }
 
 /// The overlap: how long a rotated secret stays valid.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct OverlapQuery {
-    /// How long the previous secret stays valid, in seconds; 0 revokes it immediately.
-    #[param(value_type = Option<u64>, minimum = 0, maximum = 2_592_000, default = 86400, example = 86400)]
     #[serde(deserialize_with = "overlap_seconds")]
     overlap_seconds: Option<u64>,
 }

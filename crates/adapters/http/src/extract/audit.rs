@@ -10,38 +10,24 @@ use domain::{ProjectName, Timestamp};
 use http::header::ACCEPT;
 use http::request::Parts;
 use serde::{Deserialize, Deserializer};
-use utoipa::IntoParams;
 
 /// Maximum length of a filter value, in bytes.
 const FILTER_BYTES_MAX: usize = 512;
 
 /// The filter of an audit search.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct AuditSearch {
-    /// The actor: the e-mail address of a user, `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
-    #[param(value_type = Option<String>, max_length = 512, pattern = "actor", example = "system")]
     #[serde(deserialize_with = "filter")]
     actor: Option<String>,
-    /// The action; a `*` at the end matches any suffix. An unknown action matches no record.
-    #[param(value_type = Option<String>, max_length = 512, pattern = "line", example = "auth.*")]
     #[serde(deserialize_with = "filter")]
     action: Option<String>,
-    /// The resource; a `*` at the end matches any suffix.
-    #[param(value_type = Option<String>, max_length = 512, pattern = "line")]
     #[serde(deserialize_with = "filter")]
     resource: Option<String>,
-    /// Only records with this outcome.
-    #[param(value_type = Option<String>, pattern = "^(success|denied|failure)$", example = "denied")]
     #[serde(deserialize_with = "outcome")]
     outcome: Option<AuditOutcome>,
-    /// The earliest time (RFC 3339), inclusive.
-    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T00:00:00Z")]
     #[serde(deserialize_with = "time")]
     from: Option<Timestamp>,
-    /// The latest time (RFC 3339), exclusive.
-    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-22T00:00:00Z")]
     #[serde(deserialize_with = "time")]
     until: Option<Timestamp>,
 }
@@ -81,13 +67,9 @@ fn outcome<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<AuditOut
 }
 
 /// Where a forward read of the audit begins.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct AuditStart {
-    /// `start` for the oldest retained record, `now` for only new records, the `cursor` of a response, or the `number`
-    /// and `head` of a record, joined by `-`.
-    #[param(value_type = Option<String>, pattern = "^(start|now|[0-9]{1,19}-[0-9a-f]{64})$", default = "start")]
     #[serde(deserialize_with = "start")]
     pub(crate) after: StreamStart,
 }

@@ -10,7 +10,6 @@ use http::{HeaderMap, Uri};
 use secrecy::SecretString;
 use serde::{Deserialize, Deserializer};
 use std::convert::Infallible;
-use utoipa::IntoParams;
 
 /// Maximum length of a parameter from an identity provider other than the code, in bytes.
 const RETURNED_BYTES_MAX: usize = 2048;
@@ -37,13 +36,9 @@ impl<S: Send + Sync> FromRequestParts<S> for RequestHead {
 }
 
 /// How the client receives and stores its session.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ModeQuery {
-    /// `cookie`: the tokens are cookies that scripts cannot read, and the body has a `csrf_token` for `X-CSRF-Token`.
-    /// The default is tokens in the body.
-    #[param(value_type = Option<String>, pattern = "^cookie$", example = "cookie")]
     #[serde(deserialize_with = "cookie_mode")]
     mode: bool,
 }
@@ -56,13 +51,9 @@ impl ModeQuery {
 }
 
 /// Where a sign-in at an identity provider ends.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct RedirectQuery {
-    /// `console`: the callback redirects to the web console, with the session in cookies. A challenge or a refusal is in
-    /// the fragment of the URL.
-    #[param(value_type = Option<String>, pattern = "^console$", example = "console")]
     #[serde(deserialize_with = "to_console")]
     pub(crate) redirect: bool,
 }
@@ -72,42 +63,29 @@ fn to_console<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Err
 }
 
 /// Whether the current session ends too.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ExceptCurrentQuery {
-    /// `true`: keep the current session. Its access token becomes invalid, so refresh the session.
-    #[param(value_type = Option<bool>, example = true)]
     #[serde(deserialize_with = "flag")]
     pub(crate) except_current: bool,
 }
 
 /// Whether the API keys of a deactivated user are revoked.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct RevokeKeysQuery {
-    /// `true`: revoke the API keys, join tokens and trust rules that the user created, directly or through an API key.
-    #[param(value_type = Option<bool>, example = true)]
     #[serde(deserialize_with = "flag")]
     pub(crate) revoke_api_keys: bool,
 }
 
 /// The parameters of the redirect from an identity provider (RFC 6749 section 4.1.2, RFC 9207).
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct CallbackQuery {
-    /// The authorization code.
-    #[param(value_type = Option<String>, max_length = 8192)]
     #[serde(deserialize_with = "returned_code")]
     pub(crate) code: Option<SecretString>,
-    /// The `state` of the authorization request.
-    #[param(value_type = Option<String>, max_length = 2048)]
     #[serde(deserialize_with = "returned_secret")]
     pub(crate) state: Option<SecretString>,
-    /// The error code, if there is no authorization code.
-    #[param(value_type = Option<String>, max_length = 2048)]
     #[serde(deserialize_with = "returned")]
     pub(crate) error: Option<String>,
 }

@@ -5,24 +5,15 @@ use crate::problem::{Code, Problem};
 use application::Portion;
 use domain::ConfigKey;
 use serde::Deserialize;
-use utoipa::IntoParams;
 
 /// The part of the change that the request makes.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct BatchQuery {
-    /// `true`: change as many configs as fit into one transaction, sorted by key, instead of refusing more. Repeat the
-    /// request with `after_key` until it has no `results`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     batch: bool,
-    /// Documented with the other parameters of a proposal.
-    #[param(ignore)]
     #[serde(deserialize_with = "flag")]
     propose: bool,
-    /// With `batch=true`: the key of the last result of the previous batch.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "config key")]
     after_key: Option<String>,
 }
 

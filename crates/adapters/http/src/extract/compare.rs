@@ -5,31 +5,19 @@ use crate::problem::Problem;
 use application::Moment;
 use domain::{EnvironmentName, Revision};
 use serde::{Deserialize, Deserializer};
-use utoipa::IntoParams;
 
 /// The environments to compare.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct CompareQuery {
-    /// The first environment.
-    #[param(value_type = String, required = true, max_length = 63, pattern = "name", example = "default")]
     #[serde(deserialize_with = "environment")]
     from: Option<EnvironmentName>,
-    /// The second environment.
-    #[param(value_type = String, required = true, max_length = 63, pattern = "name", example = "default")]
     #[serde(deserialize_with = "environment")]
     to: Option<EnvironmentName>,
-    /// `own`: compare only the environments' own layers. The default, `effective`, compares the effective documents.
-    #[param(value_type = Option<String>, pattern = "^(effective|own)$", example = "effective")]
     #[serde(deserialize_with = "own")]
     pub(crate) layer: bool,
-    /// `equal`: also count the configs that are equal.
-    #[param(value_type = Option<String>, pattern = "^equal$", example = "equal")]
     #[serde(deserialize_with = "equal")]
     pub(crate) include: bool,
-    /// Compare the state at this revision.
-    #[param(value_type = Option<u64>, minimum = 1, example = 1)]
     #[serde(deserialize_with = "revision")]
     revision: Option<Revision>,
 }

@@ -1,7 +1,7 @@
 //! The parameters of the operations on instances.
 
 use super::BoundedBody;
-use super::path::{EnvironmentNameParam, ProjectNameParam, name_params, names, params, text};
+use super::path::{names, params, text};
 use super::query::{one_of, parsed};
 use crate::problem::Problem;
 use application::fleet::{InstanceFilter, InstanceState};
@@ -15,8 +15,6 @@ use http::request::Parts;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::convert::Infallible;
-use utoipa::IntoParams;
-use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 /// The body of a report: room for the most keys, labels and reasons that it may have.
 pub(crate) type ReportBytes = BoundedBody<{ 128 * 1024 }, 1>;
@@ -34,21 +32,11 @@ impl<S: Sync> FromRequestParts<S> for NamesUsedKeys {
     }
 }
 
-name_params! {
-    ReportingInstanceParam: InstanceName::PATTERN, InstanceName::BYTES_MAX;
-}
-
 names! {
     /// An instance in an environment.
     InstancePath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The environment's name.
-        #[param(value_type = EnvironmentNameParam, inline, example = "default")]
         environment: EnvironmentName = EnvironmentName::parse,
-        /// The instance's id.
-        #[param(value_type = ReportingInstanceParam, inline, example = "web-1")]
         instance: InstanceName = InstanceName::parse,
     }
 }
@@ -60,24 +48,15 @@ impl InstancePath {
 }
 
 /// The filter of a list of instances.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct InstanceListQuery {
-    /// Only instances in this state.
-    #[param(value_type = Option<String>, pattern = "^(current|behind|rejected|lost)$", example = "current")]
     #[serde(deserialize_with = "state")]
     state: Option<InstanceState>,
-    /// Only instances with this label, written `name=value`; may be repeated.
-    #[param(required = false, schema_with = labels_schema)]
     #[serde(deserialize_with = "labels")]
     label: Labels,
-    /// Only the readers of this config, each with `runs`.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "config key", example = "checkout.limits")]
     #[serde(deserialize_with = "key")]
     key: Option<ConfigKey>,
-    /// `true`: also count the readers of each config, in `by_key`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "super::query::flag")]
     pub(crate) by_key: bool,
 }
@@ -86,12 +65,6 @@ impl InstanceListQuery {
     pub(crate) fn filter(self) -> InstanceFilter {
         InstanceFilter { state: self.state, labels: self.label, key: self.key }
     }
-}
-
-fn labels_schema() -> Array {
-    let pattern = "^[a-z][a-z0-9._-]{0,62}=[ -~]{1,128}$";
-    let text = ObjectBuilder::new().schema_type(Type::String).pattern(Some(pattern)).examples(["zone=a"]);
-    ArrayBuilder::new().items(text.build()).max_items(Some(LABELS_MAX)).build()
 }
 
 fn state<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<InstanceState>, D::Error> {

@@ -66,9 +66,11 @@ pub(crate) use precondition::{
     CreateOnly, EnvironmentPrecondition, IfMatch, IfNoneMatch, PolicyPrecondition, PutPrecondition,
     RollbackPrecondition, SchemaPrecondition,
 };
+#[cfg(test)]
+pub(crate) use query::OverwriteQuery;
 pub(crate) use query::{
-    ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OverwriteQuery,
-    OwnLayerQuery, PageQuery, Query, ReadQuery, check_parameters,
+    ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OwnLayerQuery, PageQuery,
+    Query, ReadQuery, check_parameters,
 };
 pub(crate) use ready::ReadyQuery;
 pub(crate) use review::{

@@ -7,51 +7,34 @@ use crate::problem::Problem;
 use application::overview::{ActionTarget, ActivityFilter, ActivityOptions};
 use domain::limits::CONFIG_KEY_BYTES_MAX;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName, Revision, Timestamp};
+use guardian_api::operations::parameters::ENVIRONMENTS_NAMED_MAX;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
-use utoipa::IntoParams;
-use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 /// Maximum length of the text of a search, in characters.
 const SEARCH_CHARS_MAX: usize = 200;
-/// Maximum number of environments that one request names.
-const ENVIRONMENTS_MAX: usize = 100;
 
 /// The part of the matrix.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct MatrixQuery {
-    /// Only this column; may be repeated.
-    #[param(required = false, schema_with = environments_schema)]
     #[serde(deserialize_with = "environments")]
     pub(crate) environment: BTreeSet<EnvironmentName>,
-    /// Only the rows whose keys have this prefix.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
-    /// `true`: only the rows with `differs`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) differences: bool,
 }
 
 /// The keys whose last use is asked for.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct LastUseQuery {
-    /// Only this environment; may be repeated.
-    #[param(required = false, schema_with = environments_schema)]
     #[serde(deserialize_with = "environments")]
     pub(crate) environment: BTreeSet<EnvironmentName>,
-    /// Only the keys with this prefix.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
-    /// Only the keys that have been `unused` in all selected environments for at least this many days.
-    #[param(minimum = 0, maximum = 365, example = 30)]
     #[serde(deserialize_with = "days")]
     pub(crate) unused_days: Option<u32>,
 }
@@ -61,51 +44,31 @@ fn days<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Er
 }
 
 /// What to find, and where.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct SearchQuery {
-    /// The text to find in keys, values, member names and paths such as `pool.max`. Case is ignored.
-    #[param(value_type = String, required = true, min_length = 1, max_length = 200, example = "timeout")]
     #[serde(deserialize_with = "text")]
     pub(crate) q: Option<String>,
-    /// Search only this environment; may be repeated.
-    #[param(required = false, schema_with = environments_schema)]
     #[serde(deserialize_with = "environments")]
     pub(crate) environment: BTreeSet<EnvironmentName>,
-    /// Search only the configs whose keys have this prefix.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
 }
 
 /// The part of the activity.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ActivityQuery {
-    /// Only the changes of this environment, and those of its bases that reached it.
-    #[param(value_type = Option<String>, max_length = 63, pattern = "name", example = "default")]
     #[serde(deserialize_with = "name")]
     pub(crate) environment: Option<EnvironmentName>,
-    /// Only the changes of configs whose keys have this prefix, and new bases.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
-    /// Only the changes of this author, as in `created_by`. An e-mail address is refused.
-    #[param(value_type = Option<String>, max_length = 512, pattern = "^[^@\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
     #[serde(deserialize_with = "author")]
     actor: Option<String>,
-    /// The earliest time (RFC 3339), inclusive.
-    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T00:00:00Z")]
     #[serde(deserialize_with = "time")]
     from: Option<Timestamp>,
-    /// The latest time (RFC 3339), exclusive.
-    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-22T00:00:00Z")]
     #[serde(deserialize_with = "time")]
     until: Option<Timestamp>,
-    /// `values` adds the `effect` of each change. A page then ends early after 16 MiB of documents.
-    #[param(value_type = Option<String>, pattern = "^values$", example = "values")]
     #[serde(deserialize_with = "include")]
     include: bool,
 }
@@ -118,42 +81,29 @@ impl ActivityQuery {
 }
 
 /// The part of a document.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct BlameQuery {
-    /// Only the values at or below this JSON Pointer.
-    #[param(value_type = Option<String>, pattern = "pointer", example = "/max_items")]
     #[serde(deserialize_with = "pointer")]
     pub(crate) pointer: String,
 }
 
 /// The start of a stream of events.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct EventsQuery {
-    /// Report the changes after this revision. The default is to start now. `Last-Event-ID` has precedence.
-    #[param(value_type = Option<u64>, minimum = 0, example = 1)]
     #[serde(deserialize_with = "revision_or_zero")]
     pub(crate) after_revision: Option<Revision>,
 }
 
 /// The resource of an action.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ActionsQuery {
-    /// The project. The default is the platform.
-    #[param(value_type = Option<String>, max_length = 63, pattern = "name", example = "demo")]
     #[serde(deserialize_with = "name")]
     pub(crate) project: Option<ProjectName>,
-    /// An environment of the project.
-    #[param(value_type = Option<String>, max_length = 63, pattern = "name", example = "default")]
     #[serde(deserialize_with = "name")]
     pub(crate) environment: Option<EnvironmentName>,
-    /// A config of the environment.
-    #[param(value_type = Option<String>, max_length = 255, pattern = "config key", example = "checkout.limits")]
     #[serde(deserialize_with = "name")]
     pub(crate) key: Option<ConfigKey>,
 }
@@ -179,16 +129,10 @@ impl ActionsQuery {
     }
 }
 
-fn environments_schema() -> Array {
-    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some(EnvironmentName::PATTERN));
-    let name = name.max_length(Some(EnvironmentName::BYTES_MAX)).examples(["default"]);
-    ArrayBuilder::new().items(name.build()).max_items(Some(ENVIRONMENTS_MAX)).build()
-}
-
 fn environments<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<EnvironmentName>, D::Error> {
     let names = Vec::<String>::deserialize(deserializer)?;
-    if names.len() > ENVIRONMENTS_MAX {
-        return Err(D::Error::custom(format!("may appear at most {ENVIRONMENTS_MAX} times")));
+    if names.len() > ENVIRONMENTS_NAMED_MAX {
+        return Err(D::Error::custom(format!("may appear at most {ENVIRONMENTS_NAMED_MAX} times")));
     }
     let parse = |text: &String| {
         EnvironmentName::parse(text).map_err(|error| D::Error::custom(format!("is not allowed: {error}")))

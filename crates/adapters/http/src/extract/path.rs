@@ -1,4 +1,4 @@
-//! Path parameters. One definition provides both extraction and documentation.
+//! Path parameters.
 
 use crate::problem::{Code, Problem};
 use axum::extract::{FromRequestParts, RawPathParams};
@@ -7,15 +7,12 @@ use domain::{
     SchemaName, SchemaVersion, Version,
 };
 use http::request::Parts;
-use utoipa::IntoParams;
 
-/// Defines a set of path parameters: their documentation and their extraction.
+/// Defines sets of path parameters, each as an extractor.
 macro_rules! names {
-    ($(#[$doc:meta])* $type:ident { $($(#[$param:meta])* $field:ident: $value:ty = $parse:expr,)* }) => {
+    ($($(#[$doc:meta])* $type:ident { $($field:ident: $value:ty = $parse:expr,)* })*) => {$(
         $(#[$doc])*
-        #[derive(IntoParams)]
-        #[into_params(parameter_in = Path)]
-        pub(crate) struct $type { $($(#[$param])* pub(crate) $field: $value,)* }
+        pub(crate) struct $type { $(pub(crate) $field: $value,)* }
 
         impl<S: Send + Sync> FromRequestParts<S> for $type {
             type Rejection = Problem;
@@ -25,147 +22,64 @@ macro_rules! names {
                 Ok(Self { $($field: $parse(text(&params, stringify!($field))?)?,)* })
             }
         }
-    };
+    )*};
 }
 
 pub(super) use names;
 
-/// Defines the documented schema of parameters that are names: pattern and maximum length in bytes.
-macro_rules! name_params {
-    ($($param:ident: $pattern:expr, $bytes_max:expr;)*) => {
-        $(
-            pub(super) struct $param;
-
-            impl utoipa::PartialSchema for $param {
-                fn schema() -> utoipa::openapi::RefOr<utoipa::openapi::Schema> {
-                    let text = utoipa::openapi::ObjectBuilder::new();
-                    let text = text.schema_type(utoipa::openapi::schema::Type::String);
-                    text.max_length(Some($bytes_max)).pattern(Some($pattern)).into()
-                }
-            }
-
-            impl utoipa::ToSchema for $param {}
-        )*
-    };
-}
-
-pub(super) use name_params;
-
-name_params! {
-    ApiKeyIdParam: ApiKeyId::PATTERN, ApiKeyId::BYTES_MAX;
-    ConfigKeyParam: ConfigKey::PATTERN, ConfigKey::BYTES_MAX;
-    EnvironmentNameParam: EnvironmentName::PATTERN, EnvironmentName::BYTES_MAX;
-    ProjectNameParam: ProjectName::PATTERN, ProjectName::BYTES_MAX;
-    SchemaNameParam: SchemaName::PATTERN, SchemaName::BYTES_MAX;
-}
-
 names! {
     /// A project.
     ProjectPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
     }
-}
 
-names! {
     /// An environment of a project.
     EnvironmentPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The environment's name.
-        #[param(value_type = EnvironmentNameParam, inline, example = "default")]
         environment: EnvironmentName = EnvironmentName::parse,
     }
-}
 
-names! {
     /// A config.
     ConfigPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The environment's name.
-        #[param(value_type = EnvironmentNameParam, inline, example = "default")]
         environment: EnvironmentName = EnvironmentName::parse,
-        /// The config's key.
-        #[param(value_type = ConfigKeyParam, inline, example = "checkout.limits")]
         key: ConfigKey = ConfigKey::parse,
     }
-}
 
-names! {
     /// One version of a config.
     ConfigVersionPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The environment's name.
-        #[param(value_type = EnvironmentNameParam, inline, example = "default")]
         environment: EnvironmentName = EnvironmentName::parse,
-        /// The config's key.
-        #[param(value_type = ConfigKeyParam, inline, example = "checkout.limits")]
         key: ConfigKey = ConfigKey::parse,
-        /// The version number, from 1.
-        #[param(value_type = u64, minimum = 1, example = 3)]
         version: Version = version,
     }
-}
 
-names! {
     /// A schema of a project.
     SchemaPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The schema's name.
-        #[param(value_type = SchemaNameParam, inline, example = "limits")]
         schema: SchemaName = SchemaName::parse,
     }
-}
 
-names! {
     /// One version of a schema.
     SchemaVersionPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The schema's name.
-        #[param(value_type = SchemaNameParam, inline, example = "limits")]
         schema: SchemaName = SchemaName::parse,
-        /// The version number, from 1.
-        #[param(value_type = u64, minimum = 1, example = 2)]
         version: SchemaVersion = schema_version,
     }
-}
 
-names! {
     /// An API key of the platform.
     PlatformKeyPath {
-        /// The id of the API key, not its secret.
-        #[param(value_type = ApiKeyIdParam, inline)]
         platform_key: ApiKeyId = ApiKeyId::parse,
     }
-}
 
-names! {
     /// An API key of a project.
     ApiKeyPath {
-        /// The project's name.
-        #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The id of the API key, not its secret.
-        #[param(value_type = ApiKeyIdParam, inline)]
         api_key: ApiKeyId = ApiKeyId::parse,
     }
-}
 
-names! {
     /// A member of the cluster.
     MemberPath {
-        /// The member's id.
-        #[param(value_type = String, max_length = 19, pattern = "member id", example = "4611686018427387904")]
         member: MemberId = member_id,
     }
 }

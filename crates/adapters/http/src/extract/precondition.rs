@@ -7,6 +7,7 @@ use crate::problem::{Code, Problem};
 use application::ConfigTag;
 use axum::extract::FromRequestParts;
 use domain::{Precondition, SchemaVersion, Version};
+use guardian_api::operation::parameter::Place;
 use http::header::{IF_MATCH, IF_NONE_MATCH};
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue};
@@ -98,8 +99,8 @@ pub(super) fn check_preconditions(operation: &OperationInfo, parts: &Parts) -> R
     ] {
         let is_condition = |value: &HeaderValue| !(star_passes && value == "*");
         let has_condition = parts.headers.get_all(name).iter().any(is_condition);
-        if has_condition && !operation.headers.iter().any(|documented| documented == name) {
-            let advice = match operation.id.as_str() {
+        if has_condition && operation.parameter(Place::Header, name).is_none() {
+            let advice = match operation.id {
                 "rollback_environment" | "promote" | "copy_config" => "; send expected_revision in the body",
                 "transact" => "; send expected_version in each operation",
                 _ => "",

@@ -1,22 +1,21 @@
-//! Query parameters. An operation accepts only the parameters that it documents; all others are refused.
+//! Query parameters. An operation accepts only the parameters that it declares; all others are refused.
 
 use super::plain_parameters;
 use crate::operation::{Handling, OperationInfo};
 use crate::problem::{Code, Problem};
+use crate::request_info::RequestInfo;
 use application::ports::{Consistency, Freshness};
 use application::{ImportMode, KeyFilter};
 use axum::extract::FromRequestParts;
 use domain::limits::CONFIG_KEY_BYTES_MAX;
 use domain::{ConfigKey, Revision};
+use guardian_api::operation::parameter::{Parameter, Place};
+use guardian_api::operations::parameters::KEYS_NAMED_MAX;
 use http::Uri;
 use http::request::Parts;
 use serde::de::{DeserializeOwned, Error as _, IgnoredAny};
 use serde::{Deserialize, Deserializer};
-use serde_json::json;
 use std::collections::BTreeSet;
-use utoipa::IntoParams;
-use utoipa::openapi::RefOr;
-use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Schema, Type};
 
 /// Default page size.
 pub(crate) const PAGE_SIZE_DEFAULT: usize = 50;
@@ -30,45 +29,29 @@ pub(super) const NUMBER_MAX: u64 = i64::MAX as u64;
 pub(crate) struct Query<T>(pub(crate) T);
 
 /// Whether a change is a dry run.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct DryRunQuery {
-    /// `true`: run all checks and change nothing. The body has `dry_run` and `effects`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) dry_run: bool,
 }
 
 /// The required freshness of a read.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ReadQuery {
-    /// `linearizable` (the default): the read sees every acknowledged write. `stale`: the state that this node has
-    /// applied, even without a leader. `linearizable-or-stale`: stale only if there is no leader; the response header
-    /// `Guardian-Consistency` says which was used.
-    #[param(value_type = Option<String>, pattern = "^(linearizable|stale|linearizable-or-stale)$",
-        example = "linearizable")]
     #[serde(deserialize_with = "consistency")]
     consistency: Consistency,
-    /// Wait until this node has applied the revision; 503 `behind` after 5 seconds.
-    #[param(value_type = Option<u64>, minimum = 0, example = 1)]
     #[serde(deserialize_with = "revision_or_zero")]
     min_revision: Option<Revision>,
 }
 
 /// The requested page of a list.
-#[derive(Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Deserialize)]
 #[serde(default)]
 pub(crate) struct PageQuery {
-    /// The maximum number of items.
-    #[param(value_type = Option<u32>, minimum = 1, maximum = 1000, default = 50)]
     #[serde(deserialize_with = "page_size")]
     pub(crate) page_size: usize,
-    /// `next_page_token` of the previous page.
-    #[param(value_type = Option<String>, max_length = 1024)]
     #[serde(deserialize_with = "page_token")]
     pub(crate) page_token: Option<String>,
 }
@@ -84,35 +67,13 @@ pub(crate) enum Include {
 }
 
 /// The requested keys of an environment.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct KeyQuery {
-    /// Only this key; may be repeated. With `prefix`, a config must match a key or a prefix.
-    #[param(required = false, schema_with = keys_schema)]
     #[serde(deserialize_with = "keys")]
     key: BTreeSet<ConfigKey>,
-    /// Only keys with this prefix; may be repeated. At most 100 keys and prefixes in total.
-    #[param(required = false, schema_with = prefixes_schema)]
     #[serde(deserialize_with = "prefixes")]
     prefix: BTreeSet<String>,
-}
-
-/// Maximum number of keys and prefixes in one request.
-const KEYS_NAMED_MAX: usize = 100;
-
-fn keys_schema() -> Array {
-    named(ConfigKey::PATTERN, "checkout.limits")
-}
-
-fn prefixes_schema() -> Array {
-    named(ConfigKey::PREFIX_PATTERN, "checkout.")
-}
-
-fn named(pattern: &str, example: &str) -> Array {
-    let text = ObjectBuilder::new().schema_type(Type::String).pattern(Some(pattern));
-    let text = text.max_length(Some(CONFIG_KEY_BYTES_MAX)).examples([example]);
-    ArrayBuilder::new().items(text.build()).max_items(Some(KEYS_NAMED_MAX)).build()
 }
 
 impl KeyQuery {
@@ -134,69 +95,47 @@ impl KeyQuery {
 }
 
 /// Which configs to list, and whether to include their documents.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ConfigListQuery {
-    /// `content`: with the documents. A page ends early if its documents exceed 8 MiB.
-    #[param(value_type = Option<String>, pattern = "^content$", example = "content")]
     #[serde(deserialize_with = "include")]
     pub(crate) include: Include,
-    /// `true`: only deleted configs, each with the version of its deletion.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) deleted: bool,
-    /// `own`: only the environment's own layers, without inherited configs.
-    #[param(value_type = Option<String>, pattern = "^own$", example = "own")]
     #[serde(deserialize_with = "own_layer")]
     pub(crate) layer: bool,
 }
 
 /// Whether a write needs no precondition.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct OverwriteQuery {
-    /// `true`: create or replace the config, without `If-Match` or `If-None-Match`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(super) overwrite: bool,
 }
 
 /// The confirmation needed to delete an environment that inherits configs.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct InheritedQuery {
-    /// `true`: delete the environment even if it inherits configs.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) inherited: bool,
 }
 
 /// The choice between own layers and effective documents.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct OwnLayerQuery {
-    /// `own`: only the environment's own layers, without inherited configs.
-    #[param(value_type = Option<String>, pattern = "^own$", example = "own")]
     #[serde(deserialize_with = "own_layer")]
     pub(crate) layer: bool,
 }
 
 /// How an import treats existing items.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ImportQuery {
-    /// `merge` (the default): create and update. `create`: refuse items that exist and differ. `replace`: also delete
-    /// items that are not in the file.
-    #[param(value_type = Option<String>, pattern = "^(create|merge|replace)$", example = "merge")]
     #[serde(deserialize_with = "import_mode")]
     pub(crate) mode: ImportMode,
-    /// `change`: give existing environments the bases in the file. By default, a file with different bases is refused.
-    #[param(value_type = Option<String>, pattern = "^change$", example = "change")]
     #[serde(deserialize_with = "change_bases")]
     pub(crate) bases: bool,
 }
@@ -213,7 +152,7 @@ impl Default for PageQuery {
     }
 }
 
-impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Query<T> {
+impl<S: Send + Sync, T: DeserializeOwned> FromRequestParts<S> for Query<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
@@ -229,12 +168,14 @@ impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Q
                 return invalid(parameter.trim_matches('`'), "is required");
             }
             let parameter = error.path().to_string();
-            with_limits(invalid(&parameter, &reason), &parameter, T::into_params(|| None))
+            let operation = RequestInfo::of(&parts.extensions).ok().and_then(|info| info.operation);
+            let declared = operation.and_then(|operation| operation.parameter(Place::Query, &parameter));
+            with_limit(invalid(&parameter, &reason), declared)
         })
     }
 }
 
-/// Refuses repeated query parameters, and parameters that the operation does not document. Ignoring them would mislead
+/// Refuses repeated query parameters, and parameters that the operation does not declare. Ignoring them would mislead
 /// the client.
 pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(), Problem> {
     let Some(query) = uri.query() else { return Ok(()) };
@@ -253,7 +194,7 @@ pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(
 fn check_names<'a>(operation: &OperationInfo, names: impl Iterator<Item = &'a str>) -> Result<(), Problem> {
     let mut seen = Vec::new();
     for name in names {
-        let Some((_, repeats)) = operation.parameters.iter().find(|(known, _)| known == name) else {
+        let Some(declared) = operation.parameter(Place::Query, name) else {
             let display_name: String = name.chars().take(64).collect();
             let detail = format!("the operation has no parameter {display_name:?}");
             return Err(Problem::new(Code::UnknownParameter, detail).with("parameter", display_name));
@@ -261,22 +202,19 @@ fn check_names<'a>(operation: &OperationInfo, names: impl Iterator<Item = &'a st
         if seen.contains(&name) {
             return Err(invalid(name, "must appear only once"));
         }
-        if !repeats {
+        if !declared.may_repeat {
             seen.push(name);
         }
     }
     Ok(())
 }
 
-/// Adds the documented limit of the parameter to the problem.
-fn with_limits(problem: Problem, name: &str, documented: Vec<utoipa::openapi::path::Parameter>) -> Problem {
-    match documented.into_iter().find(|parameter| parameter.name == name).and_then(|found| found.schema) {
-        Some(RefOr::T(Schema::Array(list))) => problem.with("limit", list.max_items),
-        Some(RefOr::T(Schema::Object(value))) => match (value.maximum, value.max_length) {
-            (Some(maximum), _) => problem.with("limit", json!(maximum)),
-            (None, Some(bytes)) => problem.with("limit_bytes", bytes),
-            (None, None) => problem,
-        },
+/// Adds the declared limit of the parameter to the problem.
+fn with_limit(problem: Problem, declared: Option<&Parameter>) -> Problem {
+    match declared.copied() {
+        Some(Parameter { max_items: Some(items), .. }) => problem.with("limit", items),
+        Some(Parameter { maximum: Some(maximum), .. }) => problem.with("limit", maximum),
+        Some(Parameter { max_length: Some(bytes), .. }) => problem.with("limit_bytes", bytes),
         _ => problem,
     }
 }

@@ -1,11 +1,10 @@
 //! The parameters of change requests, alerts and webhooks.
 
-use super::path::{ProjectNameParam, names, params, text};
+use super::path::{names, params, text};
 use super::query::{NUMBER_MAX, flag, number, one_of, parsed, whole_number};
 use crate::problem::{Code, Problem};
 use application::{ChangeFilter, ChangeStates, InboxSelection, IntendedEffects};
 use axum::extract::FromRequestParts;
-use domain::limits::{IGNORED_ROUTES_MAX, ROUTE_NAME_BYTES_MAX};
 use domain::{
     AlertId, AlertState, ChangeRequestId, Ending, EnvironmentName, Measure, ProjectName, RouteName, WebhookId,
 };
@@ -13,8 +12,6 @@ use http::request::Parts;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
-use utoipa::IntoParams;
-use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 /// Defines the paths of things that have a number in a project.
 macro_rules! numbered_paths {
@@ -22,11 +19,7 @@ macro_rules! numbered_paths {
         names! {
             $(#[$doc])*
             $type {
-                /// The project's name.
-                #[param(value_type = ProjectNameParam, inline, example = "demo")]
                 project: ProjectName = ProjectName::parse,
-                /// The id, a number from 1.
-                #[param(minimum = 1, example = 1)]
                 $field: u64 = |text| id(stringify!($field), text),
             }
         }
@@ -56,17 +49,11 @@ fn id(field: &'static str, text: &str) -> Result<u64, Problem> {
 }
 
 /// The filter of a list of change requests.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct ChangeListQuery {
-    /// Only requests in this state; `open` includes `rolling`, and `closed` is every other state. `awaiting_restart`
-    /// selects the applied requests whose guard is `waiting`.
-    #[param(value_type = Option<String>, pattern = "^(open|rolling|awaiting_restart|closed|applied|aborted|rejected|withdrawn|expired)$", example = "open")]
     #[serde(deserialize_with = "change_states")]
     state: ChangeStates,
-    /// Only requests that reach this environment.
-    #[param(value_type = Option<String>, max_length = 63, pattern = "name")]
     #[serde(deserialize_with = "environment")]
     environment: Option<EnvironmentName>,
 }
@@ -78,51 +65,35 @@ impl ChangeListQuery {
 }
 
 /// The requests of all projects to list.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct InboxQuery {
-    /// `to_approve` is the default. `to_apply`: the caller's own requests that can be applied now and do not start by themselves.
-    /// `stopped`: the caller's own requests of the last week that were rejected or are stale, and were not repeated.
-    /// `rolling`: the running rollouts that the caller may read. `to_confirm`: the proposals of the caller's assistants.
-    #[param(value_type = Option<String>, example = "to_apply")]
     #[serde(deserialize_with = "inbox_selection")]
     pub(crate) select: InboxSelection,
 }
 
 /// How much of a change request to read.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct BriefQuery {
-    /// `true`: without diffs, comments, checks and actions. Use it for polling.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) brief: bool,
 }
 
 /// How the instances return after an abort.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct AbortQuery {
-    /// `true`: instances that restart for a change return all at once. Also for a request that is already aborted or undone.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) now: bool,
 }
 
 /// What a retry ignores beside what its plan does.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct RetryQuery {
-    /// A measure to add to `ignore` of the plan; may be repeated.
-    #[param(required = false, schema_with = measures_schema)]
     #[serde(deserialize_with = "measures")]
     ignore: BTreeSet<Measure>,
-    /// A route to add to `ignore_routes` of the plan; may be repeated.
-    #[param(required = false, schema_with = routes_schema)]
     #[serde(deserialize_with = "routes")]
     ignore_route: BTreeSet<RouteName>,
 }
@@ -131,17 +102,6 @@ impl RetryQuery {
     pub(crate) fn intended(self) -> IntendedEffects {
         IntendedEffects { measures: self.ignore, routes: self.ignore_route }
     }
-}
-
-fn measures_schema() -> Array {
-    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("measure"));
-    ArrayBuilder::new().items(name.examples(["4xx"]).build()).build()
-}
-
-fn routes_schema() -> Array {
-    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("line"));
-    let name = name.min_length(Some(1)).max_length(Some(ROUTE_NAME_BYTES_MAX)).examples(["GET /old"]);
-    ArrayBuilder::new().items(name.build()).max_items(Some(IGNORED_ROUTES_MAX)).build()
 }
 
 fn measures<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Measure>, D::Error> {
@@ -161,12 +121,9 @@ fn routes<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<RouteNa
 }
 
 /// The filter of a list of alerts.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct AlertListQuery {
-    /// Only alerts in this state.
-    #[param(value_type = Option<String>, pattern = "^(open|acknowledged|resolved)$", example = "open")]
     #[serde(deserialize_with = "alert_state")]
     pub(crate) state: Option<AlertState>,
 }

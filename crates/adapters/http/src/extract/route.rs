@@ -7,80 +7,42 @@ use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::Problem;
 use application::{ChangeRoute, Hazard, NamedValue, QueueManner, RequestContext, WriteTurn};
 use domain::{ChangeWindow, ConsumerName, Reason, RequestStart, RequestTerms, RolloutPlan, Timestamp};
+use guardian_api::operations::parameters::VALUES_NAMED_MAX;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
-use utoipa::IntoParams;
-use utoipa::openapi::schema::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 /// The longest temporary change: a year.
 const FOR_SECONDS_MAX: u64 = 365 * 24 * 60 * 60;
-/// Maximum number of values that a write names in its query.
-const NAMED_VALUES_MAX: usize = 32;
 
 /// How a change meets the policies.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct RouteQuery {
-    /// `true`: submit the change as a change request, and respond with 202. A change that would change nothing gets its
-    /// usual response.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     propose: bool,
-    /// Make the change in the way that the policies demand: directly, or as a change request that starts by itself in its
-    /// turn. The response is the usual one, or 202 with that request. `when_ready` also waits for approvals and for the
-    /// end of a freeze. `if_ready` does not: it is refused as a plain change is, unless only rollouts or the stages of
-    /// automatic policies are in the way. With `propose=true`, the change is always a request.
-    #[param(value_type = Option<String>, pattern = "^(if_ready|when_ready)$")]
     #[serde(deserialize_with = "start")]
     apply: RequestStart,
-    /// With `apply`: whether to wait for the rollouts of the same keys. Default: `true` with `when_ready`. With
-    /// `if_ready`, it waits for those of automatic policies.
-    #[param(value_type = Option<bool>)]
     #[serde(deserialize_with = "queue_manner")]
     queue: Option<QueueManner>,
-    /// Make the change temporary: its values return to what they were this many seconds after it is applied.
-    #[param(value_type = Option<u64>, minimum = 1, maximum = 31_536_000)]
     #[serde(deserialize_with = "duration")]
     for_seconds: Option<u64>,
-    /// With `propose=true`: from this time on, the cluster applies the request by itself once it is approved. At most five
-    /// minutes in the past.
-    #[param(value_type = Option<String>, format = DateTime)]
     #[serde(deserialize_with = "time")]
     not_before: Option<Timestamp>,
-    /// With `propose=true` or `apply`: when the request expires. Default: after 7 days.
-    #[param(value_type = Option<String>, format = DateTime)]
     #[serde(deserialize_with = "time")]
     not_after: Option<Timestamp>,
-    /// With `propose=true`: an earlier request of the same author, which is withdrawn. The new one keeps its times, its
-    /// plan and its duration, unless it has its own.
-    #[param(value_type = Option<u64>, minimum = 1)]
     #[serde(deserialize_with = "request_id")]
     replaces: Option<u64>,
-    /// With `not_before` or `apply`: the `Guardian-Revision` of the read with `scheduled_at` or `queued` that the change was
-    /// made from. If the config or the requests before it have changed since, the response is `version_conflict`.
-    #[param(value_type = Option<u64>, minimum = 1)]
     #[serde(deserialize_with = "request_id")]
     schedule_revision: Option<u64>,
-    /// With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.
-    #[param(value_type = Option<String>, pattern = r#"^\{.*\}$"#)]
     #[serde(deserialize_with = "plan")]
     plan: Option<RolloutPlan>,
-    /// With `propose=true`: the consumers whose contracts the change may break, separated by commas.
-    #[param(value_type = Option<String>, max_length = 3200, pattern = "^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?(,[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?)*$")]
     #[serde(deserialize_with = "consumers")]
     waive: BTreeSet<ConsumerName>,
-    /// The reason for making the change in spite of approvals, freezes, plans and contracts. Opens an alert.
-    #[param(value_type = Option<String>, min_length = 1, max_length = 1000, pattern = "text")]
     #[serde(deserialize_with = "reason")]
     emergency: Option<Reason>,
-    /// The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
-    #[param(value_type = Option<String>, max_length = 200, pattern = "^[a-z_]+(,[a-z_]+)*$", example = "in_use")]
     #[serde(deserialize_with = "hazards")]
     allow: Vec<Hazard>,
-    /// `true`: store the values of the written documents that look like credentials as secrets.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     seal: bool,
 }
@@ -159,13 +121,9 @@ impl RouteQuery {
 }
 
 /// The values that the write of a whole document means.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct SetsQuery {
-    /// The JSON Pointer of a value that this write sets, even if the document has it already; may be repeated. A change
-    /// request or a temporary change covers these values, beside those that differ from the version in `If-Match`.
-    #[param(required = false, schema_with = pointers_schema)]
     #[serde(deserialize_with = "pointers")]
     sets: Vec<String>,
 }
@@ -181,13 +139,9 @@ impl SetsQuery {
 }
 
 /// Why a transaction deletes configs.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct PruneQuery {
-    /// `true`: the deletions follow from what a folder lacks, and nobody has named them. A key that a program uses then
-    /// refuses the change with the hazard `in_use`.
-    #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     prune: bool,
 }
@@ -198,23 +152,15 @@ impl PruneQuery {
     }
 }
 
-fn pointers_schema() -> Array {
-    let pointer = ObjectBuilder::new().schema_type(Type::String).pattern(Some("^(/([^~]|~[01])*)?$"));
-    ArrayBuilder::new()
-        .items(pointer.examples(["/max_items"]).build())
-        .max_items(Some(NAMED_VALUES_MAX))
-        .build()
-}
-
 fn pointers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
     let pointers = Vec::<String>::deserialize(deserializer)?;
     let is_pointer = |text: &String| {
         (text.is_empty() || text.starts_with('/'))
             && text.split('~').skip(1).all(|rest| rest.starts_with(['0', '1']))
     };
-    if pointers.len() > NAMED_VALUES_MAX || !pointers.iter().all(is_pointer) {
+    if pointers.len() > VALUES_NAMED_MAX || !pointers.iter().all(is_pointer) {
         return Err(D::Error::custom(format!(
-            "must be at most {NAMED_VALUES_MAX} JSON Pointers, such as /level"
+            "must be at most {VALUES_NAMED_MAX} JSON Pointers, such as /level"
         )));
     }
     Ok(pointers)

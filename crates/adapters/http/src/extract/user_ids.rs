@@ -3,18 +3,12 @@
 use super::query::parsed;
 use domain::{Email, ProjectName};
 use serde::{Deserialize, Deserializer};
-use utoipa::IntoParams;
 
 /// The user to find.
-#[derive(Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Deserialize)]
 pub(crate) struct UserIdQuery {
-    /// The whole e-mail address.
-    #[param(value_type = String, max_length = 254, pattern = "email", example = "ann@example.org")]
     #[serde(deserialize_with = "email")]
     pub(crate) email: Email,
-    /// The project in which the caller manages members. Default: the platform.
-    #[param(value_type = Option<String>, max_length = 63, pattern = "name", example = "demo")]
     #[serde(default, deserialize_with = "project")]
     pub(crate) project: Option<ProjectName>,
 }

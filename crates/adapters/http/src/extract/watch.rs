@@ -11,7 +11,6 @@ use http::Uri;
 use http::request::Parts;
 use serde::{Deserialize, Deserializer};
 use std::time::Duration;
-use utoipa::IntoParams;
 
 /// Maximum wait of a read for a change.
 pub(crate) const WAIT_MAX: Duration = Duration::from_mins(1);
@@ -19,27 +18,15 @@ pub(crate) const WAIT_MAX: Duration = Duration::from_mins(1);
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
 /// The start and the form of a watch.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct WatchQuery {
-    /// Resume after this revision. The default is to start with a `reset`. `Last-Event-ID` has precedence.
-    #[param(value_type = Option<u64>, minimum = 0, example = 1)]
     #[serde(deserialize_with = "revision_or_zero")]
     pub(crate) after_revision: Option<Revision>,
-    /// The consistency of the first `reset`. The default is `linearizable`. `stale` and `linearizable-or-stale` work
-    /// without a leader.
-    #[param(value_type = Option<String>, pattern = "^(linearizable|stale|linearizable-or-stale)$",
-        example = "linearizable")]
     #[serde(deserialize_with = "consistency")]
     pub(crate) consistency: Consistency,
-    /// The form of the snapshot. `many` (the default): one `put` for each config. `one`: all configs in the `items` of
-    /// `reset`, in one line of any length.
-    #[param(value_type = Option<String>, pattern = "^(many|one)$", example = "many")]
     #[serde(deserialize_with = "snapshot")]
     pub(crate) snapshot: SnapshotForm,
-    /// `state`: the state stream, to which `snapshot` does not apply.
-    #[param(value_type = Option<String>, pattern = "^state$")]
     #[serde(deserialize_with = "form", rename = "form")]
     pub(crate) is_state: bool,
 }
@@ -55,14 +42,9 @@ pub(crate) enum SnapshotForm {
 }
 
 /// The time that a read waits for a change.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct WaitQuery {
-    /// With `If-None-Match`: how long to wait for a change before returning 304, at most `60s`. The entity tag `"0"`
-    /// stands for a config that does not exist.
-    #[param(value_type = Option<String>, example = "1s",
-        pattern = "^((60|[0-5]?[0-9])s|(60000|[0-5]?[0-9]{1,4})ms)$")]
     #[serde(deserialize_with = "wait")]
     pub(crate) wait: Duration,
 }

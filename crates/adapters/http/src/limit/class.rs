@@ -33,7 +33,7 @@ impl Class {
     /// The class of a request; `operation` is `None` if no operation matches it.
     pub(crate) fn of_operation(method: &Method, operation: Option<&OperationInfo>) -> Self {
         match operation {
-            Some(known) if matches!(known.id.as_str(), "report_instance" | "delete_instance") => Self::Report,
+            Some(known) if matches!(known.id, "report_instance" | "delete_instance") => Self::Report,
             _ => Self::of(method, operation.map_or_default(|known| known.handling)),
         }
     }

@@ -1,34 +1,22 @@
 //! Who may do what.
 
 use crate::extract::{AccessQuery, ActionsQuery, Caller, Query};
-use crate::openapi::{COMMON, IDENTITY, IN_ENVIRONMENT, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::overview::{AccessGrant, AccessQuestion, AccessSource};
 use application::ports::identity::RoleScope;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use guardian_api::{AccessGrantBody, AccessReportBody, BaseAccessBody, WithheldAccessBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_access))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_access]
 }
 
-refusals! {
-    AccessRefusals: COMMON, IDENTITY, IN_ENVIRONMENT, &[Code::UserNotFound, Code::ApiKeyNotFound, Code::InvalidBody];
-}
-
-/// List who may do what
-///
-/// The grants of users, API keys, join tokens and trust rules that reach a project, an environment or a config, also
-/// through bases. Without `project`: the grants on the platform or, with `principal`, all its grants. Grants that the
-/// caller may not read are counted in `withheld`.
-#[utoipa::path(get, path = "/api/v1/access", tag = "users", params(ActionsQuery, AccessQuery),
-    responses((status = 200, description = "The grants", body = AccessReportBody), AccessRefusals))]
 async fn list_access(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -3,9 +3,10 @@
 use crate::convert::api_key::timestamp;
 use crate::convert::invalid;
 use crate::extract::{Caller, EnvironmentPath, any_body};
-use crate::openapi::{COMMON, refusals};
 use crate::problem::{Code, Problem};
+use crate::routes::routes;
 use crate::state::Api;
+use axum::Router;
 use axum::extract::{Request, State};
 use domain::limits::{ALARM_BODY_BYTES_MAX, ALARM_TEXT_BYTES_MAX};
 use domain::{AlarmDelivery, AlarmNotice, Digest};
@@ -13,31 +14,14 @@ use guardian_api::{AlarmBody, AlarmsBody};
 use http::StatusCode;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Some monitors give up after a second, and then do not repeat the alarm.
 const ANSWERED_WITHIN: Duration = Duration::from_millis(900);
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(send_alarms))
+pub(super) fn routes() -> Router<Api> {
+    routes![send_alarms]
 }
 
-refusals! {
-    AlarmRefusals: COMMON, &[
-        Code::InvalidName, Code::InvalidJson, Code::InvalidBody, Code::BodyTooLarge, Code::RequestTimeout,
-        Code::QuotaExceeded, Code::Unavailable, Code::OutcomeUnknown,
-    ];
-}
-
-/// Send alarms
-///
-/// Only for the API key of a monitor. An alarm aborts the rollouts that reached the environment before it began, or else
-/// undoes the newest such change whose guard still watches. The body is read as JSON whatever its media type, and may be
-/// empty. A delivery can be repeated.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/alarms", tag = "changes",
-    params(EnvironmentPath), request_body = AlarmsBody,
-    responses((status = 204, description = "Received, also if it concerns no change"), AlarmRefusals))]
 async fn send_alarms(
     State(api): State<Api>,
     Caller(ctx): Caller,

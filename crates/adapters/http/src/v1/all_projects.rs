@@ -9,30 +9,21 @@ use crate::convert::overview::{
     with_effects,
 };
 use crate::extract::{ActivityQuery, AlertListQuery, Caller, PageQuery, Query, ReadQuery, SearchQuery};
-use crate::openapi::{COMMON, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
+use crate::routes::routes;
 use crate::state::Api;
 use application::EffectiveChange;
 use application::overview::{ActivityEntry, ConfigSelection};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{AlertId, AlertState, EnvironmentName, ProjectName};
-use guardian_api::{FeedItem, List, ProjectAlertItem, ProjectSearchItem};
+use guardian_api::{FeedItem, ProjectAlertItem, ProjectSearchItem};
 use http::Uri;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_feed))
-        .routes(routes!(search_all_projects))
-        .routes(routes!(list_all_alerts))
-}
-
-refusals! {
-    ListRefusals: COMMON, READ, LIST;
-    SearchRefusals: COMMON, READ, LIST, &[Code::HistoryPruned];
+pub(super) fn routes() -> Router<Api> {
+    routes![list_feed, search_all_projects, list_all_alerts]
 }
 
 /// The list of a selection. `rest` is the rest of its filter.
@@ -48,12 +39,6 @@ fn project_of(entry: &ActivityEntry) -> &ProjectName {
     }
 }
 
-/// List the activity of all projects
-///
-/// The activity of every project in which the caller may read documents, the newest change first. `environment` selects
-/// the environment of that name in each project that has one. A page may be short or empty although more follow.
-#[utoipa::path(get, path = "/api/v1/activity", tag = "configs", params(ActivityQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of changes", body = List<FeedItem>), ListRefusals))]
 async fn list_feed(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -83,13 +68,6 @@ async fn list_feed(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// Search all projects
-///
-/// Searches the keys and the effective documents that the caller may read in any project, at one revision. Sorted by
-/// project and key. Secret values are not searched. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of
-/// documents.
-#[utoipa::path(get, path = "/api/v1/search", tag = "configs", params(SearchQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of matches", body = List<ProjectSearchItem>), SearchRefusals))]
 async fn search_all_projects(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -111,11 +89,6 @@ async fn search_all_projects(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// List the alerts of all projects
-///
-/// The alerts that the caller may read, sorted by project, and the newest first within each.
-#[utoipa::path(get, path = "/api/v1/alerts", tag = "changes", params(AlertListQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of alerts", body = List<ProjectAlertItem>), ListRefusals))]
 async fn list_all_alerts(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -9,41 +9,29 @@ use crate::extract::{
     ApiKeyPath, Caller, ChangeContext, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::ports::Freshness;
 use application::{KeyLeftovers, RequestContext};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, ProjectName, Timestamp};
-use guardian_api::{
-    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KeyLeftoversBody, List,
-};
+use guardian_api::{ApiKeyGrantBody, ApiKeyRequestBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_api_keys, create_api_key))
-        .routes(routes!(get_api_key, revoke_api_key))
-        .routes(routes!(rotate_api_key))
-        .routes(routes!(add_api_key_permissions))
-}
-
-refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
-        &[Code::GrantExceedsOwn, Code::QuotaExceeded, Code::ApiKeyExists, Code::SecretShownOnce, Code::EnvironmentNotFound];
-    ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::ApiKeyNotFound];
-    RotateRefusals: COMMON, CHANGE, IN_PROJECT,
-        &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::SecretShownOnce];
-    GrantRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
-        &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
-    RevokeRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        list_api_keys,
+        create_api_key,
+        get_api_key,
+        revoke_api_key,
+        rotate_api_key,
+        add_api_key_permissions
+    ]
 }
 
 /// The last use of each key; `None` on a node without an identity database.
@@ -55,12 +43,6 @@ async fn last_uses(api: &Api, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
     uses.unwrap_or_else(|| vec![None; keys.len()])
 }
 
-/// List API keys
-///
-/// Sorted by id, without secrets. A caller who may not read API keys gets those of its own assistants, if it has any.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/api-keys", tag = "api-keys",
-    params(ProjectPath, CreatedByQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of API keys", body = List<ApiKeyBody>), ListRefusals))]
 async fn list_api_keys(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -73,13 +55,6 @@ async fn list_api_keys(
     list(&api, &ctx, uri.path(), Some(&path.project), &maker, &page, read.freshness()).await
 }
 
-/// Create an API key
-///
-/// Only this response contains the secret, as `key`.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys", tag = "api-keys", params(ProjectPath),
-    request_body = ApiKeyRequestBody,
-    responses((status = 201, description = "The API key with its secret", body = CreatedApiKeyBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_api_key(
     State(api): State<Api>,
     change: ChangeContext,
@@ -90,12 +65,6 @@ async fn create_api_key(
     create(&api, change, Some(path.project), &location, bytes).await
 }
 
-/// Read an API key
-///
-/// Without its secret.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/api-keys/{api_key}", tag = "api-keys",
-    params(ApiKeyPath, ReadQuery),
-    responses((status = 200, description = "The API key", body = ApiKeyBody), ReadRefusals))]
 async fn get_api_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -105,16 +74,6 @@ async fn get_api_key(
     read_one(&api, &ctx, Some(&path.project), &path.api_key, read.freshness()).await
 }
 
-/// Rotate the secret of an API key
-///
-/// The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
-/// leaked secret immediately, and ends the key's watches, change requests, invitations and assistants.
-/// Only this response contains the new secret, as `key`.
-/// A key may rotate itself. For another key, without the permission to read API keys, the response is reduced: see
-/// `withheld`.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/rotate", tag = "api-keys",
-    params(ApiKeyPath, OverlapQuery),
-    responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), RotateRefusals))]
 async fn rotate_api_key(
     State(api): State<Api>,
     change: ChangeContext,
@@ -124,13 +83,6 @@ async fn rotate_api_key(
     rotate(&api, change, KeyRef { project: Some(path.project), id: path.api_key }, overlap.overlap_ms()).await
 }
 
-/// Add permissions to an API key
-///
-/// The key keeps its secret, its scope and its other permissions. The caller must have all permissions that the key
-/// will have, in the key's whole scope.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/permissions", tag = "api-keys",
-    params(ApiKeyPath), request_body = ApiKeyGrantBody,
-    responses((status = 204, description = "The API key has the permissions"), GrantRefusals))]
 async fn add_api_key_permissions(
     State(api): State<Api>,
     change: ChangeContext,
@@ -140,14 +92,6 @@ async fn add_api_key_permissions(
     extend(&api, change, KeyRef { project: Some(path.project), id: path.api_key }, bytes).await
 }
 
-/// Revoke an API key
-///
-/// Cannot be undone. It also revokes the keys of the key's assistants. Its other keys, join tokens, trust rules and
-/// webhooks stay valid, and the response lists them. An assistant's key can be revoked by its creator.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/api-keys/{api_key}", tag = "api-keys",
-    params(ApiKeyPath), responses((status = 204, description = "Revoked"),
-        (status = 200, description = "Revoked, and what it has created stays valid. Or the effects of a dry run",
-            body = KeyLeftoversBody), RevokeRefusals))]
 async fn revoke_api_key(
     State(api): State<Api>,
     change: ChangeContext,

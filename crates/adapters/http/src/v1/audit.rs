@@ -4,64 +4,44 @@ use super::actors::add_emails;
 use crate::convert::audit::{CSV_HEAD, audit_record_body, verified_body, write_csv};
 use crate::export_stream;
 use crate::extract::{AuditFormat, AuditSearch, AuditStart, Caller, PageQuery, ProjectPath, Query};
-use crate::openapi::{COMMON, IDENTITY, IN_PROJECT, LIST, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::ExportSlot;
 use application::RequestContext;
 use application::identity::{Audit, BulkRead, StreamStart, UnversionedPage};
 use application::ports::Freshness;
 use application::ports::identity::{AuditCursor, AuditQuery, AuditRecord};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use bytes::Bytes;
 use domain::ProjectName;
-use guardian_api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody, List};
+use guardian_api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody};
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode, Uri};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::io;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of records in a file.
 const FILE_RECORDS_MAX: usize = 100_000;
 /// Records per read.
 const BATCH: u32 = 1000;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(search_audit))
-        .routes(routes!(search_project_audit))
-        .routes(routes!(list_audit_events))
-        .routes(routes!(list_project_audit_events))
-        .routes(routes!(verify_audit))
-        .routes(routes!(resume_audit))
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        search_audit,
+        search_project_audit,
+        list_audit_events,
+        list_project_audit_events,
+        verify_audit,
+        resume_audit
+    ]
 }
 
-/// The refusals of the filter `actor`.
-const ACTOR: &[Code] = &[Code::InvalidBody, Code::UserNotFound];
-
-refusals! {
-    SearchRefusals: COMMON, IDENTITY, ACTOR, LIST, &[Code::NotAcceptable, Code::Overloaded];
-    ProjectSearchRefusals: COMMON, IDENTITY, ACTOR, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
-    EventRefusals: COMMON, IDENTITY, ACTOR, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
-    ProjectEventRefusals: COMMON, IDENTITY, ACTOR, IN_PROJECT, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
-    VerifyRefusals: COMMON, IDENTITY, &[Code::AuditStopped];
-    ResumeRefusals: COMMON, IDENTITY, &[Code::AuditStopped, Code::Overloaded];
-}
-
-/// Search the audit
-///
-/// Newest first. With `Accept: application/x-ndjson` or `text/csv` the response is a file with every matching
-/// record, at most 100,000. In CSV, cells that a spreadsheet would read as a formula begin with an apostrophe.
-#[utoipa::path(get, path = "/api/v1/audit", tag = "audit", params(AuditSearch, PageQuery),
-    responses((status = 200, description = "A page of audit records, or a file", content(
-        (List<AuditRecordBody> = "application/json"), (AuditRecordBody = "application/x-ndjson"),
-        (String = "text/csv"))), SearchRefusals))]
 async fn search_audit(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -73,14 +53,6 @@ async fn search_audit(
     answer(&api, ctx, &uri, form, &search, &page, None).await
 }
 
-/// Search the audit of a project
-///
-/// As `GET /api/v1/audit`, with the records of the project only.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/audit", tag = "audit",
-    params(ProjectPath, AuditSearch, PageQuery),
-    responses((status = 200, description = "A page of audit records, or a file", content(
-        (List<AuditRecordBody> = "application/json"), (AuditRecordBody = "application/x-ndjson"),
-        (String = "text/csv"))), ProjectSearchRefusals))]
 async fn search_project_audit(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -93,11 +65,6 @@ async fn search_project_audit(
     answer(&api, ctx, &uri, form, &search, &page, Some(&path.project)).await
 }
 
-/// Read the audit forwards
-///
-/// Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that match.
-#[utoipa::path(get, path = "/api/v1/audit/events", tag = "audit", params(AuditStart, AuditSearch),
-    responses((status = 200, description = "The next records", body = AuditEventsBody), EventRefusals))]
 async fn list_audit_events(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -108,12 +75,6 @@ async fn list_audit_events(
     events(&api, &ctx, &uri, start.after, &search, None).await
 }
 
-/// Read the audit of a project forwards
-///
-/// As `GET /api/v1/audit/events`, with the records of the project only.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/audit/events", tag = "audit",
-    params(ProjectPath, AuditStart, AuditSearch),
-    responses((status = 200, description = "The next records", body = AuditEventsBody), ProjectEventRefusals))]
 async fn list_project_audit_events(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -146,24 +107,11 @@ async fn events(
     Ok(Reply::json(StatusCode::OK, &body)?.compressible().done())
 }
 
-/// Verify the hash chain of the audit
-///
-/// Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`. If the
-/// chain is intact but the audit has stopped, the response is `audit_stopped`.
-#[utoipa::path(get, path = "/api/v1/audit/verification", tag = "audit",
-    responses((status = 200, description = "The result", body = AuditVerificationBody), VerifyRefusals))]
 async fn verify_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let found = api.app.identity()?.audit.verify(&ctx).await?;
     Ok(Reply::json(StatusCode::OK, &verified_body(found))?.done())
 }
 
-/// Resume a stopped audit
-///
-/// The audit stops if another cluster has used the identity database. It continues after the last change that it has
-/// of this cluster. The roles in projects and environments that this cluster lacks are removed. Refused while the other
-/// cluster runs.
-#[utoipa::path(post, path = "/api/v1/audit/resume", tag = "audit",
-    responses((status = 200, description = "The result", body = AuditResumptionBody), ResumeRefusals))]
 async fn resume_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let resumed = api.app.identity()?.audit.resume(&ctx).await?;
     let body = AuditResumptionBody {

@@ -2,35 +2,22 @@
 
 use crate::export_stream;
 use crate::extract::{Caller, Query, ReadQuery};
-use crate::openapi::{COMMON, READ, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::identity::BulkRead;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use http::{HeaderValue, StatusCode};
 use std::io;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(backup_cluster))
+pub(super) fn routes() -> Router<Api> {
+    routes![backup_cluster]
 }
 
-refusals! {
-    BackupRefusals: COMMON, READ, &[Code::DiskFull];
-}
-
-/// Back up the cluster
-///
-/// A file for `guardian restore`: all projects with their history, API keys and the audit chain at one revision. Users
-/// are in the identity database, which has its own backups. Requires the permissions to read members, documents,
-/// schemas, API keys and audit records on the whole platform. `consistency=stale` works without a leader.
-#[utoipa::path(get, path = "/api/v1/cluster/backup", tag = "cluster", params(ReadQuery),
-    responses((status = 200, description = "The file", body = String, content_type = "application/octet-stream"),
-        BackupRefusals))]
 async fn backup_cluster(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -4,36 +4,21 @@ use super::outcome::{make, respond};
 use crate::convert::config::bindings;
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{BatchQuery, ChangeContext, EnvironmentPath, JsonBody, Query};
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::BindConfigs;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
-use guardian_api::{BindingsBody, TransactionAnswer};
+use guardian_api::BindingsBody;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(bind_configs))
+pub(super) fn routes() -> Router<Api> {
+    routes![bind_configs]
 }
 
-refusals! {
-    BindRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::QuotaExceeded, Code::TooManyChanges,
-        Code::UnknownSchema];
-}
-
-/// Bind configs to a schema
-///
-/// In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
-/// removes the binding. Configs that already have the binding do not change and are not in the results. The same holds
-/// for flags and segments that are not in `keys`. At most 2,000 configs and 8 MiB may change; see `batch` for more.
-/// Needs read and write permission on all selected configs.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/bindings", tag = "configs",
-    params(EnvironmentPath, BatchQuery), request_body = BindingsBody,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), BindRefusals))]
 async fn bind_configs(
     State(api): State<Api>,
     change: ChangeContext,

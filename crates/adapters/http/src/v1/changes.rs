@@ -9,52 +9,32 @@ use crate::extract::{
     BriefQuery, Caller, ChangeContext, ChangeListQuery, ChangePath, InboxQuery, JsonBody, PageQuery,
     ProjectPath, Query, ReadQuery, TransactionBytes,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::ports::Freshness;
 use application::{ChangeResult, ChangeSummary, RequestContext, Transact};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ChangeWindow, CommentText, Digest, RequestTerms};
-use guardian_api::{ChangeRequestBody, List, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
+use guardian_api::{List, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_inbox))
-        .routes(routes!(list_changes, submit_change))
-        .routes(routes!(get_change))
-        .routes(routes!(approve_change))
-        .routes(routes!(comment_change))
-        .routes(routes!(apply_change))
-        .routes(routes!(reject_change))
-        .routes(routes!(withdraw_change))
-}
-
-/// Refusals of operations on one request.
-pub(super) const OF_CHANGE: &[Code] =
-    &[Code::InvalidName, Code::ProjectNotFound, Code::ChangeNotFound, Code::Behind];
-
-refusals! {
-    InboxRefusals: COMMON, READ;
-    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    SubmitRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, OF_CHANGE,
-        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::PlanTooLoose, Code::ScheduleConflict, Code::QuotaExceeded, Code::UnknownSchema];
-    ReadRefusals: COMMON, READ, OF_CHANGE, &[Code::Contended, Code::SchemaChecksBusy];
-    ApproveRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::SelfApproval, Code::ConfirmationRequired, Code::NotApprover, Code::DigestMismatch,
-        Code::ChangeClosed, Code::ChangeStale, Code::QuotaExceeded];
-    CommentRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::QuotaExceeded];
-    ApplyRefusals: COMMON, CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, &[Code::ApprovalRequired, Code::ConfirmationRequired, Code::Frozen,
-        Code::RolloutInProgress, Code::PlanTooLoose,
-        Code::ChangeClosed, Code::ChangeStale, Code::ChangeNotDue, Code::QuotaExceeded, Code::UnknownSchema,
-        Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaInUse, Code::EnvironmentNotEmpty,
-        Code::EnvironmentIsBase, Code::ProjectNotEmpty, Code::UnknownBase];
-    CloseRefusals: COMMON, CHANGE, OF_CHANGE, &[Code::ChangeClosed];
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        list_inbox,
+        list_changes,
+        submit_change,
+        get_change,
+        approve_change,
+        comment_change,
+        apply_change,
+        reject_change,
+        withdraw_change
+    ]
 }
 
 /// The response to a change of a request.
@@ -74,12 +54,6 @@ pub(super) async fn reply(
     Reply::changed(status, &body[0], &changed)
 }
 
-/// List the change requests that wait for the caller
-///
-/// The open requests of all projects that lack an approval which the calling user can give, or those that `select` names;
-/// at most 200, on one page.
-#[utoipa::path(get, path = "/api/v1/changes", tag = "changes", params(InboxQuery, ReadQuery),
-    responses((status = 200, description = "The requests", body = List<ChangeRequestBody>), InboxRefusals))]
 async fn list_inbox(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -95,12 +69,6 @@ async fn list_inbox(
         .done())
 }
 
-/// List change requests
-///
-/// Newest first: the caller's own, and those whose targets the caller may read.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/changes", tag = "changes",
-    params(ProjectPath, ChangeListQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of requests", body = List<ChangeRequestBody>), ListRefusals))]
 async fn list_changes(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -120,14 +88,6 @@ async fn list_changes(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// Submit a change request
-///
-/// The operations are checked as a transaction, and stored. Any other change becomes a request with its parameter
-/// `propose=true`.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes", tag = "changes", params(ProjectPath),
-    request_body = NewChangeRequestBody,
-    responses((status = 201, description = "The request", body = ChangeRequestBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), SubmitRefusals))]
 async fn submit_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -160,12 +120,6 @@ async fn submit_change(
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }
 
-/// Read a change request
-///
-/// With its diffs, its discussion, and the result of validating it against the present state.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/changes/{change}", tag = "changes",
-    params(ChangePath, BriefQuery, ReadQuery),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), ReadRefusals))]
 async fn get_change(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -187,12 +141,6 @@ async fn get_change(
     Ok(Reply::json(StatusCode::OK, &body[0])?.compressible().seen(revision, freshness, stale_for_ms).done())
 }
 
-/// Approve a change request
-///
-/// Only a user can, and not the author. If the author is an API key, nor can a user who created or rotated it.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/approvals", tag = "changes", params(ChangePath),
-    request_body = NewApprovalBody,
-    responses((status = 200, description = "The request", body = ChangeRequestBody), ApproveRefusals))]
 async fn approve_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -208,10 +156,6 @@ async fn approve_change(
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
-/// Comment on a change request
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/comments", tag = "changes", params(ChangePath),
-    request_body = NewCommentBody,
-    responses((status = 200, description = "The request", body = ChangeRequestBody), CommentRefusals))]
 async fn comment_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -224,13 +168,6 @@ async fn comment_change(
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
-/// Apply a change request
-///
-/// Its documents are validated again, and its approvals are counted against the present policies. If it has a plan,
-/// its rollout starts instead, and the last stage applies it. With `apply`, a request that cannot start now is not
-/// refused: it starts by itself in its turn, once it is ready.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/apply", tag = "changes", params(ChangePath),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), ApplyRefusals))]
 async fn apply_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -245,11 +182,6 @@ async fn apply_change(
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
-/// Reject a change request
-///
-/// For those who may approve it. `message` is the reason.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/reject", tag = "changes", params(ChangePath),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), CloseRefusals))]
 async fn reject_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -260,11 +192,6 @@ async fn reject_change(
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
-/// Withdraw a change request
-///
-/// For its author. `message` is the reason.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/withdraw", tag = "changes", params(ChangePath),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), CloseRefusals))]
 async fn withdraw_change(
     State(api): State<Api>,
     change: ChangeContext,

@@ -4,54 +4,31 @@ use super::outcome::{gone, make, respond};
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
-    ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
-    ReadQuery, ReadingCaller, RevealQuery, SetsQuery, StateQuery, StateSelector, WaitQuery,
+    ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, PutPrecondition, Query, ReadQuery,
+    ReadingCaller, RevealQuery, SetsQuery, StateQuery, StateSelector, WaitQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::resource_path::segment;
+use crate::routes::routes;
 use crate::state::Api;
 use application::{
     AtRevision, ChangeResult, ChangeRoute, DeleteConfig, Moment, PutConfig, RequestContext, ResolvedConfig,
     WrittenConfig,
 };
+use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use domain::{ChangeWindow, ConfigId, Content, LayerMode, RequestTerms};
-use guardian_api::{ConfigBody, ConfigPut, Staged};
+use guardian_api::{ConfigPut, Staged};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(get_config, put_config, delete_config))
-        .routes(routes!(get_config_content))
+pub(super) fn routes() -> Router<Api> {
+    routes![get_config, put_config, delete_config, get_config_content]
 }
 
-refusals! {
-    ReadRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT,
-        &[Code::ConfigNotFound, Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded, Code::TooManyWatchers,
-            Code::VersionNotFound, Code::ScheduleConflict];
-    PutRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS,
-        &[Code::ConfigNotFound, Code::HistoryPruned, Code::QuotaExceeded, Code::UnknownSchema];
-    DeleteRefusals: COMMON, CHANGE, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound];
-}
-
-/// Read a config
-///
-/// The current version, or an earlier one by `version`, `revision` or `at`; each version has its own `ETag`.
-/// 404 if the config did not exist or was deleted.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery, RevealQuery,
-        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
-        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
-    responses((status = 200, description = "The config", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -75,18 +52,6 @@ async fn get_config(
     Ok(tagged(reply, &document, &read, &ctx))
 }
 
-/// Read the document of a config
-///
-/// Returns only the document. Parameters and `ETag` are as in "Read a config".
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/content",
-    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery, RevealQuery,
-        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
-        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
-    responses((status = 200, description = "The document, byte for byte as stored",
-        body = serde_json::Value, content_type = "application/json",
-        headers(("ETag" = String, description = "The entity tag: the version in quotes")),
-        example = json!({"max_items": 20})),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config_content(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -187,22 +152,6 @@ fn tagged(
         .done()
 }
 
-/// Write a config
-///
-/// `If-None-Match: *` creates the config. `If-Match: "<version>"` or `If-Match: *` replaces it.
-/// `overwrite=true` does either. If document and binding are unchanged, no version is created and the response has
-/// `"unchanged": true`.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath, SetsQuery, OverwriteQuery,
-        ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
-            description = "The expected version in quotes, or `*` for any version"),
-        ("If-None-Match" = Option<String>, Header, pattern = "^[*]$", example = "*", description = "`*`: the config must not exist")),
-    request_body = ConfigPut,
-    responses((status = 200, description = "The config after the change", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 201, description = "The new config", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), PutRefusals))]
 async fn put_config(
     State(api): State<Api>,
     change: ChangeContext,
@@ -229,14 +178,6 @@ async fn put_config(
     respond(outcome, written)
 }
 
-/// Delete a config
-///
-/// Its history stays. If the key is created again, its version numbers continue.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath,
-        ("If-Match" = String, Header, pattern = "layered entity tag", example = "*",
-            description = "The expected version in quotes, or `*` for any version")),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_config(
     State(api): State<Api>,
     change: ChangeContext,

@@ -4,34 +4,21 @@ use crate::convert::schema::warnings_body;
 use crate::extract::{
     Caller, ChangeContext, ContractListQuery, ContractPath, EnvironmentPath, JsonBody, Query, ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, READ, SECRETS, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::compact;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::limits::CONTRACT_BYTES_MAX;
 use domain::{Content, Contract};
 use guardian_api::{ContractBody, ContractPut, List, SchemaAnswer};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_contracts)).routes(routes!(
-        get_contract,
-        put_contract,
-        delete_contract
-    ))
-}
-
-refusals! {
-    ListRefusals: COMMON, READ, IN_ENVIRONMENT;
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::Contended];
-    PutRefusals: COMMON, SECRETS, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::SchemaTooLarge,
-        Code::InvalidSchema, Code::QuotaExceeded, Code::SchemaCheckTooExpensive, Code::SchemaChecksBusy];
-    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound];
+pub(super) fn routes() -> Router<Api> {
+    routes![list_contracts, get_contract, put_contract, delete_contract]
 }
 
 fn contract_body(contract: &Contract, schema: Option<&Content>) -> ContractBody {
@@ -48,12 +35,6 @@ fn contract_body(contract: &Contract, schema: Option<&Content>) -> ContractBody 
     }
 }
 
-/// List contracts
-///
-/// Those of the configs that the caller may read, with those of the bases, sorted by key and consumer, on one page.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/contracts", tag = "fleet",
-    params(EnvironmentPath, ContractListQuery, ReadQuery),
-    responses((status = 200, description = "The contracts", body = List<ContractBody>), ListRefusals))]
 async fn list_contracts(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -69,10 +50,6 @@ async fn list_contracts(
         .done())
 }
 
-/// Read a contract
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}", tag = "fleet",
-    params(ContractPath, ReadQuery),
-    responses((status = 200, description = "The contract", body = ContractBody), ReadRefusals))]
 async fn get_contract(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -85,14 +62,6 @@ async fn get_contract(
     Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())
 }
 
-/// Register a contract
-///
-/// From then on, a change is refused if the consumer could not read the effective document. The present document and
-/// its candidates must satisfy the schema; the config need not exist yet. Keywords that check nothing are listed in
-/// `warnings`.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}", tag = "fleet",
-    params(ContractPath), request_body = ContractPut,
-    responses((status = 200, description = "The contract", body = ContractBody), PutRefusals))]
 async fn put_contract(
     State(api): State<Api>,
     change: ChangeContext,
@@ -112,10 +81,6 @@ async fn put_contract(
     Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
 }
 
-/// Delete a contract
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}", tag = "fleet",
-    params(ContractPath),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_contract(
     State(api): State<Api>,
     change: ChangeContext,

@@ -2,35 +2,21 @@
 
 use crate::convert::patch::diff_body;
 use crate::extract::{Caller, ConfigPath, DiffQuery, Query, ReadQuery};
-use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::Tenant;
 use application::difference;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
-use guardian_api::DiffBody;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(diff_config))
+pub(super) fn routes() -> Router<Api> {
+    routes![diff_config]
 }
 
-refusals! {
-    CompareRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::VersionNotFound];
-}
-
-/// Compare two versions of a config
-///
-/// Compares the newest version with the one before, unless `from_version` and `to_version` say otherwise. Works for
-/// deleted configs. A missing document is `null` in the patch; `from_exists` and `to_exists` distinguish it from the
-/// document `null`.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/diff",
-    tag = "configs", params(ConfigPath, DiffQuery, ReadQuery),
-    responses((status = 200, description = "The differences", body = DiffBody), CompareRefusals))]
 async fn diff_config(
     State(api): State<Api>,
     Caller(ctx): Caller,

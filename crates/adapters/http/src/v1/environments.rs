@@ -6,55 +6,22 @@ use crate::extract::{
     Caller, ChangeContext, EnvironmentPath, EnvironmentPrecondition, InheritedQuery, JsonBody, PageQuery,
     ProjectPath, Query, ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LIST, PRECONDITION, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{EnvironmentId, EnvironmentName};
-use guardian_api::{EnvironmentBody, EnvironmentChange, List, NewEnvironment};
+use guardian_api::{EnvironmentChange, NewEnvironment};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_environments, create_environment)).routes(routes!(
-        get_environment,
-        update_environment,
-        delete_environment
-    ))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_environments, create_environment, get_environment, update_environment, delete_environment]
 }
 
-refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT, LINK, &[Code::EnvironmentExists, Code::QuotaExceeded];
-    UpdateRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LINK, &[Code::QuotaExceeded];
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT;
-    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::EnvironmentIsBase, Code::EnvironmentNotEmpty,
-        Code::Inherited];
-}
-
-/// Refusals of changes to a base.
-const LINK: &[Code] = &[
-    Code::BaseCycle,
-    Code::BaseRequired,
-    Code::ChangeBreaksDocuments,
-    Code::Contended,
-    Code::DocumentTooLarge,
-    Code::MergeNeedsObject,
-    Code::SchemaCheckTooExpensive,
-    Code::SchemaChecksBusy,
-    Code::UnknownBase,
-];
-
-/// List environments
-///
-/// The environments that the caller may read, sorted by name.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments", tag = "projects",
-    params(ProjectPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of environments", body = List<EnvironmentBody>), ListRefusals))]
 async fn list_environments(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -72,15 +39,6 @@ async fn list_environments(
     list.answer(items, next, page.revision, freshness, page.stale_for_ms)
 }
 
-/// Create an environment
-///
-/// With a `base`, the environment inherits the configs of that environment. Inherited documents are validated as if
-/// they were written here. An environment with the name of production gets an automatic policy, unless it is `unprotected`.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/environments", tag = "projects", params(ProjectPath),
-    request_body = NewEnvironment,
-    responses((status = 201, description = "The environment", body = EnvironmentBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_environment(
     State(api): State<Api>,
     change: ChangeContext,
@@ -102,11 +60,6 @@ async fn create_environment(
     })
 }
 
-/// Read an environment
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
-    params(EnvironmentPath, ReadQuery),
-    responses((status = 200, description = "The environment", body = EnvironmentBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), ReadRefusals))]
 async fn get_environment(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -122,18 +75,6 @@ async fn get_environment(
         .done())
 }
 
-/// Change an environment
-///
-/// Changes the base, `abstract` or the description. Validates the effective documents here and in all inheriting
-/// environments; the change is refused if a valid document would become invalid. Watches of these environments start
-/// again with a snapshot. `If-Match` is the `ETag` of the environment.
-#[utoipa::path(patch, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
-    params(EnvironmentPath,
-        ("If-Match" = String, Header, pattern = "entity tag", example = "*",
-            description = "The expected version in quotes, or `*` for any version")),
-    request_body = EnvironmentChange,
-    responses((status = 200, description = "The environment after the change", body = EnvironmentBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_environment(
     State(api): State<Api>,
     change: ChangeContext,
@@ -153,13 +94,6 @@ async fn update_environment(
     })
 }
 
-/// Delete an environment
-///
-/// The environment must have no configs of its own and must not be a base. If it inherits configs, it is deleted only
-/// with `inherited=true`.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
-    params(EnvironmentPath, InheritedQuery),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_environment(
     State(api): State<Api>,
     change: ChangeContext,

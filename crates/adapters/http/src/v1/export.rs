@@ -5,46 +5,29 @@ use crate::convert::transfer::write_line;
 use crate::export_stream;
 use crate::extract::{Caller, EnvironmentPath, OwnLayerQuery, ProjectPath, Query, ReadQuery, RevealQuery};
 use crate::media_type::{NDJSON, OCTET_STREAM};
-use crate::openapi::{COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, REVEAL, refusals};
 use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::ExportSlot;
 use application::identity::BulkRead;
 use application::{Export, RequestContext};
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use domain::ProjectName;
-use guardian_api::ExportLineBody;
 use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use std::io;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Size of a chunk of lines, in bytes.
 const CHUNK_BYTES: usize = 64 * 1024;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(export_project)).routes(routes!(export_environment))
+pub(super) fn routes() -> Router<Api> {
+    routes![export_project, export_environment]
 }
 
-refusals! {
-    ProjectRefusals: COMMON, READ, REVEAL, IN_PROJECT;
-    EnvironmentRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT;
-}
-
-/// Export a project
-///
-/// All environments, all versions of all schemas and all configs at one revision, one JSON object per line. The
-/// last line, `end`, has the counts: a file without it is incomplete. Needs a credential that may read the
-/// whole project.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/export", tag = "transfer",
-    params(ProjectPath, ReadQuery, RevealQuery),
-    responses((status = 200, description = "The file. Both types have the same bytes; `application/x-ndjson` is the default",
-        content((String = "application/octet-stream"), (ExportLineBody = "application/x-ndjson"))),
-        ProjectRefusals))]
 async fn export_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -61,15 +44,6 @@ async fn export_project(
     Ok(sent(export, slot, &read, media_type(&headers), coding))
 }
 
-/// Export an environment
-///
-/// The configs, and all versions of the schemas that they are bound to, in the format of a project export. An
-/// environment with a base is exported with its effective documents or, with `layer=own`, with its own layers.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/export", tag = "transfer",
-    params(EnvironmentPath, OwnLayerQuery, ReadQuery, RevealQuery),
-    responses((status = 200, description = "The file. Both types have the same bytes; `application/x-ndjson` is the default",
-        content((String = "application/octet-stream"), (ExportLineBody = "application/x-ndjson"))),
-        EnvironmentRefusals))]
 async fn export_environment(
     State(api): State<Api>,
     Caller(ctx): Caller,

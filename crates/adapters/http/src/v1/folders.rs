@@ -6,39 +6,24 @@ use crate::convert::transaction::{steps, transaction_answer};
 use crate::extract::{
     Caller, ChangeContext, EnvironmentPath, PageQuery, ProjectPath, Query, ReadQuery, TransactionBytes,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::{FileMark, Step, Transact};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ConfigId, ConfigKey, Digest, EnvironmentName, FileMarkChange, Precondition, ProjectName};
-use guardian_api::{FileMarkBody, FolderChangeBody, FolderFileBody, List, TransactionAnswer};
+use guardian_api::{FileMarkBody, FolderChangeBody, FolderFileBody};
 use http::StatusCode;
 use std::collections::BTreeSet;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(apply_folder)).routes(routes!(list_file_marks))
+pub(super) fn routes() -> Router<Api> {
+    routes![apply_folder, list_file_marks]
 }
 
-refusals! {
-    ApplyRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
-        Code::VersionConflict, Code::ConfigRepeated, Code::QuotaExceeded, Code::UnknownSchema];
-    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
-}
-
-/// Apply the files of a folder
-///
-/// A transaction for `guardian apply`, which also marks each config with a digest of its file. A `put` sets every value of
-/// its document, except the secrets that it leaves as they are. It builds only on earlier changes from folders. A
-/// `delete` of a key that a program uses is refused.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/folder", tag = "configs", params(ProjectPath),
-    request_body = FolderChangeBody,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), ApplyRefusals))]
 async fn apply_folder(
     State(api): State<Api>,
     change: ChangeContext,
@@ -86,12 +71,6 @@ fn file_mark(file: &FolderFileBody, project: &ProjectName) -> Result<FileMarkCha
     })
 }
 
-/// List the marks of files
-///
-/// The live and deleted configs that a folder has written or is about to write, sorted by key.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/file-marks", tag = "configs",
-    params(EnvironmentPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of marks", body = List<FileMarkBody>), ListRefusals))]
 async fn list_file_marks(
     State(api): State<Api>,
     Caller(ctx): Caller,

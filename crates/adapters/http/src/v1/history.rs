@@ -5,36 +5,23 @@ use crate::convert::history::{effective_item, history_item, history_version};
 use crate::extract::{
     Caller, ConfigPath, ConfigVersionPath, HistoryQuery, PageQuery, Query, ReadQuery, RevealQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, REVEAL, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::RequestContext;
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ConfigRevision, Revision, Version};
-use guardian_api::{HistoryItem, HistoryVersion, List};
+use guardian_api::HistoryItem;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_config_history)).routes(routes!(get_config_version))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_config_history, get_config_version]
 }
 
-refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::ConfigNotFound];
-    ReadRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT, &[Code::VersionNotFound];
-}
-
-/// List the versions of a config
-///
-/// Newest first, without documents. With `layer=effective`, lists the changes to the effective document: each item has
-/// the revision, the `environment` whose layer changed the document, and the version of that layer.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/history",
-    tag = "configs", params(ConfigPath, HistoryQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of versions", body = List<HistoryItem>), ListRefusals))]
 async fn list_config_history(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -87,11 +74,6 @@ pub(super) async fn name_segments(
     Ok(())
 }
 
-/// Read one version of a config
-#[utoipa::path(get,
-    path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/history/{version}",
-    tag = "configs", params(ConfigVersionPath, ReadQuery, RevealQuery),
-    responses((status = 200, description = "The version with its document", body = HistoryVersion), ReadRefusals))]
 async fn get_config_version(
     State(api): State<Api>,
     Caller(ctx): Caller,

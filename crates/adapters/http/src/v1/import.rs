@@ -3,59 +3,32 @@
 use super::outcome::proposed;
 use crate::convert::transfer::{LineContent, import_answer, read_line};
 use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query, RouteQuery};
-use crate::openapi::{COMMON, IN_PROJECT, SECRETS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::Tenant;
 use application::{
     ChangeResult, CommitMode, ExportHeader, Import, ImportMode, ImportReport, ImportRequest, RequestContext,
     Totals,
 };
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::{Message, ProjectName};
-use guardian_api::ImportReportBody;
 use http::StatusCode;
 use limiter::LimiterPortion;
 use serde_json::Value;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum number of refused lines in a response.
 const REFUSED_LISTED_MAX: usize = 100;
 
 /// Problem members reported per line, besides code and detail.
 const REFUSED_MEMBERS: &[&str] = &["errors", "failures", "field", "limit_bytes"];
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(import_project))
+pub(super) fn routes() -> Router<Api> {
+    routes![import_project]
 }
 
-refusals! {
-    ImportRefusals: COMMON, SECRETS, IN_PROJECT, &[Code::InvalidParameter, Code::InvalidIdempotencyKey, Code::InvalidJson,
-        Code::InvalidBody, Code::RequestTimeout, Code::BodyTooLarge, Code::UnsupportedMediaType,
-        Code::ImportRefused, Code::SchemaChecksBusy, Code::Contended, Code::Unavailable, Code::OutcomeUnknown];
-}
-
-/// Import a file
-///
-/// Accepts an export of this project, of another project or of another cluster. Limits: 256 MiB per body, 2 MiB per
-/// line. Every document is validated. The file is processed in parts of 16 MiB: each part is checked and then committed
-/// in transactions of at most 128 documents. After the first refused line nothing more is committed, and the rest is
-/// only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
-/// needs the `end` line. It also deletes items that the file lacks, within the scope of the export. Contracts and
-/// policies are added last, and only where the project has none.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/import", tag = "transfer",
-    extensions(("x-handling" = json!("import"))),
-    params(ProjectPath, ImportQuery, MessageQuery),
-    request_body(description = "An export: the `export` line first, then the other lines",
-        content((String = "application/octet-stream"), (String = "application/x-ndjson", example = json!("{\"export\":{\"format\":1,\"project\":\"demo\",\"revision\":1042}}\n\
-            {\"environment\":{\"name\":\"default\"}}\n\
-            {\"schema\":{\"name\":\"limits\",\"version\":1,\"mode\":\"strict\",\"schema\":{\"type\":\"object\"}}}\n\
-            {\"config\":{\"environment\":\"default\",\"key\":\"checkout.limits\",\"schema\":{\"name\":\"limits\"},\
-            \"content\":{\"max_items\":20}}}\n\
-            {\"end\":{\"environments\":1,\"schemas\":1,\"configs\":1}}\n")))),
-    responses((status = 200, description = "What the import did", body = ImportReportBody), ImportRefusals))]
 async fn import_project(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -1,34 +1,23 @@
 //! The background jobs of the members.
 
 use crate::extract::Caller;
-use crate::openapi::{COMMON, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::jobs::{JobPhase, JobProgress, JobStatus};
 use application::ports::Freshness;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use guardian_api::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_jobs))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_jobs]
 }
 
-refusals! {
-    JobRefusals: COMMON, &[Code::Unavailable];
-}
-
-/// List the background jobs
-///
-/// The jobs of every member that responds within a second. Works without a leader. A job that is turned off is not
-/// listed.
-#[utoipa::path(get, path = "/api/v1/cluster/jobs", tag = "cluster",
-    responses((status = 200, description = "The jobs", body = JobListBody), JobRefusals))]
 async fn list_jobs(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (status, view) = api.app.cluster.status(&ctx).await?;
     let mut body = JobListBody { items: Vec::new(), unreported: Vec::new() };

@@ -1,36 +1,25 @@
 //! The overview of the keys of all members.
 
 use crate::extract::Caller;
-use crate::openapi::{COMMON, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::key_rotation::{
     KeyGroup, KeyNeed, KeyOverview, KeyOverviewEntry, NeedExtent, PlatformKeyAge,
 };
 use application::ports::{Freshness, HeldKeyKind, KeyStage};
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use guardian_api::{KeyGroupBody, KeyNeedBody, KeyOverviewBody, KeyStandingBody, PlatformKeyAgeBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(get_cluster_keys))
+pub(super) fn routes() -> Router<Api> {
+    routes![get_cluster_keys]
 }
 
-refusals! {
-    ReadRefusals: COMMON, &[Code::Unavailable];
-}
-
-/// Read the keys of the members
-///
-/// Each key with its age, the members that have it, what still needs it, and the next step of its rotation. Works
-/// without a leader and without the identity database, and says what it could not count.
-#[utoipa::path(get, path = "/api/v1/cluster/keys", tag = "cluster",
-    responses((status = 200, description = "The keys", body = KeyOverviewBody), ReadRefusals))]
 async fn get_cluster_keys(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let overview = api.app.key_rotations.overview(&ctx).await?;
     let KeyOverview { kinds, platform_keys, unreported, omissions } = overview.item;

@@ -2,36 +2,23 @@
 
 use super::overview::listing;
 use crate::extract::{Caller, LastUseQuery, PageQuery, ProjectPath, Query, ReadQuery};
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::overview::{KeyLastUse, ProjectPart};
 use application::ports::identity::UseDay;
 use application::{LastUse, UnknownUse, UseState};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::ConfigKey;
-use guardian_api::{EnvironmentUseBody, KeyUseItem, LastUseBody, List};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
+use guardian_api::{EnvironmentUseBody, KeyUseItem, LastUseBody};
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_last_uses))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_last_uses]
 }
 
-refusals! {
-    LastUseRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::IdentityUnavailable];
-}
-
-/// List the last uses of configs
-///
-/// The keys that the caller may read, sorted, with the day on which a program last used each. Reads by users do not
-/// count, nor do those with the header `Guardian-Purpose: management`. Each page shows the present. A page may be short
-/// or empty although more follow. Without the identity database, every key is `unknown`, and `unused_days` is refused.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/uses", tag = "configs",
-    params(ProjectPath, LastUseQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of keys", body = List<KeyUseItem>), LastUseRefusals))]
 async fn list_last_uses(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -1,37 +1,23 @@
 //! Principals at a limit: refused requests, and the delay after failed sign-ins.
 
 use crate::extract::{Caller, UserPath};
-use crate::openapi::{COMMON, IDENTITY, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::ports::Freshness;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::Actor;
 use guardian_api::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_limited_principals))
-        .routes(routes!(get_sign_in_delay, lift_sign_in_delay))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_limited_principals, get_sign_in_delay, lift_sign_in_delay]
 }
 
-refusals! {
-    LimitedRefusals: COMMON, &[Code::Unavailable];
-    DelayRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound];
-    LiftRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound, Code::BeyondOwnRights, Code::InvalidBody];
-}
-
-/// List the principals that are limited most
-///
-/// Counts the requests that all members have refused at a rate limit, or at a limit of the node. Works without a leader.
-#[utoipa::path(get, path = "/api/v1/cluster/limited-principals", tag = "cluster",
-    responses((status = 200, description = "The principals", body = LimitedListBody), LimitedRefusals))]
 async fn list_limited_principals(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (report, view) = api.app.cluster.limited(&ctx).await?;
     let items = report.principals.into_iter().map(|limited| LimitedPrincipalBody {
@@ -50,11 +36,6 @@ async fn list_limited_principals(State(api): State<Api>, Caller(ctx): Caller) ->
     Ok(reply.seen(view.state.revision(), Freshness::STALE, view.stale_for_ms).done())
 }
 
-/// Read the sign-in delay of a user
-///
-/// Covers wrong passwords and second factors from all networks, but not the counter that a network has for all accounts.
-#[utoipa::path(get, path = "/api/v1/users/{user}/sign-in-delay", tag = "users", params(UserPath),
-    responses((status = 200, description = "The delay", body = SignInDelayBody), DelayRefusals))]
 async fn get_sign_in_delay(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -65,11 +46,6 @@ async fn get_sign_in_delay(
     Ok(Reply::json(StatusCode::OK, &SignInDelayBody { failures: status.failures, delay_seconds })?.done())
 }
 
-/// Lift the sign-in delay of a user
-///
-/// Resets the account's counters of failures. The caller must have all rights of the user, and must not be that user.
-#[utoipa::path(delete, path = "/api/v1/users/{user}/sign-in-delay", tag = "users", params(UserPath),
-    responses((status = 204, description = "The delay is lifted"), LiftRefusals))]
 async fn lift_sign_in_delay(
     State(api): State<Api>,
     Caller(ctx): Caller,

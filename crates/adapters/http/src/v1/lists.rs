@@ -7,26 +7,25 @@ use crate::extract::{
     ConfigListQuery, EnvironmentPath, IfNoneMatch, Include, KeyQuery, MomentQuery, PageQuery, Query,
     ReadQuery, ReadingCaller, RevealQuery, WaitQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, REVEAL, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::{ReservedBytes, Tenant};
 use application::ports::{Consistency, Freshness};
 use application::{
     ConfigList, LIST_CONTENT_BYTES_MAX, Moment, Page, PageRequest, RequestContext, ResolvedConfig,
 };
+use axum::Router;
 use axum::body::HttpBody as _;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{ConfigKey, Digest, EnvironmentId, Revision};
-use guardian_api::{ConfigItem, List, Staged};
+use guardian_api::Staged;
 use http::StatusCode;
 use tokio::time::{Instant, sleep_until};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Maximum size of a page with documents, in bytes: the list limit plus one document, because the last document may
 /// cross the limit.
@@ -34,13 +33,8 @@ const PAGE_BYTES_MAX: usize = LIST_CONTENT_BYTES_MAX + DOCUMENT_BYTES_MAX;
 /// Characters of the digest in the entity tag of a list.
 const TAG_CHARS: usize = 32;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_configs))
-}
-
-refusals! {
-    ListRefusals: COMMON, READ, LIST, REVEAL, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded,
-        Code::TooManyWatchers];
+pub(super) fn routes() -> Router<Api> {
+    routes![list_configs]
 }
 
 /// The parsed request of a list.
@@ -54,18 +48,6 @@ struct ListRequest<'a> {
 
 type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 
-/// List configs
-///
-/// Sorted by key; all configs, or those selected by `key` and `prefix`. All pages show the revision of the first page;
-/// request each page with the same parameters. Each page has a weak `ETag`. With `If-None-Match`, an unchanged page
-/// returns 304. With `wait`, the response waits for a change.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs", tag = "configs",
-    params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery, RevealQuery,
-        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
-        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
-    responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
-        headers(("ETag" = String, description = "The weak entity tag of the page"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ListRefusals))]
 async fn list_configs(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,

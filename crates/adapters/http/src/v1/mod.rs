@@ -22,7 +22,7 @@ mod folders;
 mod history;
 mod identity;
 mod import;
-mod instances;
+pub(crate) mod instances;
 mod jobs;
 mod join_tokens;
 mod key_overview;
@@ -40,7 +40,7 @@ mod policies;
 mod projects;
 mod promotions;
 mod purges;
-mod rollback;
+pub(crate) mod rollback;
 mod rollouts;
 mod schemas;
 mod secret_key;
@@ -52,11 +52,11 @@ mod watching;
 mod webhooks;
 
 use crate::state::Api;
-use utoipa_axum::router::OpenApiRouter;
+use axum::Router;
 
 /// Every operation below `/api/v1`.
-pub(crate) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
+pub(crate) fn routes() -> Router<Api> {
+    Router::new()
         .merge(projects::routes())
         .merge(purges::routes())
         .merge(secret_policy::routes())

@@ -11,38 +11,21 @@ use crate::extract::{
     ActionsQuery, ActivityQuery, BlameQuery, Caller, ConfigPath, MatrixQuery, PageQuery, ProjectPath, Query,
     ReadQuery, SearchQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::overview::{ActivityFilter, Matrix, ProjectPart};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::ConfigKey;
-use guardian_api::{
-    ActionItem, ActivityItem, BlameBody, List, MatrixBody, SearchItem, SegmentUseBody, SegmentUsesBody,
-};
+use guardian_api::{ActivityItem, List, MatrixBody, SegmentUseBody, SegmentUsesBody};
 use http::{StatusCode, Uri};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(get_matrix))
-        .routes(routes!(search_configs))
-        .routes(routes!(list_activity))
-        .routes(routes!(blame_config))
-        .routes(routes!(get_segment_uses))
-        .routes(routes!(list_actions))
-}
-
-refusals! {
-    WalkRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::HistoryPruned];
-    ActivityRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
-    BlameRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::HistoryPruned];
-    SegmentUseRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::Contended];
-    ActionRefusals: COMMON, READ;
+pub(super) fn routes() -> Router<Api> {
+    routes![get_matrix, search_configs, list_activity, blame_config, get_segment_uses, list_actions]
 }
 
 /// The list of a part of a project. `rest` is the rest of its filter.
@@ -51,13 +34,6 @@ pub(super) fn listing(uri: &Uri, part: &ProjectPart, rest: &str) -> Listing {
     Listing::new(uri.path(), &format!("{}\0{}\0{rest}", environments.join(" "), part.prefix))
 }
 
-/// Read the matrix
-///
-/// The keys of the project by its environments, at one revision. It has the keys that the caller may read in some
-/// environment. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of documents.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/matrix", tag = "configs",
-    params(ProjectPath, MatrixQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of the matrix", body = MatrixBody), WalkRefusals))]
 async fn get_matrix(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -84,13 +60,6 @@ async fn get_matrix(
         .done())
 }
 
-/// Search keys and values
-///
-/// Searches the keys and the effective documents that the caller may read, at one revision. Sorted by key. Secret
-/// values are not searched. A page ends early, possibly empty, after 20,000 lookups or 16 MiB of documents.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/search", tag = "configs",
-    params(ProjectPath, SearchQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of matches", body = List<SearchItem>), WalkRefusals))]
 async fn search_configs(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -109,13 +78,6 @@ async fn search_configs(
     list.answer(items, page.next.as_ref().map(ConfigKey::as_str), page.revision, freshness, page.stale_for_ms)
 }
 
-/// List the activity
-///
-/// The retained changes to configs and bases that the caller may read, the newest first, without documents. The changes
-/// of one transaction have the same `revision`. A page may be short or empty although more follow.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/activity", tag = "configs",
-    params(ProjectPath, ActivityQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of changes", body = List<ActivityItem>), ActivityRefusals))]
 async fn list_activity(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -146,12 +108,6 @@ async fn list_activity(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// Read the origin of each value
-///
-/// For each value of the effective document: the layer that it comes from, and the change that last gave it this text.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/blame", tag = "configs",
-    params(ConfigPath, BlameQuery, ReadQuery),
-    responses((status = 200, description = "The values and their changes", body = BlameBody), BlameRefusals))]
 async fn blame_config(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -172,13 +128,6 @@ async fn blame_config(
         .done())
 }
 
-/// Read which flags use a segment
-///
-/// The layers of flags that have a copy of the segment, also in the environments that inherit it. A config that is no
-/// segment has none.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/used-by", tag = "configs",
-    params(ConfigPath, ReadQuery),
-    responses((status = 200, description = "The flags", body = SegmentUsesBody), SegmentUseRefusals))]
 async fn get_segment_uses(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -196,13 +145,6 @@ async fn get_segment_uses(
     Ok(Reply::json(StatusCode::OK, &body)?.seen(uses.revision, freshness, uses.stale_for_ms).done())
 }
 
-/// List the allowed actions
-///
-/// Every permission, and whether the caller has it on a resource, with the reason if not. A permission on a larger
-/// part is checked against that part, such as `config:schema:write` against the project of a config. The resource need
-/// not exist.
-#[utoipa::path(get, path = "/api/v1/auth/actions", tag = "auth", params(ActionsQuery, ReadQuery),
-    responses((status = 200, description = "The permissions", body = List<ActionItem>), ActionRefusals))]
 async fn list_actions(
     State(api): State<Api>,
     Caller(ctx): Caller,

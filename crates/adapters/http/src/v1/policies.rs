@@ -9,36 +9,21 @@ use crate::extract::{
     AlertListQuery, AlertPath, Caller, ChangeContext, EnvironmentPath, JsonBody, PageQuery,
     PolicyPrecondition, ProjectPath, Query, ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::ports::Freshness;
 use application::{RequestContext, WriteOutcome};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use guardian_api::{AlertBody, List, PolicyBody, PolicyPut};
+use guardian_api::{List, PolicyBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_policies))
-        .routes(routes!(get_policy, put_policy, delete_policy))
-        .routes(routes!(list_alerts))
-        .routes(routes!(acknowledge_alert))
-}
-
-refusals! {
-    ListRefusals: COMMON, READ, IN_PROJECT;
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::PolicyNotFound];
-    PutRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, &[Code::VersionConflict, Code::IdentityUnavailable];
-    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::VersionConflict, Code::PolicyNotFound];
-    AlertListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    AcknowledgeRefusals: COMMON, CHANGE, IN_PROJECT,
-        &[Code::AlertNotFound, Code::SelfApproval, Code::NotApprover, Code::Behind];
+pub(super) fn routes() -> Router<Api> {
+    routes![list_policies, get_policy, put_policy, delete_policy, list_alerts, acknowledge_alert]
 }
 
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
@@ -46,11 +31,6 @@ async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy)
     PolicyBody { warnings: too_few.into_iter().collect(), ..policy_body(policy, &api.app.policies) }
 }
 
-/// List policies
-///
-/// Those of the environments that the caller may read, sorted by environment, on one page.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/policies", tag = "changes", params(ProjectPath, ReadQuery),
-    responses((status = 200, description = "The policies", body = List<PolicyBody>), ListRefusals))]
 async fn list_policies(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -66,11 +46,6 @@ async fn list_policies(
         .done())
 }
 
-/// Read the policy of an environment
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
-    params(EnvironmentPath, ReadQuery),
-    responses((status = 200, description = "The policy", body = PolicyBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), ReadRefusals))]
 async fn get_policy(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -87,18 +62,6 @@ async fn get_policy(
     Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())
 }
 
-/// Set the policy of an environment
-///
-/// From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
-/// present policy protects itself: unless the new one is at least as strict, it must be proposed. A policy with `by_name` is
-/// simply replaced.
-/// A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
-    params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
-        description = "The expected version in quotes; `\"0\"` if there must be no policy, or only one by name")),
-    request_body = PolicyPut,
-    responses((status = 200, description = "The policy", body = PolicyBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), PutRefusals))]
 async fn put_policy(
     State(api): State<Api>,
     change: ChangeContext,
@@ -123,13 +86,6 @@ async fn put_policy(
     Ok(Reply::changed(StatusCode::OK, &body[0], &changed)?.etag(changed.item.revision).done())
 }
 
-/// Delete the policy of an environment
-///
-/// The policy protects itself, so the deletion must be proposed, or be an emergency change. One with `by_name` is simply deleted.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
-    params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
-        description = "The expected version in quotes")),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_policy(
     State(api): State<Api>,
     change: ChangeContext,
@@ -142,12 +98,6 @@ async fn delete_policy(
     respond(outcome, gone)
 }
 
-/// List alerts
-///
-/// Newest first.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/alerts", tag = "changes",
-    params(ProjectPath, AlertListQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of alerts", body = List<AlertBody>), AlertListRefusals))]
 async fn list_alerts(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -166,11 +116,6 @@ async fn list_alerts(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// Acknowledge an alert
-///
-/// Only a user can, and for an emergency change only one who did not make it. An alert that is not open stays as it is.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/alerts/{alert}/acknowledge", tag = "changes", params(AlertPath),
-    responses((status = 200, description = "The alert", body = AlertBody), AcknowledgeRefusals))]
 async fn acknowledge_alert(
     State(api): State<Api>,
     change: ChangeContext,

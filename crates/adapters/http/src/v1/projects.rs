@@ -4,18 +4,17 @@ use super::outcome::{gone, make, respond};
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
 use crate::convert::reduced::reduced_project;
 use crate::extract::{Caller, ChangeContext, JsonBody, KeepHeader, PageQuery, ProjectPath, Query, ReadQuery};
-use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{DisplayName, ProjectName, Reason, SuspensionChange};
-use guardian_api::{List, NewProject, ProjectBody, ProjectChange, SuspensionPut};
+use guardian_api::{NewProject, ProjectBody, ProjectChange, SuspensionPut};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// The members of the quotas and of the retention.
 const BOUNDS: &[&str] = &[
@@ -32,27 +31,18 @@ const BOUNDS: &[&str] = &[
     "age_days",
 ];
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_projects, create_project))
-        .routes(routes!(get_project, update_project, delete_project))
-        .routes(routes!(suspend_project, resume_project))
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        list_projects,
+        create_project,
+        get_project,
+        update_project,
+        delete_project,
+        suspend_project,
+        resume_project
+    ]
 }
 
-refusals! {
-    ListRefusals: COMMON, READ, LIST;
-    CreateRefusals: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::ProjectExists, Code::QuotaExceeded];
-    ReadRefusals: COMMON, READ, IN_PROJECT;
-    UpdateRefusals: COMMON, CHANGE, BODY, IN_PROJECT;
-    ResumeRefusals: COMMON, CHANGE, IN_PROJECT;
-    DeleteRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ProjectNotEmpty];
-}
-
-/// List projects
-///
-/// The projects that the caller may read, sorted by name.
-#[utoipa::path(get, path = "/api/v1/projects", tag = "projects", params(PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of projects", body = List<ProjectBody>), ListRefusals))]
 async fn list_projects(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -74,12 +64,6 @@ async fn list_projects(
     )
 }
 
-/// Create a project
-///
-/// It has the environment `default`.
-#[utoipa::path(post, path = "/api/v1/projects", tag = "projects", request_body = NewProject,
-    responses((status = 201, description = "The project", body = ProjectBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_project(
     State(api): State<Api>,
     change: ChangeContext,
@@ -98,9 +82,6 @@ async fn create_project(
     .done())
 }
 
-/// Read a project
-#[utoipa::path(get, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath, ReadQuery),
-    responses((status = 200, description = "The project", body = ProjectBody), ReadRefusals))]
 async fn get_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -114,16 +95,6 @@ async fn get_project(
     Ok(reply.seen(project.revision, freshness, project.stale_for_ms).done())
 }
 
-/// Update a project
-///
-/// Its display name, its quotas and the retention of its history. Without the permission to read the project, the
-/// response is reduced: see `withheld`.
-#[utoipa::path(patch, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath,
-        ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "documents",
-            pattern = "project bounds",
-            description = "The members of `quotas` and `retention` that keep their stored values, separated by commas")),
-    request_body = ProjectChange,
-    responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
 async fn update_project(
     State(api): State<Api>,
     change: ChangeContext,
@@ -145,11 +116,6 @@ async fn update_project(
     })
 }
 
-/// Delete a project
-///
-/// It must not contain configs. Also deletes its environments, schemas and API keys.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_project(
     State(api): State<Api>,
     change: ChangeContext,
@@ -160,13 +126,6 @@ async fn delete_project(
     respond(outcome, gone)
 }
 
-/// Suspend a project
-///
-/// It then takes no changes and no new credentials. Reads, reports, revocations, aborts and the undo of a guard go on.
-/// Needs `platform:quota:write` on the platform, and the permission to read the project.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/suspension", tag = "projects", params(ProjectPath),
-    request_body = SuspensionPut,
-    responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
 async fn suspend_project(
     State(api): State<Api>,
     change: ChangeContext,
@@ -180,12 +139,6 @@ async fn suspend_project(
         .done())
 }
 
-/// Resume a project
-///
-/// Ends its suspension, if it has one. Rollouts go on, and overdue change requests are applied. Needs the same
-/// permissions as the suspension.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/suspension", tag = "projects", params(ProjectPath),
-    responses((status = 200, description = "The project", body = ProjectBody), ResumeRefusals))]
 async fn resume_project(
     State(api): State<Api>,
     change: ChangeContext,

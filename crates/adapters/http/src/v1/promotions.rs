@@ -7,38 +7,24 @@ use crate::extract::{
     BatchQuery, Caller, ChangeContext, CompareQuery, JsonBody, KeyQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::tenant_limits::Tenant;
 use application::{CompareEnvironments, ComparedConfig};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ConfigKey, EnvironmentId};
-use guardian_api::{DifferenceList, PromotionAnswer, PromotionBody, SecretPlaceBody, TransactionAnswer};
+use guardian_api::{DifferenceList, PromotionAnswer, PromotionBody, SecretPlaceBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(compare_environments)).routes(routes!(promote))
+pub(super) fn routes() -> Router<Api> {
+    routes![compare_environments, promote]
 }
 
-refusals! {
-    CompareRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned];
-    PromoteRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound, Code::HistoryPruned,
-        Code::PromotionConflicts, Code::QuotaExceeded, Code::TooManyChanges, Code::UnknownSchema, Code::VersionConflict];
-}
-
-/// Compare two environments
-///
-/// The configs that differ, sorted by key, with the changes that turn the first document into the second. All pages
-/// show the same revision. Requires the permission to read the configs in both environments.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/compare", tag = "configs",
-    params(ProjectPath, CompareQuery, KeyQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of differences", body = DifferenceList), CompareRefusals))]
 async fn compare_environments(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -81,17 +67,6 @@ async fn compare_environments(
     Ok(reply.compressible().seen(revision, freshness, stale_for_ms).done())
 }
 
-/// Promote changes
-///
-/// Copies the changes in `from` since the last promotion into `to`. This is a three-way merge: values changed only in
-/// `to` are kept. A promotion is one transaction of at most 2,000 configs and 8 MiB;
-/// see `batch` for more. It is refused if both environments changed a
-/// value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
-/// see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/promotions", tag = "configs",
-    params(ProjectPath, BatchQuery),
-    request_body = PromotionBody,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), PromoteRefusals))]
 async fn promote(
     State(api): State<Api>,
     change: ChangeContext,

@@ -3,36 +3,21 @@
 use super::outcome::{make, respond};
 use crate::convert::purge::{policy_body, policy_ms, purge_selection};
 use crate::extract::{Caller, ChangeContext, JsonBody, ProjectPath, Query, ReadQuery};
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, refusals};
 use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::PurgeReport;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
-use guardian_api::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
+use guardian_api::{PurgePolicyChange, PurgeReportBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(purge_deleted)).routes(routes!(get_purge_policy, put_purge_policy))
+pub(super) fn routes() -> Router<Api> {
+    routes![purge_deleted, get_purge_policy, put_purge_policy]
 }
 
-refusals! {
-    PurgeRefusals: COMMON, CHANGE, READ, BODY, IN_ENVIRONMENT;
-    ReadRefusals: COMMON, READ, IN_PROJECT;
-    PutRefusals: COMMON, CHANGE, BODY, IN_PROJECT;
-}
-
-/// Purge deleted configs
-///
-/// Permanently removes up to 1000 deleted configs with their history, and frees their share of the history quotas. The
-/// state of their environments before the newest purged deletion can then no longer be listed or restored. New configs
-/// there start above the purged versions.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/purge", tag = "projects", params(ProjectPath),
-    request_body = PurgeBody,
-    responses((status = 200, description = "The result", body = PurgeReportBody), PurgeRefusals))]
 async fn purge_deleted(
     State(api): State<Api>,
     change: ChangeContext,
@@ -48,10 +33,6 @@ async fn purge_deleted(
     })
 }
 
-/// Read the purge policy
-#[utoipa::path(get, path = "/api/v1/projects/{project}/purge-policy", tag = "projects",
-    params(ProjectPath, ReadQuery),
-    responses((status = 200, description = "The policy", body = PurgePolicyBody), ReadRefusals))]
 async fn get_purge_policy(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -64,12 +45,6 @@ async fn get_purge_policy(
     Ok(reply.seen(policy.revision, freshness, policy.stale_for_ms).done())
 }
 
-/// Set the purge policy
-///
-/// Configs that were deleted longer ago than the policy allows are purged within a minute.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/purge-policy", tag = "projects", params(ProjectPath),
-    request_body = PurgePolicyChange,
-    responses((status = 200, description = "The policy", body = PurgePolicyBody), PutRefusals))]
 async fn put_purge_policy(
     State(api): State<Api>,
     change: ChangeContext,

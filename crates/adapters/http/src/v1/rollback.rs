@@ -3,36 +3,25 @@
 use super::configs::written;
 use super::outcome::{make, respond};
 use crate::extract::{ChangeContext, ConfigPath, JsonBody, Query, RollbackPrecondition};
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
+use crate::routes::routes;
 use crate::state::Api;
 use application::{Rollback, RollbackSecrets};
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::Version;
-use guardian_api::{ConfigBody, RollbackBody};
+use guardian_api::RollbackBody;
 use serde::Deserialize;
-use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(rollback_config))
-}
-
-refusals! {
-    RollbackRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
-        Code::VersionNotFound, Code::HistoryPruned, Code::NewerSecret, Code::QuotaExceeded, Code::UnknownSchema];
+pub(super) fn routes() -> Router<Api> {
+    routes![rollback_config]
 }
 
 /// What a rollback does with newer secrets.
-#[derive(Default, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct RollbackQuery {
-    /// `keep`: secrets that were changed since stay. `restore`: they get their earlier values. By default they stay, but
-    /// the rollback is refused if one was changed together with other values.
-    #[param(value_type = Option<String>, pattern = "^(keep|restore)$", example = "keep")]
+pub(crate) struct RollbackQuery {
     secrets: Option<SecretsChoice>,
 }
 
@@ -53,22 +42,6 @@ impl RollbackQuery {
     }
 }
 
-/// Roll back a config
-///
-/// Creates a version with the document of an earlier version. A kill and newer secrets stay. The document must satisfy
-/// the current schema. `If-None-Match: *` restores a deleted config, which then follows the newest version of its
-/// schema.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback",
-    tag = "configs", params(ConfigPath, RollbackQuery,
-        ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
-            description = "The expected version in quotes, or `*` for any version"),
-        ("If-None-Match" = Option<String>, Header, pattern = "^[*]$",
-            description = "`*`: restore a deleted config")),
-    request_body = RollbackBody,
-    responses((status = 201, description = "The restored config", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), (status = 200, description = "The config after the change", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), RollbackRefusals))]
 async fn rollback_config(
     State(api): State<Api>,
     change: ChangeContext,

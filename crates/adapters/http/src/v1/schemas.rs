@@ -10,56 +10,35 @@ use crate::extract::{
     Caller, ChangeContext, IfNoneMatch, JsonBody, PageQuery, ProjectPath, Query, ReadQuery, SchemaPath,
     SchemaPrecondition, SchemaVersionPath,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, SECRETS, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::ports::Freshness;
 use application::{CreateSchema, SchemaDetail, UpdateSchema, compact};
+use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{ConfigId, ConfigKey, EnvironmentName, ProjectName, SchemaId, SchemaName, SchemaVersion};
-use guardian_api::{
-    BoundConfigBody, FailureListBody, List, NewSchema, SchemaChange, SchemaItem, SchemaVersionBody,
-    UpdatedSchemaBody,
-};
+use guardian_api::{BoundConfigBody, NewSchema, SchemaChange, SchemaItem};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_schemas, create_schema))
-        .routes(routes!(get_schema, update_schema, delete_schema))
-        .routes(routes!(get_schema_version))
-        .routes(routes!(list_schema_versions))
-        .routes(routes!(list_bound_configs))
-        .routes(routes!(list_schema_failures))
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        list_schemas,
+        create_schema,
+        get_schema,
+        update_schema,
+        delete_schema,
+        get_schema_version,
+        list_schema_versions,
+        list_bound_configs,
+        list_schema_failures
+    ]
 }
 
-refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    CreateRefusals: COMMON, SECRETS, CHANGE, BODY, IN_PROJECT,
-        &[Code::SchemaExists, Code::QuotaExceeded, Code::SchemaTooLarge, Code::InvalidSchema,
-            Code::SchemaChecksBusy, Code::HistoryPruned];
-    ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound];
-    VersionRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound, Code::VersionNotFound];
-    FailuresRefusals: COMMON, SECRETS, READ, LIST, IN_PROJECT, &[Code::SchemaNotFound, Code::SchemaChecksBusy];
-    UpdateRefusals: COMMON, SECRETS, CHANGE, BODY, IN_PROJECT, &[Code::SchemaNotFound, Code::QuotaExceeded, Code::SchemaTooLarge,
-        Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaChecksBusy, Code::Contended, Code::InvalidPrecondition,
-        Code::SchemaVersionConflict, Code::HistoryPruned];
-    DeleteRefusals: COMMON, CHANGE, IN_PROJECT,
-        &[Code::SchemaNotFound, Code::SchemaInUse, Code::InvalidPrecondition, Code::SchemaVersionConflict];
-}
-
-/// List schemas
-///
-/// The metadata of each schema's newest version, sorted by name.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas", tag = "schemas",
-    params(ProjectPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of schemas", body = List<SchemaItem>), ListRefusals))]
 async fn list_schemas(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -82,14 +61,6 @@ async fn list_schemas(
     )
 }
 
-/// Create a schema
-///
-/// Keywords that check nothing, such as misspelt ones, are accepted and listed in `warnings`.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/schemas", tag = "schemas", params(ProjectPath),
-    request_body = NewSchema,
-    responses((status = 201, description = "The schema", body = SchemaVersionBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_schema(
     State(api): State<Api>,
     change: ChangeContext,
@@ -116,13 +87,6 @@ async fn create_schema(
     })
 }
 
-/// Read the newest version of a schema
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}", tag = "schemas",
-    params(SchemaPath, ReadQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
-    responses((status = 200, description = "The schema", body = SchemaVersionBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_schema(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -135,13 +99,6 @@ async fn get_schema(
     version_reply(&detail, &if_none_match, freshness)
 }
 
-/// Read one version of a schema
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/versions/{version}", tag = "schemas",
-    params(SchemaVersionPath, ReadQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
-    responses((status = 200, description = "The schema", body = SchemaVersionBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), VersionRefusals))]
 async fn get_schema_version(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -155,12 +112,6 @@ async fn get_schema_version(
     version_reply(&detail, &if_none_match, freshness)
 }
 
-/// List the versions of a schema
-///
-/// The metadata of each version, newest first.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/versions", tag = "schemas",
-    params(SchemaPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of versions", body = List<SchemaItem>), FailuresRefusals))]
 async fn list_schema_versions(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -180,12 +131,6 @@ async fn list_schema_versions(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// List the configs that are bound to a schema
-///
-/// Pinned or not, sorted by environment and key. Omits configs that the caller may not read.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/configs", tag = "schemas",
-    params(SchemaPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of configs", body = List<BoundConfigBody>), FailuresRefusals))]
 async fn list_bound_configs(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -203,19 +148,6 @@ async fn list_bound_configs(
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
 
-/// Create a new version of a schema
-///
-/// With `strict`, every document that follows the schema is validated. If one fails, the response is 422
-/// `schema_breaks_documents` with the first 100 failures (10,000 in a dry run). With `ratchet`, the version is
-/// accepted, and failing documents stay until they are next written; a dry run lists them in `failures`. A
-/// schema can change from `ratchet` to `strict` when no document fails.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/schemas/{schema}", tag = "schemas",
-    params(SchemaPath,
-        ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
-            description = "The expected newest version in quotes, or `*` for any version")),
-    request_body = SchemaChange,
-    responses((status = 200, description = "The schema", body = UpdatedSchemaBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_schema(
     State(api): State<Api>,
     change: ChangeContext,
@@ -239,17 +171,6 @@ async fn update_schema(
     })
 }
 
-/// List the documents that fail a schema
-///
-/// The documents that follow the schema and do not satisfy its newest version, sorted by environment and key. A
-/// page covers about 10,000 documents, so it may be short or empty and still have a `next_page_token`.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/failures", tag = "schemas",
-    params(SchemaPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of documents", body = FailureListBody,
-        example = json!({"items": [{"environment": "default", "key": "checkout.limits", "version": 3,
-            "errors": [{"pointer": "", "schema_pointer": "/required", "keyword": "required",
-                "message": "\"max_items\" is a required property"}]}],
-            "next_page_token": "", "hidden": 0, "version": 2})), FailuresRefusals))]
 async fn list_schema_failures(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -275,14 +196,6 @@ fn place(project: &ProjectName, text: &str) -> Option<ConfigId> {
     Some(ConfigId { project: project.clone(), environment, key: ConfigKey::parse(key).ok()? })
 }
 
-/// Delete a schema
-///
-/// No document may be bound to it, and no version of another schema may refer to it.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/schemas/{schema}", tag = "schemas",
-    params(SchemaPath,
-        ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
-            description = "The expected newest version in quotes, or `*` for any version")),
-    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_schema(
     State(api): State<Api>,
     change: ChangeContext,

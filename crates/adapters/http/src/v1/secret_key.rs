@@ -1,12 +1,13 @@
 //! The root keys and seeds that protect secret values.
 
 use crate::extract::{Caller, JsonBody};
-use crate::openapi::{BODY, CHANGE, COMMON, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::ports::{Freshness, KeyReport, SeedState};
 use application::{KeyStatus, RootKeyRotation};
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::{ProjectName, ProjectSeed};
@@ -14,31 +15,11 @@ use guardian_api::{
     DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
 };
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(get_secret_key))
-        .routes(routes!(rotate_secret_key))
-        .routes(routes!(discard_seed))
+pub(super) fn routes() -> Router<Api> {
+    routes![get_secret_key, rotate_secret_key, discard_seed]
 }
 
-const KEYS: &[Code] =
-    &[Code::SeedChangeRefused, Code::SecretsNotConfigured, Code::SecretKeyUnavailable, Code::Unavailable];
-
-refusals! {
-    ReadRefusals: COMMON, &[Code::Unavailable];
-    RotateRefusals: COMMON, CHANGE, BODY, KEYS;
-    DiscardRefusals: COMMON, CHANGE, BODY, KEYS, &[Code::ProjectNotFound];
-}
-
-/// Read the state of the keys for secret values
-///
-/// The seeds on the answering node, and the root keys of every member that responds within a second. Works without a
-/// leader.
-#[utoipa::path(get, path = "/api/v1/cluster/secret-key", tag = "cluster",
-    responses((status = 200, description = "The state", body = SecretKeyBody), ReadRefusals))]
 async fn get_secret_key(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let status = api.app.secret_keys.status(&ctx).await?;
     let KeyStatus { members, seeds } = status.item;
@@ -55,13 +36,6 @@ async fn get_secret_key(State(api): State<Api>, Caller(ctx): Caller) -> Result<R
         .done())
 }
 
-/// Rotate the root key
-///
-/// Gives each project a new seed under the current root key, which must be the same on every member. The earlier key opens
-/// no value that is written afterwards. Documents do not change, and earlier values stay readable.
-/// Repeat the request while `more` is true. Earlier backups still need the earlier key.
-#[utoipa::path(post, path = "/api/v1/cluster/secret-key/rotate", tag = "cluster", request_body = RotateSecretKeyBody,
-    responses((status = 200, description = "The result", body = KeyRotationBody), RotateRefusals))]
 async fn rotate_secret_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -75,12 +49,6 @@ async fn rotate_secret_key(
     Ok(Reply::json(StatusCode::OK, &body)?.revision(done.revision).done())
 }
 
-/// Discard a lost seed
-///
-/// Gives a project a new seed after its root key was lost. Its secret values can never be read again, and must be
-/// written anew. Refused while a member can open the seed.
-#[utoipa::path(post, path = "/api/v1/cluster/secret-key/discard", tag = "cluster", request_body = DiscardSeedBody,
-    responses((status = 204, description = "Discarded"), DiscardRefusals))]
 async fn discard_seed(
     State(api): State<Api>,
     Caller(ctx): Caller,

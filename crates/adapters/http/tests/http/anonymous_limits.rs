@@ -72,7 +72,7 @@ async fn an_unchecked_credential_does_not_exempt_from_the_limit() {
 #[tokio::test]
 async fn every_operation_limits_anonymous_requests() {
     let server = strict().await;
-    let document: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
+    let document: Value = openapi::expanded();
     let mut at: u16 = 0;
     for (path, item) in document["paths"].as_object().expect("paths") {
         for method in ["GET", "PUT", "POST", "DELETE", "PATCH"] {

@@ -310,7 +310,7 @@ impl Endpoint {
 }
 
 fn endpoints() -> Vec<Endpoint> {
-    let document: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
+    let document: Value = openapi::expanded();
     let mut endpoints = Vec::new();
     for (path, item) in document["paths"].as_object().expect("paths") {
         for method in ["get", "put", "post", "delete", "patch"] {

@@ -30,7 +30,7 @@ const EMPTY_MEANS_ABSENT: [(&str, &str); 18] = [
 ];
 
 fn document() -> Value {
-    yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML")
+    yaml_serde::from_str(adapter_http::OPENAPI_YAML).expect("YAML")
 }
 
 fn members(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
@@ -168,7 +168,7 @@ fn files(value: &yaml_serde::Value) -> Vec<&yaml_serde::Mapping> {
 /// Generators decode a body by its first media type, and take the schema of a line for that of the whole body.
 #[test]
 fn the_first_type_of_a_file_is_a_binary_string() {
-    let document = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
+    let document = yaml_serde::from_str(adapter_http::OPENAPI_YAML).expect("YAML");
     let files = files(&document);
     assert!(!files.is_empty());
     for content in files {

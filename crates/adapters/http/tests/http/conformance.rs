@@ -4,9 +4,7 @@ use crate::support::Answer;
 use std::sync::LazyLock;
 use testkit::ApiSpec;
 
-static API_SPEC: LazyLock<ApiSpec> = LazyLock::new(|| {
-    ApiSpec::new(serde_json::from_str(&adapter_http::openapi_json()).expect("the document is JSON"))
-});
+static API_SPEC: LazyLock<ApiSpec> = LazyLock::new(|| ApiSpec::new(openapi::expanded()));
 
 /// Panics if the document does not permit this response to `method` on `route`.
 #[track_caller]

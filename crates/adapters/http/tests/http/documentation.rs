@@ -28,19 +28,8 @@ const PUBLIC: [&str; 17] = [
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 
 #[test]
-fn the_committed_document_is_up_to_date() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../openapi.yaml");
-    let generated = adapter_http::openapi_yaml();
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(path, &generated).expect("the document can be written");
-    }
-    let committed = std::fs::read_to_string(path).expect("openapi.yaml is at the root");
-    assert!(committed == generated, "openapi.yaml differs; run with UPDATE=1 if the change is intended");
-}
-
-#[test]
 fn every_body_has_a_valid_example() {
-    let document = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
+    let document = yaml_serde::from_str(adapter_http::OPENAPI_YAML).expect("YAML");
     testkit::ApiSpec::new(document).check_examples();
 }
 
@@ -131,8 +120,8 @@ fn is_covered(heading: &str, path: &str, operation: &Value) -> bool {
 /// The compact document with references resolved equals the full document.
 #[test]
 fn the_compact_document_equals_the_full_one() {
-    let compact: Value = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
-    let whole: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
+    let compact: Value = yaml_serde::from_str(adapter_http::OPENAPI_YAML).expect("YAML");
+    let whole: Value = openapi::expanded();
     assert_eq!(compact["components"]["schemas"], whole["components"]["schemas"]);
     let found = expanded(compact.clone());
     for (method, path, operation) in operations(&expanded(whole.clone())) {
@@ -175,7 +164,7 @@ fn the_compact_document_equals_the_full_one() {
 /// it has several forms, and only one component can have its name.
 #[test]
 fn the_committed_document_repeats_no_parameter() {
-    let document: Value = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
+    let document: Value = yaml_serde::from_str(adapter_http::OPENAPI_YAML).expect("YAML");
     let mut seen = BTreeSet::new();
     let mut repeated = BTreeSet::new();
     for (_, _, operation) in operations(&document) {
@@ -214,7 +203,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 242, "the number of operations changed");
+    assert_eq!(operations.len(), guardian_api::operations::all().count());
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;
@@ -230,10 +219,9 @@ async fn every_documented_operation_is_served() {
     assert!(observed.iter().all(|(_, route, ..)| route != "unmatched"));
 }
 
-#[tokio::test]
-async fn every_operation_is_fully_documented() {
-    let server = Server::new().await;
-    let document = document(&server).await;
+#[test]
+fn every_operation_is_fully_documented() {
+    let document = openapi::expanded();
     let mut ids = BTreeSet::new();
     for (method, path, operation) in operations(&document) {
         let place = format!("{method} {path}");
@@ -269,11 +257,10 @@ async fn every_operation_is_fully_documented() {
 }
 
 /// URLs and headers have no `null`, and the form of preconditions is documented.
-#[tokio::test]
-async fn parameters_are_documented_as_they_are_sent() {
-    let server = Server::new().await;
+#[test]
+fn parameters_are_documented_as_they_are_sent() {
     let mut preconditions = 0;
-    for (method, path, operation) in operations(&document(&server).await) {
+    for (method, path, operation) in operations(&openapi::expanded()) {
         for parameter in operation["parameters"].as_array().into_iter().flatten() {
             let place = format!("{method} {path} {}", parameter["name"]);
             assert!(parameter["schema"]["type"].is_string(), "{place}: {}", parameter["schema"]);
@@ -336,10 +323,9 @@ fn documented_permissions_match_the_domain() {
     assert_eq!(guardian_api::PERMISSIONS, all);
 }
 
-#[tokio::test]
-async fn documented_limits_match_the_domain() {
-    let server = Server::new().await;
-    let document = document(&server).await;
+#[test]
+fn documented_limits_match_the_domain() {
+    let document = openapi::expanded();
     let rules = [
         ("project", domain::ProjectName::PATTERN, domain::limits::NAME_BYTES_MAX),
         ("environment", domain::EnvironmentName::PATTERN, domain::limits::NAME_BYTES_MAX),

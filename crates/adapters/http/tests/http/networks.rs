@@ -167,7 +167,7 @@ async fn every_platform_operation_needs_the_admin_networks() {
     let mut open = platform_operations();
     assert!(open.len() > 50, "{open:?}");
     open.push("bootstrap".to_owned());
-    let document: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
+    let document: Value = openapi::expanded();
     for (template, item) in document["paths"].as_object().expect("paths") {
         let template = template.replace("{project}", "demo").replace("{member}", "9");
         let path = template.replace("{invitation}", &"0".repeat(64)).replace(['{', '}', '_'], "");

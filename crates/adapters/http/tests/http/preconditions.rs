@@ -83,7 +83,7 @@ async fn a_read_with_the_current_entity_tag_returns_304() {
 #[tokio::test]
 async fn no_change_ignores_a_precondition_header() {
     let server = Server::new().await;
-    let description = server.send("GET", "/docs/openapi.json", &[], "").await.is(200).json();
+    let description = openapi::expanded();
     let mut refused = 0;
     for (path, item) in description["paths"].as_object().expect("paths") {
         for method in ["put", "post", "patch", "delete"] {

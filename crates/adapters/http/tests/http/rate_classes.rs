@@ -48,7 +48,7 @@ async fn each_operation_has_its_class() {
 #[tokio::test]
 async fn every_anonymous_change_counts_as_a_sign_in_of_its_address() {
     let server = limited().await;
-    let document: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
+    let document: Value = openapi::expanded();
     let mut checked = Vec::new();
     for (path, item) in document["paths"].as_object().expect("paths") {
         for method in ["POST", "PUT", "PATCH", "DELETE"] {

@@ -7,8 +7,8 @@ use crate::instance::link::InstanceLink;
 use crate::instance::lock::locked;
 use crate::instance::sender::CLOSE_TIMEOUT;
 use crate::patience::patient;
-use crate::{Client, Credential, EnvironmentClient, Method};
-use guardian_api::{InstanceReportBody, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION};
+use crate::{Client, Credential, EnvironmentClient};
+use guardian_api::{InstanceReportBody, REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION, operations};
 use parking_lot::Mutex;
 use std::sync::{Arc, Once};
 use std::{panic, thread};
@@ -101,7 +101,7 @@ impl CrashGuard {
         let Ok(runtime) = tokio::runtime::Builder::new_current_thread().enable_all().build() else { return };
 
         let environment = client.environment(self.environment.project(), self.environment.name());
-        let call = environment.call(Method::PUT, &["instances", &self.id]).body(report);
+        let call = environment.request(operations::report_instance(&self.id, report));
         let call = call.header(REPORT_VERSION_HEADER, ROUTES_REPORT_VERSION);
         // Without the report, the cluster notices the missing goodbye.
         drop(runtime.block_on(async { timeout(patient(CLOSE_TIMEOUT), Box::pin(call.send())).await }));

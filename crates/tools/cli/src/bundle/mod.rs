@@ -6,8 +6,8 @@
 mod index;
 
 use exact_json::JsonNode;
-use guardian_client::api::{Document, SchemaVersionBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{Document, SchemaVersionBody, operations};
 use guardian_toolkit::failure::Result;
 use index::{DEFINITIONS, SchemaHolder, SchemaIndex, SchemaPlace, children, member, text_of};
 use serde_json::Value;
@@ -18,8 +18,7 @@ pub async fn of(project: &ProjectClient, root: SchemaVersionBody) -> Result<Docu
     let mut schemas = vec![root];
     while let Some(used) = wanted.pop() {
         if !schemas.iter().any(|known| known.item.name == used.name && known.item.version == used.version) {
-            let call =
-                project.call(Method::GET, &["schemas", &used.name, "versions", &used.version.to_string()]);
+            let call = project.request(operations::get_schema_version(&used.name, used.version));
             let schema: SchemaVersionBody = call.json().await?;
             wanted.extend(schema.uses.clone());
             schemas.push(schema);

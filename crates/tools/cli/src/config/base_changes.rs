@@ -8,8 +8,8 @@ use super::moment::{EarlierState, creation, document};
 use crate::invocation::Invocation;
 use crate::output::note;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, HistoryItem, HistoryVersion, LayerModeBody};
-use guardian_client::{EnvironmentClient, Method, Pages};
+use guardian_client::api::{Code, HistoryItem, HistoryVersion, LayerModeBody, operations};
+use guardian_client::{EnvironmentClient, Pages};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ pub const NEW_BASE: &str = "base";
 
 /// The changes to the effective document, newest first.
 pub fn effective_history(environment: &EnvironmentClient, key: &str) -> Pages<HistoryItem> {
-    environment.call(Method::GET, &["configs", key, "history"]).query("layer", "effective").pages()
+    environment.request(operations::list_config_history(key)).query("layer", "effective").pages()
 }
 
 /// The environment in which a change to an effective document was made.
@@ -87,7 +87,7 @@ pub async fn mention(
     version: u64,
     kept: &[&str],
 ) {
-    let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
+    let call = environment.request(operations::get_config_version(key, version));
     let revision = call.json::<HistoryVersion>().await.map_or(0, |version| version.item.revision);
     match since(environment, key, &EarlierState::Revision(revision), 1).await {
         Ok(changes) => explain(invocation, environment, key, &changes, kept).await,

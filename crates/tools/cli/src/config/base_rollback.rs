@@ -6,8 +6,8 @@ use crate::invocation::Invocation;
 use crate::output::{compact, counted};
 use exact_json::parse;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigItem, Document, EffectBody, LayerBody, List};
-use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_client::api::{Code, ConfigItem, Document, EffectBody, LayerBody, List, operations};
+use guardian_client::{Call, EnvironmentClient};
 use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -110,17 +110,17 @@ async fn lines(
     Ok(lines)
 }
 
-fn first_config(environment: &EnvironmentClient) -> Call {
-    environment.call(Method::GET, &["configs"]).query("page_size", 1)
+fn first_config(environment: &EnvironmentClient) -> Call<List<ConfigItem>> {
+    environment.request(operations::list_configs()).query("page_size", 1)
 }
 
 /// Whether a list may be that of an environment with a base. In such a list, every config has `layers`.
-async fn has_base(list: Call) -> Result<bool> {
+async fn has_base(list: Call<List<ConfigItem>>) -> Result<bool> {
     let page: List<ConfigItem> = list.json().await?;
     Ok(page.items.first().map_or(!page.next_page_token.is_empty(), |config| config.meta.layers.is_some()))
 }
 
-async fn inherited(list: Call, environment: &str) -> Result<InheritedLayers> {
+async fn inherited(list: Call<List<ConfigItem>>, environment: &str) -> Result<InheritedLayers> {
     let mut configs = list.pages::<ConfigItem>();
     let mut found = InheritedLayers::new();
     while let Some(config) = configs.next().await.transpose()? {

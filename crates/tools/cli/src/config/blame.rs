@@ -7,8 +7,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use crate::secret::mask::masked;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{Authored, BlameBody, HistoryItem};
+use guardian_client::api::{Authored, BlameBody, HistoryItem, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
@@ -36,8 +35,7 @@ struct BlameLine {
 /// Runs the command.
 pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs) -> Result {
     let environment = invocation.environment()?;
-    let call =
-        environment.call(Method::GET, &["configs", &key, "blame"]).query_if("pointer", pointer.as_ref());
+    let call = environment.request(operations::blame_config(&key)).query_if("pointer", pointer.as_ref());
     let BlameBody { values, mut changes, more } =
         suggest(&environment, &key, call.json().await.map_err(Failure::from)).await?;
     if let Some(pointer) = pointer.filter(|_| values.is_empty() && !more) {

@@ -7,8 +7,8 @@ use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
 use clap::Args;
-use guardian_client::api::{Code, CopyBody, DryRunAnswer, TransactionAnswer};
-use guardian_client::{Call, Error, Method};
+use guardian_client::api::{Code, CopyBody, DryRunAnswer, TransactionAnswer, operations};
+use guardian_client::{Call, Error};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian copy`.
@@ -111,7 +111,7 @@ impl CopyArgs {
     }
 }
 
-fn call(invocation: &Invocation, body: &CopyBody) -> Result<Call> {
+fn call(invocation: &Invocation, body: &CopyBody) -> Result<Call<TransactionAnswer>> {
     invocation.target.refuse_environment("the layers of the config")?;
-    Ok(invocation.project()?.call(Method::POST, &["copies"]).body(body))
+    Ok(invocation.project()?.request(operations::copy_config(body)))
 }

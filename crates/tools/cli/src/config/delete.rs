@@ -9,9 +9,9 @@ use crate::prompt::{confirm, is_terminal};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{
-    BindingField, ConfigBody, ConfigPut, Document, LayerModeBody, NoBody, RollbackBody,
+    BindingField, ConfigBody, ConfigPut, Document, LayerModeBody, NoBody, RollbackBody, operations,
 };
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::warnings;
@@ -58,8 +58,8 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
             inherit_schema: false,
             message: None,
         };
-        let call = environment.call(Method::PUT, &["configs", &key]).precondition(existing(args.if_version));
-        let call = call.body(&body);
+        let call =
+            environment.request(operations::put_config(&key, &body)).precondition(existing(args.if_version));
         ask_if_in_use(&call, &args.change).await?;
 
         let done = |_: &ConfigBody| {
@@ -74,7 +74,7 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         return suggest(&environment, &key, hidden).await;
     }
 
-    let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
+    let call = environment.request(operations::delete_config(&key)).precondition(existing(args.if_version));
     ask_if_in_use(&call, &args.change).await?;
 
     let done = |_: &NoBody| {
@@ -87,7 +87,7 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
 }
 
 /// At a terminal, asks before a key in use is removed at once. A script is never stopped, and gets the warning afterwards.
-async fn ask_if_in_use(call: &Call, change: &ChangeArgs) -> Result {
+async fn ask_if_in_use<Response>(call: &Call<Response>, change: &ChangeArgs) -> Result {
     if !is_terminal() || change.dry_run || change.review.proposes() {
         return Ok(());
     }
@@ -109,11 +109,9 @@ pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
         Some(version) => version,
         None => last_version(&environment, &key).await?,
     };
-    let call = environment.call(Method::POST, &["configs", &key, "rollback"]);
+    let call = environment.request(operations::rollback_config(&key, &RollbackBody::new(to_version)));
     let call = call.precondition(deleted(&environment, &key).await);
-    invocation
-        .change_config(&key, call.body(&RollbackBody { to_version, message: None }), &args.change, written)
-        .await
+    invocation.change_config(&key, call, &args.change, written).await
 }
 
 /// The precondition for restoring a deleted config. Normally the config must be absent. But an environment that still

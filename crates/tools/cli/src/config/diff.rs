@@ -10,8 +10,8 @@ use crate::output::{Format, ListTable, coloured, config_diff, note, uncut_texts}
 use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigDifferenceBody, DiffBody, Document};
-use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_client::api::{Code, ConfigDifferenceBody, DiffBody, Document, operations};
+use guardian_client::{Call, EnvironmentClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
@@ -96,7 +96,7 @@ async fn versions(
     key: &str,
     range: Option<Range>,
 ) -> Result<bool> {
-    let call = environment.call(Method::GET, &["configs", key, "diff"]);
+    let call = environment.request(operations::diff_config(key));
     let call = call.query_if("from_version", range.map(|range| range.from));
     let to_version = range.and_then(|range| range.to);
     let diff: DiffBody = match call.query_if("to_version", to_version).json().await {
@@ -119,7 +119,7 @@ async fn versions(
             out.text(&format!("Versions {} and {} are equal.", diff.from_version, diff.to_version))?;
         }
         None | Some(Format::Table) if diff.text_truncated => {
-            let content = environment.call(Method::GET, &["configs", key, "content"]);
+            let content = environment.request(operations::get_config_content(key));
             let before = diff.from_exists.then(|| content.clone().query("version", diff.from_version));
             let after = diff.to_exists.then(|| content.query("version", diff.to_version));
             out.long_text(&coloured(&completed(key, &diff.text, before, after).await?))?;
@@ -164,7 +164,12 @@ async fn effective(
 
 /// Prints the differences between two environments.
 async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: &str) -> Result {
-    let call = invocation.project()?.call(Method::GET, &["compare"]).query("from", from).query("to", to);
+    let call = invocation
+        .project()?
+        .request(operations::compare_environments())
+        .untyped()
+        .query("from", from)
+        .query("to", to);
     let call = call.query_if("prefix", args.key.as_ref()).query_if("layer", args.own.then_some("own"));
     let found = call.pages::<ConfigDifferenceBody>().all().await?;
 
@@ -177,8 +182,8 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
             let mut text = String::new();
             for config in &found {
                 if config.text_truncated {
-                    let path = ["configs", &config.key, "content"];
-                    let content = |name| project.environment(name).call(Method::GET, &path);
+                    let content =
+                        |name| project.environment(name).request(operations::get_config_content(&config.key));
                     let before = config.from.as_ref().map(|_| content(from));
                     let after = config.to.as_ref().map(|_| content(to));
                     text += &coloured(&completed(&config.key, &config.text, before, after).await?);

@@ -16,7 +16,7 @@ use crate::staging::require_plan;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document};
-use guardian_client::{Call, CallPrecondition, Method};
+use guardian_client::{Call, CallPrecondition};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::io::{ErrorKind, Write as _};
@@ -116,23 +116,27 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
 }
 
 /// Returns the config, unless the change became a change request.
-async fn submit(invocation: &Invocation, call: &Call, review: &ReviewArgs) -> Result<Option<ConfigBody>> {
+async fn submit(
+    invocation: &Invocation,
+    call: &Call<ConfigBody>,
+    review: &ReviewArgs,
+) -> Result<Option<ConfigBody>> {
     let answer = invocation.submit(call.another(), review, Failure::from).await?;
     Ok(answer.map(|answer| answer.json()).transpose()?)
 }
 
 /// The call that writes the new document.
-fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Call> {
+fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Call<ConfigBody>> {
     let base = &update.config;
     let ConfigMeta { version, revision, .. } = base.meta;
     let call = if update.is_merged() {
         // Only the changed members are written to the layer of this environment.
         let changes = difference(&base.content, &new)?;
-        let call = update.call(Method::PATCH).bytes("application/merge-patch+json", changes.as_str().into());
+        let call = update.patch_call().bytes("application/merge-patch+json", changes.as_str().into());
         let call = new.secrets().iter().fold(call, |call, copy| call.query("secret", copy));
         call.precondition(CallPrecondition::Layers { version, revision })
     } else {
-        update.call(Method::PUT).body(&ConfigPut::new(new)).precondition(CallPrecondition::Version(version))
+        update.put_call(&ConfigPut::new(new)).precondition(CallPrecondition::Version(version))
     };
     Ok(call.query_if("message", args.message.as_ref()))
 }

@@ -9,8 +9,8 @@ use crate::output::{counted, note};
 use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
 use clap::Args;
-use guardian_client::api::{Code, EffectBody, EnvironmentRollbackBody, TransactionAnswer};
-use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_client::api::{Code, EffectBody, EnvironmentRollbackBody, TransactionAnswer, operations};
+use guardian_client::{Call, EnvironmentClient};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The advice after a plan has become outdated.
@@ -131,7 +131,11 @@ impl EnvironmentRollbackRun<'_> {
         self.commit(&call, Some(plan.transactions)).await.map_err(|failure| self.outdated(failure))
     }
 
-    async fn commit(&self, call: &Call, planned: Option<usize>) -> Result<Option<TransactionAnswer>> {
+    async fn commit(
+        &self,
+        call: &Call<TransactionAnswer>,
+        planned: Option<usize>,
+    ) -> Result<Option<TransactionAnswer>> {
         self.batches().commit(self.invocation, call, &self.change.review, planned).await
     }
 
@@ -144,12 +148,12 @@ impl EnvironmentRollbackRun<'_> {
             .advise(NEW_PLAN)
     }
 
-    fn call(&self, to_revision: u64, expected_revision: Option<u64>) -> Call {
+    fn call(&self, to_revision: u64, expected_revision: Option<u64>) -> Call<TransactionAnswer> {
         let mut body = EnvironmentRollbackBody::new(to_revision);
         body.prefix.clone_from(&self.options.prefix);
         body.expected_revision = expected_revision;
         body.message.clone_from(&self.change.message);
-        self.environment.call(Method::POST, &["rollback"]).query_if("secrets", self.secrets).body(&body)
+        self.environment.request(operations::rollback_environment(&body)).query_if("secrets", self.secrets)
     }
 
     fn batches(&self) -> BatchArgs {

@@ -2,8 +2,7 @@
 
 use crate::invocation::Invocation;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::ProjectEventBody;
+use guardian_client::api::{ProjectEventBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
@@ -28,7 +27,8 @@ pub struct EventsArgs {
 pub async fn run(invocation: &Invocation, EventsArgs { mut after, once }: EventsArgs) -> Result {
     invocation.target.refuse_environment("the project, and follows all of them")?;
     loop {
-        let call = invocation.project()?.call(Method::GET, &["events"]).query_if("after_revision", after);
+        let call =
+            invocation.project()?.request(operations::watch_project()).query_if("after_revision", after);
         let mut stream = call.header("Accept", "text/event-stream").timeout(SILENCE_MAX).download().await?;
         let mut unread = Vec::new();
         while let Ok(Some(chunk)) = stream.chunk_in_time().await {

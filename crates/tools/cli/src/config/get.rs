@@ -6,8 +6,7 @@ use crate::invocation::Invocation;
 use crate::output::{Format, note};
 use crate::secret::{is_within, place, places, sealed_content};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{ConfigBody, Document};
+use guardian_client::api::{ConfigBody, Document, operations};
 use guardian_toolkit::document;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -50,8 +49,12 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let whole = pointer.is_none()
         && !string
         && matches!(out.format(), Some(Format::Json | Format::Yaml | Format::Name));
-    let path: &[&str] = if whole { &["configs", &key] } else { &["configs", &key, "content"] };
-    let call = environment.call(Method::GET, path).query_if("version", version).query_if("at", at);
+    let call = if whole {
+        environment.request(operations::get_config(&key)).untyped()
+    } else {
+        environment.request(operations::get_config_content(&key))
+    };
+    let call = call.query_if("version", version).query_if("at", at);
     let call = call.query_if("layer", own.then_some("own"));
     let call = call.query_if("reveal", reveal.then_some(true));
 

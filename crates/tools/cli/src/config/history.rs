@@ -10,8 +10,8 @@ use crate::output::{ListTable, ago, note, pretty};
 use crate::secret::mask::{masked, without_passwords};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody};
-use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody, operations};
+use guardian_client::{Call, EnvironmentClient};
 use guardian_toolkit::failure::Result;
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
         return one_version(invocation, &environment, &key, version).await;
     }
 
-    let call = || environment.call(Method::GET, &["configs", &key, "history"]);
+    let call = || environment.request(operations::list_config_history(&key)).untyped();
     let all_changes = || newest(call().query("layer", "effective"), limit);
     let mut versions = if effective { all_changes().await } else { newest(call(), limit).await };
     if !effective
@@ -110,7 +110,7 @@ async fn one_version(
     key: &str,
     version: u64,
 ) -> Result {
-    let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
+    let call = environment.request(operations::get_config_version(key, version));
     let found = call.send().await;
     if found.as_ref().is_err_and(|error| error.code() == Some(Code::VersionNotFound)) {
         mention(invocation, environment, key, version, &[]).await;

@@ -2,8 +2,7 @@
 
 use crate::invocation::Invocation;
 use crate::output::{actor_name, ago, inert};
-use guardian_client::Method;
-use guardian_client::api::{ChangeRequestBody, HistoryItem, ReviewBody};
+use guardian_client::api::{ChangeRequestBody, HistoryItem, ReviewBody, operations};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of change requests that are read for the names of their approvers.
@@ -73,7 +72,7 @@ pub async fn name_approvers_in_projects<'a>(
             && read.insert((project, id))
             && let Ok(project) = invocation.project_or_own(project)
         {
-            let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
+            let call = project.request(operations::get_change(id)).query("brief", true);
             // The request may have been removed since.
             names.extend(call.json::<ChangeRequestBody>().await.map_or_default(|request| request.names));
         }

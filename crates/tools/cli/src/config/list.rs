@@ -6,8 +6,8 @@ use crate::invocation::Invocation;
 use crate::last_use::{UnusedArgs, UseRow, use_rows, with_last_use};
 use crate::output::{Format, ListTable, ago, note};
 use clap::Args;
-use guardian_client::api::{ConfigItem, ConfigMeta, SchemaRefBody};
-use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_client::PAGE_SIZE_MAX;
+use guardian_client::api::{ConfigItem, ConfigMeta, SchemaRefBody, operations};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 
@@ -46,7 +46,8 @@ impl ListArgs {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
-    let call = invocation.environment()?.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
+    let call =
+        invocation.environment()?.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX);
     let call = call
         .query_if("prefix", args.prefix.as_ref())
         .query_if("at", args.at.as_ref().map(GivenTime::announce));

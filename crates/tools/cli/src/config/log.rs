@@ -8,8 +8,8 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, coloured, config_diff, inert, note};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{ActivityItem, Authored};
-use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_client::api::{ActivityItem, Authored, operations};
+use guardian_client::{EnvironmentClient, PAGE_SIZE_MAX};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
@@ -47,9 +47,12 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
         invocation.target.refuse_environment("--all-envs")?;
     }
     let (call, environment) = if args.all_projects {
-        (in_all_projects(invocation, "activity")?, invocation.target.explicit_environment())
+        (
+            in_all_projects(invocation, operations::list_feed())?.untyped(),
+            invocation.target.explicit_environment(),
+        )
     } else {
-        let call = invocation.project()?.call(Method::GET, &["activity"]);
+        let call = invocation.project()?.request(operations::list_activity()).untyped();
         let environment = (!args.all_envs).then(|| invocation.target.environment_name());
         (call.query_if("environment", environment), environment)
     };

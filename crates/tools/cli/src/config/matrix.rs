@@ -2,8 +2,8 @@
 
 use crate::invocation::Invocation;
 use clap::Args;
-use guardian_client::api::{MatrixBody, MatrixRowBody};
-use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_client::PAGE_SIZE_MAX;
+use guardian_client::api::{MatrixBody, MatrixRowBody, operations};
 use guardian_toolkit::failure::Result;
 use std::iter::once;
 
@@ -23,7 +23,7 @@ pub struct MatrixArgs {
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: MatrixArgs) -> Result {
     invocation.target.refuse_environment("--only")?;
-    let call = invocation.project()?.call(Method::GET, &["matrix"]).query("page_size", PAGE_SIZE_MAX);
+    let call = invocation.project()?.request(operations::get_matrix()).query("page_size", PAGE_SIZE_MAX);
     let call = call.query_if("prefix", args.prefix).query("differences", args.differences);
     let call = args.only.iter().fold(call, |call, name| call.query("environment", name));
     let mut matrix: MatrixBody = call.clone().json().await?;

@@ -3,8 +3,8 @@
 use crate::output::parse_time;
 use crate::secret::sealed_content;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody, HistoryItem};
-use guardian_client::{Call, EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody, HistoryItem, List, operations};
+use guardian_client::{Call, EnvironmentClient, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ impl EarlierState {
     }
 
     /// Makes a call read this state.
-    pub fn read(&self, call: Call) -> Call {
+    pub fn read<Response>(&self, call: Call<Response>) -> Call<Response> {
         match self {
             // No revision is earlier than 1, and that one has no configs.
             Self::Revision(revision) => call.query("revision", revision.max(&1)),
@@ -61,7 +61,8 @@ impl EarlierState {
         if matches!(self, Self::Revision(_)) {
             return Ok(());
         }
-        let EnvironmentBody { revision, created_at, .. } = environment.call(Method::GET, &[]).json().await?;
+        let EnvironmentBody { revision, created_at, .. } =
+            environment.request(operations::get_environment()).json().await?;
         if self.has_reached(revision, &created_at) {
             return Ok(());
         }
@@ -86,7 +87,8 @@ impl EarlierState {
         }
         let own = || configs(environment).query("layer", "own");
         let then: Vec<ConfigItem> = self.read(own()).pages().all().await?;
-        let mut newest = environment.call(Method::GET, &[]).json::<EnvironmentBody>().await?.revision;
+        let mut newest =
+            environment.request(operations::get_environment()).json::<EnvironmentBody>().await?.revision;
         newest = then.iter().map(|config| config.meta.revision).fold(newest, u64::max);
         // The last change before that time may have deleted a config, which is then missing from `then`. So also search
         // the history of the configs that did not exist at that time.
@@ -126,12 +128,12 @@ impl fmt::Display for EarlierState {
 
 /// The record of the environment, with the revision and the time of its creation; `None` if it cannot be read.
 pub async fn creation(environment: &EnvironmentClient) -> Option<EnvironmentBody> {
-    environment.call(Method::GET, &[]).json().await.ok()
+    environment.request(operations::get_environment()).json().await.ok()
 }
 
 /// The call that lists the configs of an environment.
-pub fn configs(environment: &EnvironmentClient) -> Call {
-    environment.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX)
+pub fn configs(environment: &EnvironmentClient) -> Call<List<ConfigItem>> {
+    environment.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX)
 }
 
 /// The effective document in an earlier state, or now; `None` if there is none.
@@ -140,7 +142,7 @@ pub async fn document(
     key: &str,
     state: Option<&EarlierState>,
 ) -> Result<Option<Document>> {
-    let call = environment.call(Method::GET, &["configs", key, "content"]);
+    let call = environment.request(operations::get_config_content(key));
     match sealed_content(state.into_iter().fold(call, |call, state| state.read(call))).await {
         Ok(document) => Ok(Some(document)),
         Err(error) if error.code() == Some(Code::ConfigNotFound) => Ok(None),

@@ -7,8 +7,7 @@ use crate::config_reader;
 use crate::invocation::Invocation;
 use crate::secret::SecretArgs;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::BindingField;
+use guardian_client::api::{BindingField, operations};
 use guardian_toolkit::document;
 use guardian_toolkit::failure::Result;
 use serde_json::Value;
@@ -80,7 +79,7 @@ pub async fn run(invocation: &Invocation, mut args: PatchArgs) -> Result {
     args.change.seals = args.seal || !args.marks.secret.is_empty();
     args.marks.warn_ahead(invocation, &environment, &args.key, &args.change).await;
 
-    let call = args.marks.attach(environment.call(Method::PATCH, &["configs", &args.key]));
+    let call = args.marks.attach(environment.request(operations::patch_config(&args.key)));
     let call = call.precondition(existing(args.if_version)).bytes(kind, patch.as_str().into());
     suggest(&environment, &args.key, invocation.change_config(&args.key, call, &args.change, written).await)
         .await

@@ -9,8 +9,9 @@ use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
 use crate::secret::place;
 use clap::{Args, ValueEnum};
-use guardian_client::Method;
-use guardian_client::api::{PromotionAnswer, PromotionBody, PromotionStrategyBody, SecretPlaceBody};
+use guardian_client::api::{
+    PromotionAnswer, PromotionBody, PromotionStrategyBody, SecretPlaceBody, operations,
+};
 use guardian_toolkit::failure::Result;
 
 /// `guardian promote`.
@@ -86,9 +87,10 @@ pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
         message: args.change.message.clone(),
     };
 
-    let call = invocation.project()?.call(Method::POST, &["promotions"]);
+    let project = invocation.project()?;
+    let call = |body: &PromotionBody| project.request(operations::promote(body));
     let review = &args.change.review;
-    let plan = args.batches.plan(&call.clone().body(&body), review).await?;
+    let plan = args.batches.plan(&call(&body), review).await?;
     for SecretPlaceBody { key, pointer, .. } in &plan.secrets_left_out {
         let command = inert(&invocation.suggestion(&["set", key, "--secret", pointer], &to));
         note(&format!(
@@ -108,7 +110,7 @@ pub async fn run(invocation: &Invocation, mut args: PromoteArgs) -> Result {
     confirm(&format!("Promote {} from {from} to {to}?", counted(&count, "config")), yes)?;
 
     body.expected_revision = Some(plan.answer.body.revision);
-    let answer = args.batches.commit(invocation, &call.body(&body), review, Some(plan.transactions)).await?;
+    let answer = args.batches.commit(invocation, &call(&body), review, Some(plan.transactions)).await?;
     let Some(answer) = answer else { return Ok(()) };
 
     let configs = counted(&answer.results.len(), "config");

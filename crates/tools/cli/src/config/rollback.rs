@@ -19,8 +19,10 @@ use crate::secret::exposure;
 use clap::Args;
 use exact_json::JsonNode;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{Code, ConfigBody, ConfigPut, HistoryItem, LayerModeBody, NoBody, RollbackBody};
-use guardian_client::{EnvironmentClient, Method};
+use guardian_client::EnvironmentClient;
+use guardian_client::api::{
+    Code, ConfigBody, ConfigPut, HistoryItem, LayerModeBody, NoBody, RollbackBody, operations,
+};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
@@ -290,7 +292,7 @@ impl ConfigRollback<'_> {
 
     /// Whether the environment inherits the whole document, now or in an earlier state.
     async fn is_inherited(&self, state: Option<&EarlierState>) -> Result<bool> {
-        let call = self.environment.call(Method::GET, &["configs", self.key]);
+        let call = self.environment.request(operations::get_config(self.key));
         let call = state.into_iter().fold(call, |call, state| state.read(call));
         let config = unless_refused(call.json::<ConfigBody>().await)?;
         Ok(config.is_some_and(|config| config.meta.inherited == Some(true)))
@@ -316,9 +318,9 @@ impl ConfigRollback<'_> {
         let call = if keeps_binding {
             let empty =
                 ConfigPut { mode: Some(LayerModeBody::Merge), ..put_body(&JsonNode::Object(Vec::new()))? };
-            environment.call(Method::PUT, &["configs", key]).body(&empty)
+            environment.request(operations::put_config(key, &empty)).untyped()
         } else {
-            environment.call(Method::DELETE, &["configs", key])
+            environment.request(operations::delete_config(key)).untyped()
         };
         let call = call.precondition(existing(args.if_version.or(Some(newest.version))));
         let done =
@@ -339,9 +341,10 @@ impl ConfigRollback<'_> {
     }
 
     async fn write(&self, to_version: u64, if_version: Option<u64>) -> Result {
-        let call = self.environment.call(Method::POST, &["configs", self.key, "rollback"]);
+        let call =
+            self.environment.request(operations::rollback_config(self.key, &RollbackBody::new(to_version)));
         let call = call.query_if("secrets", self.args.secrets.parameter());
-        let call = call.precondition(existing(if_version)).body(&RollbackBody::new(to_version));
+        let call = call.precondition(existing(if_version));
         let done = |config: &ConfigBody| {
             let Confirmation { name, text } = written(config);
             if self.args.version.is_some() || config.unchanged == Some(true) {

@@ -8,8 +8,8 @@ use crate::secret::mask::{is_ciphertext, masked, without_passwords};
 use clap::Args;
 use exact_json::SearchText;
 use futures_util::StreamExt as _;
-use guardian_client::api::{ConfigItem, Document, SearchItem};
-use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_client::PAGE_SIZE_MAX;
+use guardian_client::api::{ConfigItem, Document, SearchItem, operations};
 use guardian_toolkit::document::leaves;
 use guardian_toolkit::failure::Result;
 use serde::Serialize;
@@ -51,7 +51,8 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     if args.all_envs || args.all_projects {
         return everywhere(invocation, args).await;
     }
-    let call = invocation.environment()?.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
+    let call =
+        invocation.environment()?.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX);
     let mut configs = call.query("include", "content").query_if("prefix", args.prefix).pages::<ConfigItem>();
     let wanted = SearchText::new(&args.text);
     let mut hits = Vec::new();
@@ -84,9 +85,9 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
         invocation.target.refuse_environment("--all-envs")?;
     }
     let call = if args.all_projects {
-        in_all_projects(invocation, "search")?
+        in_all_projects(invocation, operations::search_all_projects())?.untyped()
     } else {
-        invocation.project()?.call(Method::GET, &["search"])
+        invocation.project()?.request(operations::search_configs()).untyped()
     };
     let call = call.query("q", args.text).query_if("prefix", args.prefix).query("page_size", PAGE_SIZE_MAX);
 

@@ -10,8 +10,8 @@ use crate::invocation::Invocation;
 use crate::secret::suspect::{self, sealable};
 use crate::secret::{self, SecretArgs, SuspectReport, check_pointer};
 use clap::Args;
-use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody};
-use guardian_client::{CallPrecondition, Method};
+use guardian_client::CallPrecondition;
+use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody, operations};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 use user_files::EnvReferences;
@@ -232,18 +232,19 @@ async fn write(invocation: &Invocation, args: &SetArgs, content: Document) -> Re
         None if args.merge => CallPrecondition::Exists,
         None => CallPrecondition::Any,
     };
-    let path = ["configs", &args.key];
+
     let call = if args.merge {
-        let call = args.marks.attach(environment.call(Method::PATCH, &path));
+        let call = args.marks.attach(environment.request(operations::patch_config(&args.key)));
         call.bytes("application/merge-patch+json", content.as_str().into())
     } else {
-        environment.call(Method::PUT, &path).body(&ConfigPut {
+        let body = ConfigPut {
             content: args.marks.mark(content),
             mode: args.replace.then_some(LayerModeBody::Replace),
             schema: args.schema.binding(),
             inherit_schema: false,
             message: None,
-        })
+        };
+        environment.request(operations::put_config(&args.key, &body))
     };
     invocation.change_config(&args.key, call.precondition(precondition), &args.change, written).await
 }

@@ -8,8 +8,8 @@ use crate::invocation::Invocation;
 use crate::output::note;
 use crate::secret::{SecretArgs, is_within, place};
 use exact_json::{NESTING_MAX, compact};
-use guardian_client::api::{Code, ConfigPut, Document};
-use guardian_client::{CallPrecondition, EnvironmentClient, Method};
+use guardian_client::api::{Code, ConfigPut, Document, operations};
+use guardian_client::{CallPrecondition, EnvironmentClient};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The change of one value.
@@ -52,7 +52,7 @@ impl PartChange<'_> {
     async fn create(&self, invocation: &Invocation, value: &str, change: &ChangeArgs) -> Result {
         let document = self.pointer.put(None, tree(value)?).map_err(|reason| self.refused(&reason))?;
         let body = ConfigPut::new(self.marks.mark(put_body(&document)?.content));
-        let call = self.environment.call(Method::PUT, &["configs", self.key]).body(&body);
+        let call = self.environment.request(operations::put_config(self.key, &body));
         invocation.change_config(self.key, call.precondition(CallPrecondition::Absent), change, written).await
     }
 

@@ -3,8 +3,7 @@
 
 use crate::invocation::Invocation;
 use crate::optional_read::unless_refused;
-use guardian_client::Method;
-use guardian_client::api::{ChangeRequestBody, HistoryItem, List};
+use guardian_client::api::{ChangeRequestBody, HistoryItem, List, operations};
 use guardian_toolkit::failure::Result;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
@@ -37,7 +36,7 @@ pub(super) async fn recent_stop(
 
 /// The id of a request for the key whose rollout was aborted after the time `changed_at`.
 async fn later_abort(invocation: &Invocation, key: &str, changed_at: &str) -> Result<Option<u64>> {
-    let call = invocation.project()?.call(Method::GET, &["changes"]).query("state", "aborted");
+    let call = invocation.project()?.request(operations::list_changes()).query("state", "aborted");
     let newest = call.query("environment", invocation.target.environment_name()).json().await;
     let Some(List::<ChangeRequestBody> { items, .. }) = unless_refused(newest)? else { return Ok(None) };
 

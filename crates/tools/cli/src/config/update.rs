@@ -11,8 +11,9 @@ use crate::readers::revision_of;
 use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use exact_json::{JsonNode, compose, merge, merge_patch, parse};
-use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody};
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_client::api::operation::{InEnvironment, Request};
+use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody, operations};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
@@ -45,7 +46,7 @@ pub struct ConfigUpdate<'a> {
     pub config: ConfigBody,
     marks: SecretArgs,
     /// The call that has read the config.
-    reading: Call,
+    reading: Call<ConfigBody>,
     /// The revision of that read, if it included the scheduled or queued requests.
     schedule_revision: Option<u64>,
     /// The pointers of the values that the user has given.
@@ -60,7 +61,7 @@ impl<'a> ConfigUpdate<'a> {
         expected: Option<u64>,
         review: &ReviewArgs,
     ) -> Result<Self> {
-        let mut reading = environment.call(Method::GET, &["configs", key]);
+        let mut reading = environment.request(operations::get_config(key));
         let mut scheduled = None;
         if review.at.is_some() || review.takes_queue() {
             reading = match &review.at {
@@ -125,7 +126,7 @@ impl<'a> ConfigUpdate<'a> {
     }
 
     /// The call that writes the own layer in its present mode.
-    pub fn rewrite(&self, layer: &Document) -> Result<Call> {
+    pub fn rewrite(&self, layer: &Document) -> Result<Call<ConfigBody>> {
         let layer = tree(layer.as_str())?;
         let ConfigMeta { version, revision, .. } = &self.config.meta;
         if !self.is_merged() {
@@ -143,7 +144,7 @@ impl<'a> ConfigUpdate<'a> {
     }
 
     /// The call that replaces a document that is not merged.
-    pub fn replace(&self, document: &JsonNode<'_>) -> Result<Call> {
+    pub fn replace(&self, document: &JsonNode<'_>) -> Result<Call<ConfigBody>> {
         let meta = &self.config.meta;
         let mode = meta.layers.is_some().then_some(LayerModeBody::Replace);
         Ok(self.put(document, mode)?.precondition(CallPrecondition::Version(meta.version)))
@@ -156,10 +157,10 @@ impl<'a> ConfigUpdate<'a> {
         patch: JsonNode<'_>,
         wanted: &JsonNode<'_>,
         review: &ReviewArgs,
-    ) -> Result<Option<Call>> {
+    ) -> Result<Option<Call<ConfigBody>>> {
         let ConfigMeta { version, revision, .. } = self.config.meta;
         let precondition = CallPrecondition::Layers { version, revision };
-        let simple = self.marks.attach(self.call(Method::PATCH)).precondition(precondition);
+        let simple = self.marks.attach(self.patch_call()).precondition(precondition);
         let simple = simple.bytes("application/merge-patch+json", patch.text().into_bytes());
         let Some(own) = self.own_layer().await? else { return Ok(Some(simple)) };
         let mut layer = tree(own.as_str())?;
@@ -170,7 +171,7 @@ impl<'a> ConfigUpdate<'a> {
         // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
-        let dry_run = async |call: Call| -> Result<Document> {
+        let dry_run = async |call: Call<ConfigBody>| -> Result<Document> {
             let call = ChangeCall::from(call.precondition(precondition));
             Ok(Box::pin(call.preview(review)).await?.json::<ConfigBody>()?.content)
         };
@@ -181,7 +182,7 @@ impl<'a> ConfigUpdate<'a> {
                     mode: Some(LayerModeBody::Merge),
                     ..put_body(&JsonNode::Object(Vec::new()))?
                 };
-                dry_run(self.call(Method::PUT).body(&empty)).await.map_err(|_| invalid)?
+                dry_run(self.put_call(&empty)).await.map_err(|_| invalid)?
             }
             shown => shown?,
         };
@@ -191,18 +192,23 @@ impl<'a> ConfigUpdate<'a> {
         Ok(Some(self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition)))
     }
 
-    fn put(&self, document: &JsonNode<'_>, mode: Option<LayerModeBody>) -> Result<Call> {
+    fn put(&self, document: &JsonNode<'_>, mode: Option<LayerModeBody>) -> Result<Call<ConfigBody>> {
         let content = self.marks.mark(put_body(document)?.content);
-        let call =
-            self.named.iter().fold(self.call(Method::PUT), |call, pointer| call.query("sets", pointer));
-        Ok(call.body(&ConfigPut { mode, ..ConfigPut::new(content) }))
+        let call = self.put_call(&ConfigPut { mode, ..ConfigPut::new(content) });
+        Ok(self.named.iter().fold(call, |call, pointer| call.query("sets", pointer)))
     }
 
-    /// A call that changes the config.
-    pub fn call(&self, method: Method) -> Call {
-        self.environment
-            .call(method, &["configs", &self.config.meta.key])
-            .query_if("schedule_revision", self.schedule_revision)
+    pub fn put_call(&self, body: &ConfigPut) -> Call<ConfigBody> {
+        self.call(operations::put_config(&self.config.meta.key, body))
+    }
+
+    /// The caller adds the patch.
+    pub fn patch_call(&self) -> Call<ConfigBody> {
+        self.call(operations::patch_config(&self.config.meta.key))
+    }
+
+    fn call(&self, request: Request<InEnvironment, ConfigBody>) -> Call<ConfigBody> {
+        self.environment.request(request).query_if("schedule_revision", self.schedule_revision)
     }
 }
 

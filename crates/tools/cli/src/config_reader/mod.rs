@@ -7,8 +7,8 @@ use crate::folder::server::{KeyTrace, SchemaPin};
 use crate::invocation::Invocation;
 use crate::output::note;
 use crate::secret::{SecretArgs, is_within, places, suspect};
-use guardian_client::api::{BindingField, ConfigBody, Document};
-use guardian_client::{EnvironmentClient, Error, Method, ProjectClient};
+use guardian_client::api::{BindingField, ConfigBody, Document, operations};
+use guardian_client::{EnvironmentClient, Error, ProjectClient};
 use guardian_toolkit::document::{self, AmbiguousValue, Conversion, ScalarType};
 use guardian_toolkit::failure::Result;
 use schemas::SchemaLibrary;
@@ -113,7 +113,7 @@ impl KeyTrace {
         if file.is_settled() {
             return Ok(Self::default());
         }
-        let call = environment.call(Method::GET, &["configs", key]).query("reveal", false);
+        let call = environment.request(operations::get_config(key)).query("reveal", false);
         let config = unless_unavailable(Box::pin(call.json::<ConfigBody>()).await)?;
         Ok(config.as_ref().map_or_default(Self::of))
     }

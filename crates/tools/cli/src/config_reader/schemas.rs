@@ -4,8 +4,8 @@
 use super::unless_unavailable;
 use crate::built_in::{BUILT_IN_VERSION, SEGMENT_SCHEMA};
 use crate::folder::server::SchemaPin;
-use guardian_client::api::{Document, SchemaVersionBody};
-use guardian_client::{FLAG_SCHEMA, Method, ProjectClient};
+use guardian_client::api::{Document, SchemaVersionBody, operations};
+use guardian_client::{FLAG_SCHEMA, ProjectClient};
 use guardian_toolkit::document::ScalarType;
 use guardian_toolkit::failure::Result;
 use percent_encoding::percent_decode_str;
@@ -62,9 +62,9 @@ impl SchemaLibrary {
         let (name, version) = pin;
         let planned = self.planned.get(name).map(|schema| schema.as_str().to_owned());
         let call = match version {
-            Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),
+            Some(version) => project.request(operations::get_schema_version(name, *version)),
             None if planned.is_some() => return Ok(planned),
-            None => project.call(Method::GET, &["schemas", name]),
+            None => project.request(operations::get_schema(name)),
         };
         let stored = unless_unavailable(call.json::<SchemaVersionBody>().await)?;
         Ok(stored.map(|stored| stored.schema.as_str().to_owned()).or(planned))

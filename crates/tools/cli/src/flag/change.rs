@@ -17,8 +17,10 @@ use crate::secret::mask::is_ciphertext;
 use clap::Args;
 use exact_json::{JsonNode, compose, merge, merge_patch};
 use flag_rules::KILL_POINTER;
-use guardian_client::api::{Code, ConfigBody, ConfigPut, Document, TransactionAnswer, TransactionBody};
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
+use guardian_client::api::{
+    Code, ConfigBody, ConfigPut, Document, TransactionAnswer, TransactionBody, operations,
+};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -47,8 +49,8 @@ impl FlagChange<'_> {
         let definition = self.edit.apply(None, false)?.definition.text();
         self.warn(&definition);
         let schema = built_in::flag_binding(&self.invocation.project()?).await?;
-        let call = self.environment.call(Method::PUT, &["configs", &self.args.key]);
-        let call = call.body(&ConfigPut { schema, ..put_body(&tree(&definition)?)? });
+        let body = ConfigPut { schema, ..put_body(&tree(&definition)?)? };
+        let call = self.environment.request(operations::put_config(&self.args.key, &body));
         let created = self.send(call.precondition(CallPrecondition::Absent), false).await;
         created.map_err(|failure| match failure.code {
             Some(Code::LayerModeRequired) => {
@@ -221,9 +223,7 @@ impl FlagChange<'_> {
         let names =
             operations.iter().map(|operation| operation.environment.as_str()).collect::<Vec<_>>().join(", ");
         operations.insert(0, heirs::put(update, layer));
-        let call = project
-            .call(Method::POST, &["transactions"])
-            .body(&TransactionBody { operations, message: None });
+        let call = project.request(operations::transact(&TransactionBody { operations, message: None }));
         let done = |_: &TransactionAnswer| {
             Confirmation::new(key, format!("{key} is {state} in {}, {names}.", self.environment.name()))
         };
@@ -243,7 +243,7 @@ impl FlagChange<'_> {
         }
     }
 
-    async fn send(&self, call: Call, loses_rule: bool) -> Result {
+    async fn send(&self, call: Call<ConfigBody>, loses_rule: bool) -> Result {
         let done = |config: &ConfigBody| confirmation(config, loses_rule);
         self.invocation.change_config(&self.args.key, call, &self.args.change, done).await
     }

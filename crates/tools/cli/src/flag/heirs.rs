@@ -10,9 +10,9 @@ use crate::output::note;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{
     BindingField, Document, EnvironmentBody, ExpectedVersion, LayerModeBody, TransactionOperationBody,
-    TransactionOperationKind,
+    TransactionOperationKind, operations,
 };
-use guardian_client::{EnvironmentClient, Method, ProjectClient};
+use guardian_client::{EnvironmentClient, ProjectClient};
 use guardian_toolkit::failure::Result;
 use std::future::ready;
 
@@ -21,7 +21,7 @@ const VERSIONS_MAX: usize = 100;
 
 /// The environments that inherit from `base`, each after its own base. None if the caller may not list them.
 pub async fn names(project: &ProjectClient, base: &str) -> Result<Vec<String>> {
-    let listed = project.call(Method::GET, &["environments"]).pages().all().await;
+    let listed = project.request(operations::list_environments()).pages().all().await;
     let mut others: Vec<EnvironmentBody> = unless_refused(listed)?.unwrap_or_default();
     let mut found = Vec::new();
     let mut bases = vec![base.to_owned()];

@@ -8,8 +8,8 @@ use crate::last_use::{UnusedArgs, UseRow, use_rows, with_last_use};
 use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta};
-use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, operations};
+use guardian_client::{EnvironmentClient, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Result;
 
 /// The server takes 100 keys in a request, and a URL of 8 KiB.
@@ -64,7 +64,7 @@ pub async fn read_bound(
     let mut rest = &keys[..];
     while !rest.is_empty() {
         let (batch, later) = rest.split_at(batch_length(rest));
-        let call = environment.call(Method::GET, &["configs"]).query("include", "content");
+        let call = environment.request(operations::list_configs()).query("include", "content");
         let call =
             batch.iter().fold(call.query("page_size", PAGE_SIZE_MAX), |call, key| call.query("key", key));
         for ConfigItem { meta, content, .. } in call.pages().all().await? {

@@ -7,8 +7,8 @@ use crate::invocation::Invocation;
 use crate::key_rollout::KeyRollout;
 use crate::optional_read::unless_refused;
 use crate::output::note;
-use guardian_client::api::{ChangeRequestBody, ChangeTargetBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ChangeRequestBody, ChangeTargetBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -113,7 +113,8 @@ async fn warn_of_schedules(
     let is_flag = |target: &ChangeTargetBody| {
         target.name == key && target.environment.as_ref().is_some_and(|name| environments.contains(name))
     };
-    let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
+    let open =
+        project.request(operations::list_changes()).query("state", "open").pages::<ChangeRequestBody>();
     for request in unless_refused(open.all().await)?.unwrap_or_default() {
         if let Some(time) = &request.not_before
             && !request.stale

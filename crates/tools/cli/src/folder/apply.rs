@@ -13,8 +13,8 @@ use crate::output::note;
 use crate::prompt::confirm;
 use crate::proposal::{RequestWait, WaitGoal, brief_request};
 use clap::Args;
-use guardian_client::api::{ChangeRequestBody, Code, PolicyBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ChangeRequestBody, Code, PolicyBody, operations};
 use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::failure::{Failure, Result};
 use std::cell::Cell;
@@ -139,7 +139,7 @@ async fn await_rollout(
 
 /// For a folder that equals the stable configs: warns of the rollouts that are about to change them.
 async fn warn_of_rollouts(invocation: &Invocation, project: &ProjectClient) {
-    let rolling = project.call(Method::GET, &["changes"]).query("state", "rolling").pages();
+    let rolling = project.request(operations::list_changes()).query("state", "rolling").pages();
     for ChangeRequestBody { id, .. } in rolling.all().await.unwrap_or_default() {
         invocation.hint(&format!(
             "warning: the rollout of change request {id} still changes configs. To stop it: guardian change undo {id}"
@@ -158,7 +158,7 @@ impl Plan {
         {
             let text =
                 format!("a change of the base of {name} cannot be staged: it reaches all instances at once");
-            match project.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await {
+            match project.environment(name).request(operations::get_policy()).json::<PolicyBody>().await {
                 Ok(policy) if policy.approvals > 0 => note(&format!("warning: {text}")),
                 Err(error) if is_outage(&error) => return Err(error.into()),
                 _ => {

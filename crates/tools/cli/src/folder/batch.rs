@@ -3,8 +3,10 @@
 use super::change::PlannedChange;
 use super::plan::Plan;
 use crate::change_call::is_automatic;
-use guardian_client::api::{Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionBody};
-use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
+use guardian_client::api::{
+    Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionAnswer, TransactionBody, operations,
+};
+use guardian_client::{ApiResponse, Call, Error, ProjectClient, ProposalOptions};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::warnings;
 
@@ -45,8 +47,12 @@ fn whole_keys(configs: &[PlannedChange], count: usize) -> usize {
 }
 
 /// The call that sends a batch as one transaction.
-pub fn transaction(project: &ProjectClient, batch: &[PlannedChange], message: Option<&str>) -> Call {
-    project.call(Method::POST, &["transactions"]).query("prune", true).body(&body(batch, message))
+pub fn transaction(
+    project: &ProjectClient,
+    batch: &[PlannedChange],
+    message: Option<&str>,
+) -> Call<TransactionAnswer> {
+    project.request(operations::transact(&body(batch, message))).query("prune", true)
 }
 
 impl Plan {
@@ -63,7 +69,7 @@ impl Plan {
 }
 
 /// Sends a call that changes nothing. Prints the warnings of its impact, which has more of them than the headers.
-pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
+pub async fn check_call<Response>(call: Call<Response>) -> std::result::Result<ApiResponse, Error> {
     let response = warnings::silently(Box::pin(send_or_propose(call))).await?;
     if let Some(impact) = response.impact()? {
         for warning in &impact.warning_details {
@@ -74,7 +80,7 @@ pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
 }
 
 /// Checks the change as a proposal if the caller may not make it, or if `apply` would wait for its lock.
-async fn send_or_propose(call: Call) -> std::result::Result<ApiResponse, Error> {
+async fn send_or_propose<Response>(call: Call<Response>) -> std::result::Result<ApiResponse, Error> {
     let proposal = call.another().as_proposal(&ProposalOptions::default());
     match call.send().await {
         Err(refusal) if refusal.code() == Some(Code::Forbidden) => {

@@ -9,9 +9,9 @@ use crate::batches::add_impact;
 use crate::output::note;
 use crate::schema_warnings;
 use guardian_client::api::{
-    Code, ImpactBody, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody,
+    Code, ImpactBody, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody, operations,
 };
-use guardian_client::{Call, Error, Method, ProjectClient};
+use guardian_client::{Call, Error, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::warnings;
 
@@ -123,7 +123,8 @@ impl Plan {
                 return Ok(too_large);
             }
 
-            warnings = match send(self.allowing(project.call(Method::POST, &["plan-checks"])), steps).await {
+            let call = project.request(operations::check_plan(&PlanBody::new(steps)));
+            warnings = match send(self.allowing(call)).await {
                 Ok(checked) => {
                     for warning in &checked.warning_details {
                         warnings::print(&warning.code, &warning.message);
@@ -205,8 +206,8 @@ impl Plan {
     }
 }
 
-async fn send(call: Call, steps: Vec<PlanStepBody>) -> std::result::Result<PlanCheckBody, Error> {
-    check_call(call.query("prune", true).body(&PlanBody::new(steps))).await?.json()
+async fn send(call: Call<PlanCheckBody>) -> std::result::Result<PlanCheckBody, Error> {
+    check_call(call.query("prune", true)).await?.json()
 }
 
 /// The failure of a check, with the file or the environment that was refused.

@@ -4,9 +4,10 @@ use super::manifest::{EnvironmentSettings, Manifest};
 use super::server::entity_tag;
 use super::submission::PlanSubmission;
 use guardian_client::api::{
-    BaseField, Code, EnvironmentBody, EnvironmentChange, NamedEnvironmentChange, NewEnvironment, PlanStepBody,
+    BaseField, Code, EnvironmentBody, EnvironmentChange, NamedEnvironmentChange, NewEnvironment,
+    PlanStepBody, operations,
 };
-use guardian_client::{Call, Method, ProjectClient};
+use guardian_client::{Call, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use std::iter::successors;
 
@@ -112,14 +113,15 @@ impl EnvironmentDifference {
         project: &ProjectClient,
         step: Option<PlanStepBody>,
         etag: Option<&str>,
-    ) -> Option<Call> {
+    ) -> Option<Call<EnvironmentBody>> {
         match step? {
             PlanStepBody { create_environment: Some(new), .. } => {
-                Some(project.call(Method::POST, &["environments"]).body(&new))
+                Some(project.request(operations::create_environment(&new)))
             }
             PlanStepBody { update_environment: Some(named), .. } => {
-                let call = project.call(Method::PATCH, &["environments", &self.name]);
-                Some(call.header("If-Match", etag.unwrap_or("*")).body(&named.change))
+                let call =
+                    project.environment(&self.name).request(operations::update_environment(&named.change));
+                Some(call.header("If-Match", etag.unwrap_or("*")))
             }
             _ => None,
         }
@@ -141,7 +143,7 @@ impl EnvironmentDifference {
             }
             failure.advise("the environment was changed concurrently; see the differences: guardian plan")
         };
-        let made = submission.send(call.query_if("message", submission.message), explain).await?;
+        let made = submission.send(call.untyped().query_if("message", submission.message), explain).await?;
         Ok(made.as_ref().and_then(entity_tag))
     }
 

@@ -11,8 +11,7 @@ use crate::output::{Progress, counted, note};
 use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
 use crate::staging::require_plan;
-use guardian_client::Method;
-use guardian_client::api::{Code, FolderChangeBody, PlanStepBody, TransactionBody};
+use guardian_client::api::{Code, FolderChangeBody, PlanStepBody, TransactionBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -37,7 +36,7 @@ impl Plan {
         // The pins come before the schemas, because a strict schema refuses a version that unpinned documents fail.
         for pins in batch::batches(&self.pins) {
             let call = batch::transaction(submission.project, pins, submission.message);
-            submission.send(call, |error| batch::failure(error, pins)).await?;
+            submission.send(call.untyped(), |error| batch::failure(error, pins)).await?;
         }
         for schema in &self.schemas {
             schema.apply(&mut submission).await?;
@@ -150,15 +149,15 @@ async fn change(
         let call = if plan.marks.is_some() && submission.review.rollout.for_seconds.is_none() {
             let TransactionBody { operations, message } = batch::body(batch, submission.message);
             let files = Box::pin(plan.marks_of(submission.project, batch)).await;
-            submission.project.call(Method::POST, &["folder"]).body(&FolderChangeBody {
+            submission.project.request(operations::apply_folder(&FolderChangeBody {
                 operations,
                 files,
                 message,
-            })
+            }))
         } else {
             batch::transaction(submission.project, batch, submission.message)
         };
-        if let Some(answer) = submission.send_documents(call, explain).await? {
+        if let Some(answer) = submission.send_documents(call.untyped(), explain).await? {
             changed.add_transaction(&answer.json()?);
         }
 

@@ -4,8 +4,9 @@ use super::batch::check_call;
 use super::plan::Plan;
 use crate::batches::add_impact;
 use crate::output::{impact_lines, note};
-use guardian_client::api::{ImpactBody, PolicyBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::Call;
+use guardian_client::ProjectClient;
+use guardian_client::api::{ImpactBody, PolicyBody, operations};
 
 /// Prints the demands of the policies on standard error.
 pub fn print(impact: Option<&ImpactBody>) {
@@ -18,7 +19,7 @@ impl Plan {
     /// Prints the impact of a plan whose changes depend on each other. The check of such a plan has no impact, so each
     /// change is tried on the present state, which may refuse it.
     pub(super) async fn print_impact_of_steps(&self, project: &ProjectClient) {
-        let policies = project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await;
+        let policies = project.request(operations::list_policies()).pages::<PolicyBody>().all().await;
         let Ok(policies) = policies else {
             note("The policies could not be read, so their demands are not shown.");
             return;
@@ -33,7 +34,10 @@ impl Plan {
             [environment.preparation(), environment.completion()]
                 .map(|step| environment.call(project, step, None))
         });
-        let calls = environments.flatten().chain(self.schemas.iter().map(|schema| schema.call(project)));
+        let calls = environments
+            .flatten()
+            .map(Call::untyped)
+            .chain(self.schemas.iter().map(|schema| schema.call(project)));
 
         let mut impacts = Vec::new();
         for call in calls {

@@ -6,8 +6,8 @@ use crate::config_reader::unless_unavailable;
 use crate::output::compact;
 use crate::secret::mask::is_ciphertext;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{Document, HistoryVersion, LayerModeBody, SchemaVersionBody};
-use guardian_client::{EnvironmentClient, Method, ProjectClient};
+use guardian_client::api::{Document, HistoryVersion, LayerModeBody, SchemaVersionBody, operations};
+use guardian_client::{EnvironmentClient, ProjectClient};
 use guardian_toolkit::document::{at, leaves};
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeSet;
@@ -43,8 +43,7 @@ impl ReplacedFile<'_> {
             if !item.content_sha256.is_some_and(|hash| seen.insert(hash)) {
                 continue;
             }
-            let call =
-                environment.call(Method::GET, &["configs", self.key, "history", &item.version.to_string()]);
+            let call = environment.request(operations::get_config_version(self.key, item.version));
             let version = call.query("reveal", !plain.is_empty()).json::<HistoryVersion>().await;
             let Some(version) = unless_unavailable(version)? else { return Ok(false) };
             let Some(stored) = version.content else { continue };
@@ -79,7 +78,7 @@ pub async fn is_stored_schema(
 ) -> Result<bool> {
     let digest = |schema: &Document| marks::digest(schema, LayerModeBody::Replace, &BTreeSet::new());
     for version in (1..=newest).rev().take(VERSIONS_MAX) {
-        let call = project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]);
+        let call = project.request(operations::get_schema_version(name, version));
         let stored = unless_unavailable(call.json::<SchemaVersionBody>().await)?;
         if stored.is_some_and(|stored| digest(&stored.schema) == digest(file)) {
             return Ok(true);

@@ -6,8 +6,10 @@ use crate::output::{compact, note};
 use crate::secret::{is_within, mask};
 use aws_lc_rs::digest::{Context, SHA256};
 use exact_json::JsonNode;
-use guardian_client::api::{Code, Document, FileMarkBody, FolderChangeBody, FolderFileBody, LayerModeBody};
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{
+    Code, Document, FileMarkBody, FolderChangeBody, FolderFileBody, LayerModeBody, operations,
+};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,8 +29,10 @@ pub async fn marked_configs(
     environment: &str,
     has_base: bool,
 ) -> Result<Option<(ServerConfigs, FileMarks)>> {
-    let list =
-        project.environment(environment).call(Method::GET, &["file-marks"]).query("page_size", PAGE_SIZE_MAX);
+    let list = project
+        .environment(environment)
+        .request(operations::list_file_marks())
+        .query("page_size", PAGE_SIZE_MAX);
     let read = async || match list.clone().pages::<FileMarkBody>().all().await {
         Err(error) if error.code() == Some(Code::EnvironmentNotFound) => Ok(FileMarks::new()),
         marks => marks.map(|marks| marks.into_iter().map(|mark| (mark.key.clone(), mark)).collect()),
@@ -107,7 +111,7 @@ fn add_values(
 pub async fn mark_unchanged(project: &ProjectClient, files: &[FolderFileBody]) {
     for files in files.chunks(MARKS_PER_CALL_MAX) {
         let body = FolderChangeBody { operations: Vec::new(), files: files.to_vec(), message: None };
-        match project.call(Method::POST, &["folder"]).body(&body).send().await {
+        match project.request(operations::apply_folder(&body)).send().await {
             Err(error) if error.code() != Some(Code::Forbidden) => {
                 let failure = Failure::from(error)
                     .during("the unchanged configs were not marked as coming from this folder");

@@ -3,8 +3,8 @@
 use crate::output::{ago, counted, inert, note};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use guardian_client::api::{Authored, HistoryItem};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{Authored, HistoryItem, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -107,8 +107,8 @@ async fn last_change(
     change: &OutsideChange,
 ) -> Result<Option<Authored<HistoryItem>>> {
     let history =
-        project.environment(&change.environment).call(Method::GET, &["configs", &change.key, "history"]);
-    match history.query("page_size", 1).pages().try_next().await.map_err(Failure::from) {
+        project.environment(&change.environment).request(operations::list_config_history(&change.key));
+    match history.untyped().query("page_size", 1).pages().try_next().await.map_err(Failure::from) {
         Err(failure) if failure.status == exit::NOT_FOUND => Ok(None),
         last => last,
     }

@@ -16,8 +16,8 @@ use super::secrets::{PlanDryRuns, with_suspects_sealed};
 use super::server::{self, KeyTrace};
 use crate::config_reader::ConfigReader;
 use clap::Args;
-use guardian_client::api::{BaseField, BindingField, FolderFileBody, LayerModeBody};
-use guardian_client::{Call, Method, ProjectClient};
+use guardian_client::api::{BaseField, BindingField, FolderFileBody, LayerModeBody, operations};
+use guardian_client::{Call, ProjectClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
@@ -114,7 +114,7 @@ impl Plan {
     }
 
     /// Lets a check pass the hazards that the user allows.
-    pub(super) fn allowing(&self, call: Call) -> Call {
+    pub(super) fn allowing<Response>(&self, call: Call<Response>) -> Call<Response> {
         call.query_if("allow", (!self.allowed.is_empty()).then(|| self.allowed.join(",")))
     }
 
@@ -147,7 +147,8 @@ impl Plan {
             // Reading an environment needs a separate permission. So read it only if there are settings to compare: a
             // base on the server, or any setting in the manifest.
             Some(found) if found.has_base || manifest.has_settings() => {
-                let before = project.call(Method::GET, &["environments", environment]).send().await?;
+                let before =
+                    project.environment(environment).request(operations::get_environment()).send().await?;
                 if let Some(mut difference) = EnvironmentDifference::between(&before.json()?, &settings) {
                     difference.etag = server::entity_tag(&before);
                     self.environments.push(difference);

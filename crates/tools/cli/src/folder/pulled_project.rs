@@ -10,8 +10,8 @@ use super::server::{self, ServerConfigs};
 use crate::config_reader::ConfigReader;
 use crate::output::{inert, note};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use guardian_client::api::{BaseField, Document, LayerModeBody, SchemaVersionBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{BaseField, Document, LayerModeBody, SchemaVersionBody, operations};
 use guardian_toolkit::document::{convert_file, read, typed};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -239,7 +239,7 @@ fn is_blank(path: &Path) -> bool {
 async fn schemas(project: &ProjectClient) -> Result<BTreeMap<String, SchemaVersionBody>> {
     let mut schemas = BTreeMap::new();
     for item in server::schemas(project).await? {
-        let schema: SchemaVersionBody = project.call(Method::GET, &["schemas", &item.name]).json().await?;
+        let schema: SchemaVersionBody = project.request(operations::get_schema(&item.name)).json().await?;
         schemas.insert(item.name, schema);
     }
     Ok(schemas)

@@ -6,8 +6,8 @@ use super::server::{self, SchemaPin};
 use super::submission::PlanSubmission;
 use crate::built_in;
 use crate::output::{compact, inert, note, unified};
-use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
-use guardian_client::{Call, Method, ProjectClient};
+use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody, operations};
+use guardian_client::{Call, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -37,7 +37,7 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
         let name = name.clone();
         let file = DocumentFile::read(path, folder.mode, false)?;
         let before: Option<SchemaVersionBody> = if existing.contains_key(&name) {
-            Some(project.call(Method::GET, &["schemas", &name]).json().await?)
+            Some(project.request(operations::get_schema(&name)).json().await?)
         } else {
             let registrable = built_in::require_other(project, &name).await;
             registrable.map_err(|failure| {
@@ -99,8 +99,8 @@ pub async fn may_mark_secrets(project: &ProjectClient, new: &[SchemaDifference],
             open.extend(file.references().map(|(name, version)| (name.to_owned(), version)));
         }
         let call = match version {
-            Some(version) => project.call(Method::GET, &["schemas", &name, "versions", &version.to_string()]),
-            None => project.call(Method::GET, &["schemas", &name]),
+            Some(version) => project.request(operations::get_schema_version(&name, version)),
+            None => project.request(operations::get_schema(&name)),
         };
         match call.json::<SchemaVersionBody>().await {
             Ok(stored) if !stored.schema.as_str().contains(KEYWORD) => {
@@ -158,12 +158,12 @@ impl SchemaDifference {
         match &self.before {
             None => {
                 let body = NewSchema { name: self.name.clone(), schema, mode: None };
-                project.call(Method::POST, &["schemas"]).body(&body)
+                project.request(operations::create_schema(&body)).untyped()
             }
             Some(before) => {
-                let call = project.call(Method::PUT, &["schemas", &self.name]);
-                let call = call.header("If-Match", format_args!("\"{}\"", before.item.version));
-                call.body(&SchemaChange { schema, mode: None })
+                let call = project
+                    .request(operations::update_schema(&self.name, &SchemaChange { schema, mode: None }));
+                call.header("If-Match", format_args!("\"{}\"", before.item.version)).untyped()
             }
         }
     }

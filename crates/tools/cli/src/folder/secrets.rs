@@ -12,10 +12,10 @@ use crate::batches::add_impact;
 use crate::invocation::Invocation;
 use crate::output::{note, unpermitted_line};
 use crate::secret::{SuspectReport, mask, suspect};
+use guardian_client::ProjectClient;
 use guardian_client::api::{
-    BindingField, DryRunAnswer, FolderFileBody, ImpactBody, TransactionAnswer, TransactionBody,
+    BindingField, DryRunAnswer, FolderFileBody, ImpactBody, TransactionAnswer, TransactionBody, operations,
 };
-use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::{exit, warnings};
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,7 +54,7 @@ impl PlanDryRuns {
         if transaction.operations.is_empty() {
             return Some(());
         }
-        let call = project.call(Method::POST, &["transactions"]).body(transaction).query("dry_run", true);
+        let call = project.request(operations::transact(transaction)).query("dry_run", true);
         let call = call.query_if("allow", (!allowed.is_empty()).then(|| allowed.join(",")));
         let response = check_call(call.query("prune", true)).await.ok()?;
         let DryRunAnswer::<TransactionAnswer> { body, dry_run } = response.json().ok()?;

@@ -4,8 +4,9 @@ use crate::built_in::{is_flag, is_segment};
 use crate::flag::has_kill;
 use guardian_client::api::{
     BoundConfigBody, Code, ConfigItem, ConfigMeta, Document, EnvironmentBody, LayerModeBody, SchemaItem,
+    operations,
 };
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,7 +56,7 @@ impl KeyTrace {
 }
 
 pub async fn environment(project: &ProjectClient, name: &str) -> Result<EnvironmentBody> {
-    Ok(project.call(Method::GET, &["environments", name]).json().await?)
+    Ok(project.environment(name).request(operations::get_environment()).json().await?)
 }
 
 /// The entity tag of a response, for `If-Match`. A proxy that compresses the response marks the tag as weak.
@@ -70,7 +71,7 @@ pub async fn configs(
     environment: &str,
     has_base: bool,
 ) -> Result<Option<ServerConfigs>> {
-    let list = project.environment(environment).call(Method::GET, &["configs"]);
+    let list = project.environment(environment).request(operations::list_configs());
     let list = list.query("page_size", PAGE_SIZE_MAX).query("include", "content");
     let configs = match list.clone().pages::<ConfigItem>().all().await {
         Err(error) if error.code() == Some(Code::EnvironmentNotFound) => return Ok(None),
@@ -109,7 +110,7 @@ pub async fn configs(
 
 /// The keys of the configs that were deleted in an environment.
 pub async fn deleted(project: &ProjectClient, environment: &str) -> Result<BTreeSet<String>> {
-    let list = project.environment(environment).call(Method::GET, &["configs"]).query("deleted", true);
+    let list = project.environment(environment).request(operations::list_configs()).query("deleted", true);
     let items = list.query("page_size", PAGE_SIZE_MAX).pages::<ConfigItem>().all().await?;
     Ok(items.into_iter().map(|item| item.meta.key).collect())
 }
@@ -143,8 +144,7 @@ async fn pins(
     schemas.dedup();
     let mut pins = BTreeMap::new();
     for schema in schemas {
-        let call =
-            project.call(Method::GET, &["schemas", schema, "configs"]).query("page_size", PAGE_SIZE_MAX);
+        let call = project.request(operations::list_bound_configs(schema)).query("page_size", PAGE_SIZE_MAX);
         let bound = call.pages::<BoundConfigBody>().all().await?;
         let pin =
             |item: BoundConfigBody| ((schema.to_owned(), item.environment, item.key), item.pinned_version);
@@ -154,9 +154,9 @@ async fn pins(
 }
 
 pub async fn environments(project: &ProjectClient) -> Result<Vec<EnvironmentBody>> {
-    Ok(project.call(Method::GET, &["environments"]).pages().all().await?)
+    Ok(project.request(operations::list_environments()).pages().all().await?)
 }
 
 pub async fn schemas(project: &ProjectClient) -> Result<Vec<SchemaItem>> {
-    Ok(project.call(Method::GET, &["schemas"]).query("page_size", PAGE_SIZE_MAX).pages().all().await?)
+    Ok(project.request(operations::list_schemas()).query("page_size", PAGE_SIZE_MAX).pages().all().await?)
 }

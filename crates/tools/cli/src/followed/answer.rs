@@ -5,7 +5,7 @@ use crate::change_call::ChangeCall;
 use futures_util::TryStreamExt as _;
 use guardian_client::api::{
     ActivityItem, ChangeRequestBody, ImportCountsBody, ImportReportBody, TransactionAnswer,
-    TransactionOperationKind, TransactionOperationResultBody,
+    TransactionOperationKind, TransactionOperationResultBody, operations,
 };
 use guardian_client::{ApiResponse, Method, PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::warnings;
@@ -20,23 +20,30 @@ pub async fn direct_answer(
 ) -> Option<ApiResponse> {
     let revision = applied.applied_revision?;
     let (method, path) = call.route();
-    let read = |path: &[&str]| project.call(Method::GET, path);
+    let environment = |name: &str| project.environment(name).request(operations::get_environment()).send();
+    let schema = |name: &str| project.request(operations::get_schema(name)).send();
 
     let mut answer = match path.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         _ if method == Method::DELETE => ApiResponse { status: 204, ..response(&())? },
         ["environments", environment, "configs", key, ..] => {
-            let config = read(&["environments", environment, "configs", key]).query("revision", revision);
+            let config = project.environment(environment).request(operations::get_config(key));
+            let config = config.query("revision", revision);
             match config.clone().send().await {
                 Ok(config) => config,
                 // The layer hides the config.
                 Err(_) => config.query("layer", "own").send().await.ok()?,
             }
         }
-        ["changes", id, "undo"] => read(&["changes", id]).query("brief", true).send().await.ok()?,
-        [kind @ ("environments" | "schemas")] => {
-            read(&[kind, &applied.targets.first()?.name]).send().await.ok()?
-        }
-        [kind @ ("environments" | "schemas"), name] => read(&[kind, name]).send().await.ok()?,
+        ["changes", id, "undo"] => project
+            .request(operations::get_change(id.parse().ok()?))
+            .query("brief", true)
+            .send()
+            .await
+            .ok()?,
+        ["environments"] => environment(&applied.targets.first()?.name).await.ok()?,
+        ["environments", name] => environment(name).await.ok()?,
+        ["schemas"] => schema(&applied.targets.first()?.name).await.ok()?,
+        ["schemas", name] => schema(name).await.ok()?,
         // The status tells the command that the steps after the request are still to be made.
         ["import"] => {
             let report = import_report(call, &versions(project, revision).await?, revision).await?;
@@ -63,7 +70,7 @@ fn response(body: &impl Serialize) -> Option<ApiResponse> {
 /// The versions that the revision has made, sorted by key.
 async fn versions(project: &ProjectClient, revision: u64) -> Option<Vec<ActivityItem>> {
     let newest = project
-        .call(Method::GET, &["activity"])
+        .request(operations::list_activity())
         .query("page_size", PAGE_SIZE_MAX / 10)
         .pages::<ActivityItem>();
     let recent = newest.try_take_while(|item| ready(Ok(item.change.revision >= revision)));

@@ -8,8 +8,8 @@ use crate::output::{Format, counted, inert, note, pretty};
 use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigItem, EnvironmentBody};
-use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_client::api::{Code, ConfigItem, EnvironmentBody, operations};
+use guardian_client::{EnvironmentClient, PAGE_SIZE_MAX};
 use guardian_toolkit::document;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -92,7 +92,8 @@ async fn environments(invocation: &Invocation, args: &InferArgs) -> Result<Vec<S
     if !args.all_envs {
         return Ok(args.environments.clone());
     }
-    let call = invocation.project()?.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
+    let call =
+        invocation.project()?.request(operations::list_environments()).query("page_size", PAGE_SIZE_MAX);
     let mut names = Vec::new();
     for environment in call.pages::<EnvironmentBody>().all().await? {
         if environment.is_abstract == Some(true) {
@@ -115,7 +116,7 @@ async fn add_key(
 ) -> Result<Option<usize>> {
     let mut count = 0;
     for environment in environments {
-        match sealed_content(environment.call(Method::GET, &["configs", key, "content"])).await {
+        match sealed_content(environment.request(operations::get_config_content(key))).await {
             Ok(document) => shape.add(&document)?,
             Err(error) if error.code() == Some(Code::ConfigNotFound) => continue,
             Err(error) => {
@@ -135,7 +136,7 @@ async fn add_prefix(
 ) -> Result<Option<usize>> {
     let mut count = 0;
     for environment in environments {
-        let call = environment.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
+        let call = environment.request(operations::list_configs()).query("page_size", PAGE_SIZE_MAX);
         let mut configs = call.query("prefix", prefix).query("include", "content").pages::<ConfigItem>();
         while let Some(config) = configs.next().await {
             let config = config.map_err(|error| Failure::from(error).during(environment.name()))?;

@@ -3,8 +3,7 @@
 use crate::invocation::Invocation;
 use crate::output::{ListTable, inert, note};
 use clap::Subcommand;
-use guardian_client::Method;
-use guardian_client::api::{AccessGrantBody, AccessReportBody, WithheldAccessBody};
+use guardian_client::api::{AccessGrantBody, AccessReportBody, WithheldAccessBody, operations};
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeSet;
 
@@ -66,7 +65,7 @@ pub async fn run(invocation: &Invocation, verb: AccessVerb) -> Result {
 
 async fn ask(invocation: &Invocation, verb: &AccessVerb) -> Result<AccessReportBody> {
     let target = &invocation.target;
-    let call = invocation.call(Method::GET, &["access"])?;
+    let call = invocation.request(operations::list_access())?;
     let call = match verb {
         AccessVerb::Who { platform: true, .. } | AccessVerb::Of { all_projects: true, .. } => call,
         AccessVerb::Who { key: Some(key), .. } => call

@@ -9,9 +9,9 @@ use clap::{Args, Subcommand};
 use guardian_client::api::{
     BootstrapBody, EnrolmentBody, EnrolmentRequestBody, PasswordBody, PasswordProofBody, PasswordResetBody,
     RecoveryCodesBody, RegisterBody, SecondFactorCodeBody, SecondFactorsBody, Secret, SecurityKeyBody,
-    SignInCodeBody, UserBody,
+    SignInCodeBody, UserBody, operations,
 };
-use guardian_client::{Client, Credential, Method};
+use guardian_client::{Client, Credential};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -85,40 +85,36 @@ pub enum SecondFactorCommand {
 pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
     let anonymous = || invocation.target.client_as(Credential::None);
     match command {
-        AccountCommand::Export => super::personal_data::export(invocation, &["auth", "personal-data"]).await,
+        AccountCommand::Export => {
+            super::personal_data::export(invocation, operations::export_own_data()).await
+        }
         AccountCommand::Register(NewAccountArgs { email, name }) => {
             let invitation = prompt::secret("Invitation token")?;
             let password = new_password()?;
             let body = RegisterBody { email, name, password, invitation: Some(invitation) };
-            created(
-                invocation,
-                &anonymous()?.call(Method::POST, &["auth", "register"]).body(&body).json().await?,
-            )
+            created(invocation, &anonymous()?.request(operations::register(&body)).json().await?)
         }
         AccountCommand::Bootstrap(NewAccountArgs { email, name }) => {
             let token = prompt::secret("Bootstrap token")?;
             let body = BootstrapBody { token, email, name, password: new_password()? };
-            created(
-                invocation,
-                &anonymous()?.call(Method::POST, &["auth", "bootstrap"]).body(&body).json().await?,
-            )
+            created(invocation, &anonymous()?.request(operations::bootstrap(&body)).json().await?)
         }
         AccountCommand::Password => {
             let body =
                 PasswordBody { current_password: prompt::secret("Password")?, new_password: new_password()? };
-            invocation.call(Method::POST, &["auth", "password"])?.body(&body).send().await?;
+            invocation.request(operations::change_password(&body))?.send().await?;
             invocation.out.text("Your password is changed.")
         }
         AccountCommand::ResetPassword => {
             let body =
                 PasswordResetBody { token: prompt::secret("Reset token")?, new_password: new_password()? };
-            anonymous()?.call(Method::POST, &["auth", "password", "reset"]).body(&body).send().await?;
+            anonymous()?.request(operations::reset_password(&body)).send().await?;
             invocation.out.text("Your password is changed. Sign in: guardian login")
         }
         AccountCommand::SecurityKey(command) => security_key(invocation, command).await,
         AccountCommand::SignInCode => {
             scope::refuse_target(invocation, "the code gives all the access that you have")?;
-            let made: SignInCodeBody = invocation.call(Method::POST, &["auth", "codes"])?.json().await?;
+            let made: SignInCodeBody = invocation.request(operations::create_sign_in_code())?.json().await?;
             if invocation.out.format() == Some(crate::output::Format::Raw) {
                 return invocation.out.text(made.code.expose());
             }
@@ -134,7 +130,7 @@ async fn security_key(invocation: &Invocation, command: SecurityKeyCommand) -> R
     match command {
         SecurityKeyCommand::List => {
             let factors: SecondFactorsBody =
-                invocation.call(Method::GET, &["auth", "security-keys"])?.json().await?;
+                invocation.request(operations::list_security_keys())?.json().await?;
             let table = ListTable::new("security keys", "ID", |key: &SecurityKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
                 .column("LAST USED", |key| key.last_used_at.as_deref().map_or_default(ago));
@@ -142,11 +138,7 @@ async fn security_key(invocation: &Invocation, command: SecurityKeyCommand) -> R
         }
         SecurityKeyCommand::Remove { id } => {
             let body = EnrolmentRequestBody { password: Some(prompt::secret("Password")?) };
-            invocation
-                .call(Method::POST, &["auth", "security-keys", &id, "removal"])?
-                .body(&body)
-                .send()
-                .await?;
+            invocation.request(operations::remove_security_key(&id, &body))?.send().await?;
             invocation.out.text("The security key is removed.")
         }
     }
@@ -166,7 +158,6 @@ fn new_password() -> Result<Secret> {
 }
 
 async fn second_factor(invocation: &Invocation, client: &Client, command: SecondFactorCommand) -> Result {
-    let call = |name: &str| client.call(Method::POST, &["auth", "second-factor", name]);
     let advice = |_: &str| {
         "there may be recovery codes that you did not get; replace them: guardian account second-factor recovery-codes".to_owned()
     };
@@ -175,7 +166,8 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
     match command {
         SecondFactorCommand::Enable => {
             let body = EnrolmentRequestBody { password: Some(password) };
-            let EnrolmentBody { secret, uri } = call("enrolment").body(&body).json().await?;
+            let EnrolmentBody { secret, uri } =
+                client.request(operations::enrol_second_factor(&body)).json().await?;
             note(&format!(
                 "Add this secret to the app on your device:\n\n{}\n\n{}\n",
                 secret.expose(),
@@ -183,23 +175,23 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
             ));
 
             let code = prompt::secret("Code from the device")?;
-            let codes: RecoveryCodesBody = call("confirmation")
-                .body(&SecondFactorCodeBody { code })
+            let codes: RecoveryCodesBody = client
+                .request(operations::confirm_second_factor(&SecondFactorCodeBody { code }))
                 .json()
                 .await
                 .map_err(|error| if_lost(error, advice))?;
             print(invocation, &codes)
         }
         SecondFactorCommand::RecoveryCodes => {
-            let codes: RecoveryCodesBody = call("recovery-codes")
-                .body(&PasswordProofBody { password })
+            let codes: RecoveryCodesBody = client
+                .request(operations::replace_recovery_codes(&PasswordProofBody { password }))
                 .json()
                 .await
                 .map_err(|error| if_lost(error, advice))?;
             print(invocation, &codes)
         }
         SecondFactorCommand::Disable => {
-            call("removal").body(&PasswordProofBody { password }).send().await?;
+            client.request(operations::remove_second_factor(&PasswordProofBody { password })).send().await?;
             invocation.out.text("You no longer have a second factor.")
         }
     }

@@ -5,8 +5,7 @@ use crate::all_projects::InProject;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert, note};
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody};
+use guardian_client::api::{AlertBody, HarmBody, SuspectChangeBody, SuspectRequestBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian alert`.
@@ -43,8 +42,8 @@ pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
     match command {
         AlertVerb::List(args) => list(invocation, args).await,
         AlertVerb::Acknowledge { id } => {
+            let call = invocation.project()?.request(operations::acknowledge_alert(id));
             let id = id.to_string();
-            let call = invocation.project()?.call(Method::POST, &["alerts", &id, "acknowledge"]);
             let alert: AlertBody = call.json().await?;
             invocation
                 .out
@@ -56,9 +55,9 @@ pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
 async fn list(invocation: &Invocation, ListArgs { state, limit, all_projects }: ListArgs) -> Result {
     let call = if all_projects {
         invocation.target.refuse_project("--all-projects")?;
-        invocation.call(Method::GET, &["alerts"])?
+        invocation.request(operations::list_all_alerts())?.untyped()
     } else {
-        invocation.project()?.call(Method::GET, &["alerts"])
+        invocation.project()?.request(operations::list_alerts()).untyped()
     };
 
     let what = if state == "open" { "open alerts" } else { "alerts" };

@@ -4,8 +4,10 @@ use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, ago, inert, json_text, note};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
-use guardian_client::api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody};
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::{
+    AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody, operations,
+};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
@@ -86,13 +88,12 @@ pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
     match command {
         AuditCommand::List(args) => list(invocation, *args).await,
         AuditCommand::Resume => {
-            let resumed: AuditResumptionBody =
-                invocation.call(Method::POST, &["audit", "resume"])?.json().await?;
+            let resumed: AuditResumptionBody = invocation.request(operations::resume_audit())?.json().await?;
             invocation.out.value(&resumed, "", || describe_resumption(&resumed))
         }
         AuditCommand::Verify(_) => {
             let verified: AuditVerificationBody =
-                invocation.call(Method::GET, &["audit", "verification"])?.json().await?;
+                invocation.request(operations::verify_audit())?.json().await?;
             let text = match verified.first_bad {
                 None => format!("All {} records are unchanged.", verified.records),
                 Some(bad) => format!("Record {bad} was changed or is missing."),
@@ -121,11 +122,11 @@ fn describe_resumption(resumed: &AuditResumptionBody) -> String {
 async fn list(invocation: &Invocation, args: ListArgs) -> Result {
     let ListArgs { platform, actor, action, resource, outcome, from, until, limit, after, follow } = args;
     let after = after.or_else(|| follow.then(|| if from.is_some() { "start" } else { "now" }.to_owned()));
-    let path: &[&str] = if after.is_some() { &["audit", "events"] } else { &["audit"] };
-    let call = if platform {
-        invocation.call(Method::GET, path)?
-    } else {
-        invocation.project()?.call(Method::GET, path)
+    let call = match (platform, after.is_some()) {
+        (true, true) => invocation.request(operations::list_audit_events())?.untyped(),
+        (true, false) => invocation.request(operations::search_audit())?.untyped(),
+        (false, true) => invocation.project()?.request(operations::list_project_audit_events()).untyped(),
+        (false, false) => invocation.project()?.request(operations::search_project_audit()).untyped(),
     };
 
     // The filter of a search is audited, and an erasure would not remove an address from it.

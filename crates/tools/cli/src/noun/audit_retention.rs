@@ -2,12 +2,10 @@
 
 use crate::invocation::Invocation;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{AuditRetentionBody, AuditRetentionChange};
+use guardian_client::api::{AuditRetentionBody, AuditRetentionChange, operations};
 use guardian_toolkit::failure::Result;
 use std::num::NonZeroU64;
 
-const PATH: &[&str] = &["cluster", "audit-retention"];
 /// The argument that retains all entries.
 const UNLIMITED: &str = "unlimited";
 
@@ -27,9 +25,9 @@ fn days(text: &str) -> std::result::Result<AuditRetentionChange, String> {
 
 pub async fn run(invocation: &Invocation, args: AuditRetentionArgs) -> Result {
     if let Some(change) = args.keep_days {
-        invocation.call(Method::PUT, PATH)?.body(&change).send().await?;
+        invocation.request(operations::set_audit_retention(&change))?.send().await?;
     }
-    let retention: AuditRetentionBody = invocation.call(Method::GET, PATH)?.json().await?;
+    let retention: AuditRetentionBody = invocation.request(operations::get_audit_retention())?.json().await?;
     let name = retention.age_days.map_or_else(|| UNLIMITED.to_owned(), |days| days.to_string());
     invocation.out.value(&retention, &name, || text(&retention))
 }

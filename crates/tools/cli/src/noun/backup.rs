@@ -6,8 +6,8 @@ use crate::invocation::Invocation;
 use crate::output::Progress;
 use backup_files::{BackupFiles, BackupName, Encryptor, Keys, Upload};
 use clap::Args;
-use guardian_client::api::ProjectBody;
-use guardian_client::{Download, Method};
+use guardian_client::Download;
+use guardian_client::api::{ProjectBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::io::{self, IsTerminal as _};
@@ -36,7 +36,7 @@ pub struct BackupArgs {
 /// Writes a backup.
 pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
     let encryptor = args.key.as_deref().map(encryptor).transpose()?;
-    let call = invocation.call(Method::GET, &["cluster", "backup"])?;
+    let call = invocation.request(operations::backup_cluster())?;
     let call = call.query_if("consistency", args.stale.then_some("stale"));
     let total = if io::stderr().is_terminal() { estimate(invocation).await } else { None };
     if let Some(bucket) = args.to.to_str().filter(|to| BackupFiles::is_bucket(to)) {
@@ -56,10 +56,10 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
 /// The estimated size of the backup, in bytes. `None` if the estimate fails or times out; the backup runs anyway.
 async fn estimate(invocation: &Invocation) -> Option<u64> {
     let sum = async {
-        let projects = invocation.call(Method::GET, &["projects"]).ok()?.pages::<ProjectBody>();
+        let projects = invocation.request(operations::list_projects()).ok()?.pages::<ProjectBody>();
         let mut bytes = 0;
         for project in projects.all().await.ok()? {
-            let call = invocation.call(Method::GET, &["projects", &project.name]).ok()?;
+            let call = invocation.client().ok()?.project(&project.name).request(operations::get_project());
             let usage = call.json::<ProjectBody>().await.ok()?.usage?;
             bytes += usage.bytes + usage.history_bytes + usage.schema_bytes;
             bytes += VERSION_BYTES * (usage.documents + usage.history_versions + usage.schema_versions);

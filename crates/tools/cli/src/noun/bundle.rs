@@ -3,8 +3,8 @@
 use crate::download::Destination;
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
-use guardian_client::api::ClusterBody;
-use guardian_client::{Call, Client, Method};
+use guardian_client::api::{ClusterBody, operations};
+use guardian_client::{Call, Client};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use serde_json::{Map, Value, json};
@@ -12,7 +12,7 @@ use std::path::Path;
 
 /// Writes the file, which must not exist yet. For a node that does not respond, the file contains the error.
 pub async fn write(invocation: &Invocation, path: &Path) -> Result {
-    let cluster: ClusterBody = invocation.call(Method::GET, &["cluster"])?.json().await?;
+    let cluster: ClusterBody = invocation.request(operations::get_cluster())?.json().await?;
     let mut nodes = Map::new();
     let mut responding = 0;
     for member in &cluster.members {
@@ -37,11 +37,11 @@ pub async fn write(invocation: &Invocation, path: &Path) -> Result {
 }
 
 async fn node(client: &Client) -> Value {
-    let diagnostics = client.call(Method::GET, &["cluster", "diagnostics"]).json::<Value>();
+    let diagnostics = client.request(operations::get_diagnostics()).untyped().json::<Value>();
     json!({
-        "ready": asked(client.call_path(Method::GET, "/readyz")).await,
+        "ready": asked(client.request(operations::readyz()).untyped()).await,
         "diagnostics": diagnostics.await.unwrap_or_else(failed),
-        "metrics": asked(client.call_path(Method::GET, "/metrics")).await,
+        "metrics": asked(client.request(operations::metrics())).await,
     })
 }
 

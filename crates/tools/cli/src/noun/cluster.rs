@@ -8,10 +8,9 @@ use super::secret_key::{self, SecretKeyCommand};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand, ValueEnum};
-use guardian_client::Method;
 use guardian_client::api::{
     ActiveVersionBody, ClusterBody, LeaderBody, List, LogFilterBody, LogFilterChange, MemberBody,
-    MemberChange, NewMemberBody, RaftRoleBody, ReadOnlyChange, TransferBody,
+    MemberChange, NewMemberBody, RaftRoleBody, ReadOnlyChange, TransferBody, operations,
 };
 use guardian_toolkit::document;
 use guardian_toolkit::exit;
@@ -147,11 +146,10 @@ pub struct UpdateArgs {
 pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
-    let call = |method, path: &[&str]| client.call(method, &[&["cluster"], path].concat());
 
     match command {
         ClusterCommand::Status => {
-            let mut cluster: ClusterBody = call(Method::GET, &[]).json().await?;
+            let mut cluster: ClusterBody = client.request(operations::get_cluster()).json().await?;
             cluster.members.sort_by(|a, b| a.name.cmp(&b.name));
             out.value(&cluster, &cluster.cluster_id, || status(&cluster, out.width()))
         }
@@ -163,7 +161,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         ClusterCommand::Add { member, learner } => {
             let mut body = new_member(&member)?;
             body.learner |= learner;
-            let added: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
+            let added: MemberBody = client.request(operations::add_member(&body)).json().await?;
             let kind = if added.voter { "member" } else { "member without a vote" };
             out.value(&added, &added.name, || format!("{} is a {kind}.", added.name))
         }
@@ -171,12 +169,12 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             let MemberBody { id, name, peer_addr, api_url, .. } = find(invocation, &member).await?;
             // The API promotes a learner that is added again as a voter.
             let body = NewMemberBody { id, name, peer_addr, api_url, learner: false, replaces: None };
-            let voter: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
+            let voter: MemberBody = client.request(operations::add_member(&body)).json().await?;
             out.value(&voter, &voter.name, || format!("{} has a vote.", voter.name))
         }
         ClusterCommand::Update(UpdateArgs { member, peer_addr, api_url }) => {
             let id = id(invocation, &member).await?;
-            let call = call(Method::PATCH, &["members", &id]).body(&MemberChange { peer_addr, api_url });
+            let call = client.request(operations::update_member(&id, &MemberChange { peer_addr, api_url }));
             let changed: MemberBody = call.json().await?;
             out.value(&changed, &changed.name, || format!("{} has new addresses.", changed.name))
         }
@@ -189,13 +187,13 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
                 .await
                 .or_else(|failure| if is_id(&failure) { Ok(member.clone()) } else { Err(failure) })?;
 
-            call(Method::DELETE, &["members", &id]).send().await?;
+            client.request(operations::remove_member(&id)).send().await?;
             out.text(&format!("{member} is no longer a member. Its id cannot be used again."))
         }
         ClusterCommand::Replace { member, by } => {
             let mut body = new_member(&by)?;
             body.replaces = dead_id(&members(invocation).await?, &member, &body)?;
-            let added: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
+            let added: MemberBody = client.request(operations::add_member(&body)).json().await?;
             out.value(&added, &added.name, || match body.replaces {
                 Some(_) => format!("{} replaces {member}.", added.name),
                 None => format!("{} is already a member. No member was removed.", added.name),
@@ -206,7 +204,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
                 Some(name) => Some(id(invocation, name).await?),
                 None => None,
             };
-            let call = call(Method::POST, &["leadership-transfer"]).body(&TransferBody { to });
+            let call = client.request(operations::transfer_leadership(&TransferBody { to }));
             let leader: LeaderBody = call.json().await?;
 
             // The transfer is done, so a caller who may not read the members gets the id instead of a failure.
@@ -219,25 +217,25 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         ClusterCommand::LogFilter { filter } => {
             require_one_node(invocation)?;
             let call = match filter {
-                Some(filter) => call(Method::PUT, &["log-filter"]).body(&LogFilterChange { filter }),
-                None => call(Method::GET, &["log-filter"]),
+                Some(filter) => client.request(operations::set_log_filter(&LogFilterChange { filter })),
+                None => client.request(operations::get_log_filter()),
             };
-            let set: LogFilterBody = call.json().await?;
+            let set: LogFilterBody = call.untyped().json().await?;
             out.value(&set, &set.filter, || set.filter.clone())
         }
         ClusterCommand::Snapshot => {
             require_one_node(invocation)?;
-            call(Method::POST, &["snapshot"]).send().await?;
+            client.request(operations::write_snapshot()).send().await?;
             out.text("The node writes a snapshot.")
         }
         ClusterCommand::ReadOnly { switch } => {
             let read_only = switch == Switch::On;
-            call(Method::PUT, &["read-only"]).body(&ReadOnlyChange { read_only }).send().await?;
+            client.request(operations::set_read_only(&ReadOnlyChange { read_only })).send().await?;
             out.text(if read_only { "The cluster is read-only." } else { "The cluster accepts changes." })
         }
         ClusterCommand::AuditRetention(args) => audit_retention::run(invocation, args).await,
         ClusterCommand::Activate => {
-            let active: ActiveVersionBody = call(Method::POST, &["activation"]).json().await?;
+            let active: ActiveVersionBody = client.request(operations::activate_version()).json().await?;
             let version = active.active_version.to_string();
             out.value(&active, &version, || format!("The cluster uses format version {version}."))
         }
@@ -246,7 +244,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
 }
 
 async fn members(invocation: &Invocation) -> Result<Vec<MemberBody>> {
-    let mut members: List<MemberBody> = invocation.call(Method::GET, &["cluster", "members"])?.json().await?;
+    let mut members: List<MemberBody> = invocation.request(operations::list_members())?.json().await?;
     members.items.sort_by(|a, b| a.name.cmp(&b.name));
     Ok(members.items)
 }

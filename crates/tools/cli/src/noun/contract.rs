@@ -6,8 +6,7 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, inert, note};
 use crate::schema_warnings;
 use clap::{Args, Subcommand};
-use guardian_client::api::{Code, ContractBody, ContractPut, NoBody};
-use guardian_client::{Call, Method};
+use guardian_client::api::{Code, ContractBody, ContractPut, NoBody, operations};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -74,17 +73,11 @@ pub struct DeleteArgs {
     change: DirectChangeArgs,
 }
 
-impl ContractArg {
-    fn call(&self, invocation: &Invocation, method: Method) -> Result<Call> {
-        Ok(invocation.environment()?.call(method, &["configs", &self.key, "contracts", &self.consumer]))
-    }
-}
-
 pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
     let out = &invocation.out;
     match command {
         ContractVerb::List { key } => {
-            let call = invocation.environment()?.call(Method::GET, &["contracts"]).query_if("key", key);
+            let call = invocation.environment()?.request(operations::list_contracts()).query_if("key", key);
             let contracts: Vec<ContractBody> = call.pages().all().await?;
 
             let own = invocation.target.environment_name();
@@ -104,7 +97,11 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
             out.list(&contracts, &table)
         }
         ContractVerb::Get(name) => {
-            let contract: ContractBody = name.call(invocation, Method::GET)?.json().await?;
+            let contract: ContractBody = invocation
+                .environment()?
+                .request(operations::get_contract(&name.key, &name.consumer))
+                .json()
+                .await?;
             match (out.format(), &contract.schema) {
                 (None | Some(Format::Table | Format::Raw), Some(schema)) => {
                     if contract.suspended {
@@ -121,7 +118,8 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
             let done = |_: &NoBody| {
                 Confirmation::new(consumer, format!("Deleted the contract of {consumer} for {key}."))
             };
-            invocation.change(contract.call(invocation, Method::DELETE)?, &change.into(), done).await
+            let call = invocation.environment()?.request(operations::delete_contract(key, consumer));
+            invocation.change(call, &change.into(), done).await
         }
     }
 }
@@ -131,7 +129,8 @@ async fn set(invocation: &Invocation, args: SetArgs) -> Result {
     let ContractArg { key, consumer } = &contract;
     let mut body = ContractPut::new(document::argument_in(&schema, syntax)?);
     body.permanent = Some(permanent || !while_used);
-    let call = contract.call(invocation, Method::PUT)?.body(&body).query_if("message", change.message);
+    let call = invocation.environment()?.request(operations::put_contract(key, consumer, &body));
+    let call = call.query_if("message", change.message);
     let answer = call.query_if("dry_run", change.dry_run.then_some(true)).send().await;
     let answer = answer.map_err(Failure::from).map_err(|failure| match failure.code {
         Some(Code::ContractViolated) => failure.advise(

@@ -2,10 +2,12 @@
 
 use crate::change::ChangeArgs;
 use crate::output::{counted, inert, note, parse_time};
+use guardian_client::ProjectClient;
+use guardian_client::api::List;
+use guardian_client::api::operation::{InProject, Request};
 use guardian_client::api::{
-    ApiKeyBody, Code, JoinTokenBody, PolicyBody, RoleMemberBody, TrustRuleBody, WebhookBody,
+    ApiKeyBody, Code, JoinTokenBody, PolicyBody, RoleMemberBody, TrustRuleBody, WebhookBody, operations,
 };
-use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::DeserializeOwned;
 use time::OffsetDateTime;
@@ -58,11 +60,17 @@ impl DeletionTarget<'_> {
         };
         let token = |token: JoinTokenBody| (token.name, token.access.environments);
         let lines = [
-            self.line("api-keys", "API keys", |key: ApiKeyBody| (key.name, key.environments)).await,
-            self.line("members", "members", member).await,
-            self.line("webhooks", "webhooks", |hook: WebhookBody| (hook.url, Some(hook.environments))).await,
-            self.line("join-tokens", "join tokens", token).await,
-            self.line("trust-rules", "trust rules", |rule: TrustRuleBody| {
+            self.line(operations::list_api_keys(), "API keys", |key: ApiKeyBody| {
+                (key.name, key.environments)
+            })
+            .await,
+            self.line(operations::list_project_members(), "members", member).await,
+            self.line(operations::list_webhooks(), "webhooks", |hook: WebhookBody| {
+                (hook.url, Some(hook.environments))
+            })
+            .await,
+            self.line(operations::list_join_tokens(), "join tokens", token).await,
+            self.line(operations::list_trust_rules(), "trust rules", |rule: TrustRuleBody| {
                 (rule.name, rule.access.environments)
             })
             .await,
@@ -76,11 +84,11 @@ impl DeletionTarget<'_> {
 
     async fn line<T: DeserializeOwned + Send + 'static>(
         &self,
-        path: &str,
+        list: Request<InProject, List<T>>,
         kind: &str,
         describe: impl Fn(T) -> Described,
     ) -> Option<String> {
-        let items = match self.project.call(Method::GET, &[path]).pages::<T>().all().await {
+        let items = match self.project.request(list).pages::<T>().all().await {
             Ok(items) => items,
             Err(error) => {
                 return Some(format!("its {kind} could not be read: {}", Failure::from(error).message()));
@@ -103,7 +111,7 @@ impl DeletionTarget<'_> {
     }
 
     pub(super) async fn demands(&self) -> Result<DeletionDemands> {
-        let policies = self.project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await?;
+        let policies = self.project.request(operations::list_policies()).pages::<PolicyBody>().all().await?;
         let is_met = |policy: &&PolicyBody| self.environment.is_none_or(|name| name == policy.environment);
         let has_passed = |time: &str| parse_time(time).is_some_and(|time| time <= OffsetDateTime::now_utc());
 

@@ -8,10 +8,11 @@ use crate::change::ChangeArgs;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
+use guardian_client::CallPrecondition;
 use guardian_client::api::{
     BaseField, Code, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment, NoBody,
+    operations,
 };
-use guardian_client::{CallPrecondition, Method};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian env`.
@@ -101,8 +102,8 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
     let project = invocation.project()?;
     match command {
         EnvironmentCommand::List => {
-            let call = whole(project.call(Method::GET, &["environments"]));
-            let environments = call.pages::<EnvironmentDetail>().all().await?;
+            let call = whole(project.request(operations::list_environments()));
+            let environments = call.untyped().pages::<EnvironmentDetail>().all().await?;
             let table = ListTable::new("environments", "NAME", |item: &EnvironmentDetail| {
                 item.environment.name.clone()
             })
@@ -118,8 +119,8 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             invocation.out.list(&environments, &table)
         }
         EnvironmentCommand::Get(super::NameArg { name }) => {
-            let call = project.call(Method::GET, &["environments", &name]);
-            invocation.out.details(&call.json::<EnvironmentDetail>().await?, &name)
+            let call = project.environment(&name).request(operations::get_environment());
+            invocation.out.details(&call.untyped().json::<EnvironmentDetail>().await?, &name)
         }
         EnvironmentCommand::Create(CreateArgs { base, is_abstract, unprotected, environment }) => {
             let EnvironmentArgs { name, change } = environment;
@@ -128,7 +129,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let new =
                 NewEnvironment { name: name.clone(), base, is_abstract, description: None, unprotected };
 
-            let call = project.call(Method::POST, &["environments"]).body(&new);
+            let call = project.request(operations::create_environment(&new));
             let done =
                 |_: &EnvironmentBody| Confirmation::new(&name, format!("Created the environment {name}."));
             invocation.change(call, &change, done).await?;
@@ -140,7 +141,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let removed = if no_base { BaseField::Null } else { BaseField::Missing };
             let base = base.map_or(removed, BaseField::Named);
             let body = EnvironmentChange { base, is_abstract, description: None };
-            let call = project.call(Method::PATCH, &["environments", &name]).body(&body);
+            let call = project.environment(&name).request(operations::update_environment(&body));
 
             let effect = if no_base { " It has no base, and so only its own configs." } else { "" };
             let done = |_: &EnvironmentBody| {
@@ -151,7 +152,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;
-            let call = project.call(Method::DELETE, &["environments", &name]);
+            let call = project.environment(&name).request(operations::delete_environment());
             let call = call.query_if("inherited", inherited.then_some(true));
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the environment {name}."));
             let target = DeletionTarget { project: &project, environment: Some(&name) };

@@ -4,8 +4,7 @@ use super::{NameArg, creating, keeping, scope, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{GroupBody, GroupMemberBody, GroupPut};
+use guardian_client::api::{GroupBody, GroupMemberBody, GroupPut, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian group`.
@@ -59,20 +58,16 @@ pub struct UserArgs {
     user: String,
 }
 
-/// The URL path segment for the users of a group.
-const USERS: &str = "members";
-
 pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
-    let call = |method, path: &[&str]| client.call(method, &[&["groups"], path].concat());
 
     match command {
         GroupCommand::List => {
             let table = ListTable::new("groups", "NAME", |group: &GroupBody| group.name.clone())
                 .column("DISPLAY NAME", |group| group.display_name.clone())
                 .column("PARENT", |group| group.parent.clone().unwrap_or_default());
-            out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
+            out.list(&whole(client.request(operations::list_groups())).pages().all().await?, &table)
         }
         GroupCommand::Set(SetArgs { name, display_name, parent, no_parent, create }) => {
             if parent.is_some() {
@@ -82,7 +77,8 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                 )?;
             }
 
-            let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
+            let groups: Vec<GroupBody> =
+                whole(client.request(operations::list_groups())).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
             let (old_name, old_parent) = present.map(|group| (group.display_name, group.parent)).unzip();
             let kept = [("display_name", display_name.is_none()), ("parent", parent.is_none() && !no_parent)];
@@ -91,28 +87,31 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                 parent: parent.or(old_parent.flatten()).filter(|_| !no_parent),
             };
 
-            let put = creating(call(Method::PUT, &[&name]), create);
-            let group: GroupBody = keeping(put, kept).body(&body).json().await?;
+            let put = creating(client.request(operations::put_group(&name, &body)), create);
+            let group: GroupBody = keeping(put, kept).json().await?;
             out.value(&group, &name, || format!("The group {name} is stored."))
         }
         GroupCommand::Delete(NameArg { name }) => {
-            call(Method::DELETE, &[&name]).send().await?;
+            client.request(operations::delete_group(&name)).send().await?;
             out.text(&format!("Deleted the group {name}."))
         }
         GroupCommand::Users(NameArg { name }) => {
             let table =
                 ListTable::new("users in the group", "USER", |item: &GroupMemberBody| item.user.clone());
-            out.list(&whole(call(Method::GET, &[&name, USERS])).pages().all().await?, &table)
+            out.list(
+                &whole(client.request(operations::list_group_members(&name))).pages().all().await?,
+                &table,
+            )
         }
         GroupCommand::Add(UserArgs { group, user }) => {
             scope::refuse_target(invocation, "the user gets all roles of the group, wherever they apply")?;
             let id = super::user::id(invocation, &user).await?;
-            call(Method::PUT, &[&group, USERS, &id]).send().await?;
+            client.request(operations::add_group_member(&group, &id)).send().await?;
             out.text(&format!("{user} is in the group {group}."))
         }
         GroupCommand::Remove(UserArgs { group, user }) => {
             let id = super::user::id(invocation, &user).await?;
-            call(Method::DELETE, &[&group, USERS, &id]).send().await?;
+            client.request(operations::remove_group_member(&group, &id)).send().await?;
             out.text(&format!("{user} is no longer in the group {group}."))
         }
     }

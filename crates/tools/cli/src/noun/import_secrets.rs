@@ -4,11 +4,13 @@ use crate::change::ReviewArgs;
 use crate::output::{json_text, note, unpermitted_line};
 use crate::secret::SuspectReport;
 use crate::secret::suspect;
-use guardian_client::api::{Code, ConfigItem, ExportLineBody, LayerModeBody};
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{
+    Code, ConfigItem, ExpectedVersion, ExportLineBody, LayerModeBody, TransactionBody,
+    TransactionOperationBody, TransactionOperationKind, operations,
+};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::warnings;
-use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of configs in one dry run.
@@ -22,7 +24,7 @@ pub struct ImportedSecrets {
     /// Whether `--seal` has chosen any value.
     pub has_new: bool,
     /// The writes of the configs with secrets.
-    operations: Vec<Value>,
+    operations: Vec<TransactionOperationBody>,
 }
 
 impl ImportedSecrets {
@@ -46,11 +48,10 @@ impl ImportedSecrets {
 
     /// Names the instances that would lose a config. Only the dry run of a transaction knows them.
     pub async fn report_unpermitted(&self, project: &ProjectClient, review: &ReviewArgs) {
-        let by_environment = self.operations.chunk_by(|a, b| a["environment"] == b["environment"]);
+        let by_environment = self.operations.chunk_by(|a, b| a.environment == b.environment);
         for operations in by_environment.flat_map(|all| all.chunks(TRIED_MAX)) {
-            let dry_run = async |operations: &[Value]| {
-                let call =
-                    project.call(Method::POST, &["transactions"]).body(&json!({ "operations": operations }));
+            let dry_run = async |operations: &[TransactionOperationBody]| {
+                let call = project.request(operations::transact(&TransactionBody::new(operations.to_vec())));
                 warnings::silently(review.attach(call).query("dry_run", true).send()).await
             };
             let mut tried = dry_run(operations).await;
@@ -83,10 +84,16 @@ impl ImportedSecrets {
         let secrets = [config.content.secrets(), &chosen].concat();
         if !secrets.is_empty() {
             self.environments.insert(config.environment.clone());
-            self.operations.extend(config.content.parse::<Value>().ok().map(|content| json!({
-                    "op": "put", "environment": config.environment, "key": config.key, "expected_version": "any",
-                    "content": content, "secrets": secrets, "mode": config.mode.unwrap_or(LayerModeBody::Replace),
-                })));
+            self.operations.push(TransactionOperationBody {
+                content: Some(config.content.clone().with_secrets(secrets.clone())),
+                mode: Some(config.mode.unwrap_or(LayerModeBody::Replace)),
+                ..TransactionOperationBody::new(
+                    TransactionOperationKind::Put,
+                    &config.environment,
+                    &config.key,
+                    ExpectedVersion::Any,
+                )
+            });
         }
         if chosen.is_empty() {
             return Ok(None);
@@ -98,17 +105,20 @@ impl ImportedSecrets {
 }
 
 /// The operations of one environment, each with the version of its layer if that can be read.
-async fn with_versions(project: &ProjectClient, operations: &[Value]) -> Vec<Value> {
-    let environment = operations.first().and_then(|first| first["environment"].as_str()).unwrap_or_default();
-    let list = project.environment(environment).call(Method::GET, &["configs"]).query("layer", "own");
+async fn with_versions(
+    project: &ProjectClient,
+    operations: &[TransactionOperationBody],
+) -> Vec<TransactionOperationBody> {
+    let environment = operations.first().map_or("", |first| &first.environment);
+    let list = project.environment(environment).request(operations::list_configs()).query("layer", "own");
     let layers = list.query("page_size", PAGE_SIZE_MAX).pages::<ConfigItem>().all().await.unwrap_or_default();
     let versions: BTreeMap<_, _> =
         layers.iter().map(|layer| (layer.meta.key.as_str(), layer.meta.version)).collect();
 
     let mut operations = operations.to_vec();
     for operation in &mut operations {
-        if let Some(version) = operation["key"].as_str().and_then(|key| versions.get(key)) {
-            operation["expected_version"] = json!(version);
+        if let Some(version) = versions.get(operation.key.as_str()) {
+            operation.expected_version = ExpectedVersion::Number(*version);
         }
     }
     operations

@@ -7,10 +7,9 @@ use crate::output::{
 };
 use crate::readers::{crash_text, key_and_reason, list_instances};
 use clap::{Args, Subcommand};
-use guardian_client::Method;
 use guardian_client::api::{
     CandidateStateBody, Code, HealthStateBody, InstanceBody, InstanceListBody, MeasuresBody, NoBody,
-    SilentReaderBody,
+    SilentReaderBody, operations,
 };
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
@@ -63,7 +62,7 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
     let out = &invocation.out;
     match command {
         InstanceVerb::List(ListArgs { key, state, labels, limit, drop_in }) => {
-            let call = environment.call(Method::GET, &["instances"]).query_if("state", state);
+            let call = environment.request(operations::list_instances()).query_if("state", state);
             let call = labels.iter().fold(call, |call, label| call.query("label", label));
             let limit = if drop_in { 0 } else { limit.unwrap_or(usize::MAX) };
             let (mut list, _) = list_instances(call.query_if("key", key.as_ref()), limit).await?;
@@ -87,17 +86,17 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
             Ok(())
         }
         InstanceVerb::Get(IdArg { id }) => {
-            let instance: InstanceBody = environment.call(Method::GET, &["instances", &id]).json().await?;
+            let instance: InstanceBody = environment.request(operations::get_instance(&id)).json().await?;
             out.value(&instance, &id, || page(&instance))
         }
         InstanceVerb::Delete(IdArg { id }) => {
             // The deletion also succeeds for an unknown id, which would hide a typing error.
-            if let Err(error) = environment.call(Method::GET, &["instances", &id]).send().await
+            if let Err(error) = environment.request(operations::get_instance(&id)).send().await
                 && error.code() == Some(Code::InstanceNotFound)
             {
                 return Err(error.into());
             }
-            let answer: NoBody = environment.call(Method::DELETE, &["instances", &id]).json().await?;
+            let answer: NoBody = environment.request(operations::delete_instance(&id)).json().await?;
             out.value(&answer, &id, || format!("Forgot the instance {id}."))
         }
     }

@@ -5,8 +5,9 @@ use super::shown_once::{ShownOnce, if_lost};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{CreatedInvitationBody, InvitationBody, InvitationRole, List, NewInvitationBody};
+use guardian_client::api::{
+    CreatedInvitationBody, InvitationBody, InvitationRole, List, NewInvitationBody, operations,
+};
 use guardian_toolkit::failure::Result;
 
 /// `guardian invitation`.
@@ -49,7 +50,7 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
     let out = &invocation.out;
     match command {
         InvitationCommand::List => {
-            let open: List<InvitationBody> = client.call(Method::GET, &["invitations"]).json().await?;
+            let open: List<InvitationBody> = client.request(operations::list_invitations()).json().await?;
             let table = ListTable::new("open invitations", "ID", |item: &InvitationBody| item.id.clone())
                 .column("EMAIL", |item| item.email.clone())
                 .column("EXPIRES", |item| ago(&item.expires_at))
@@ -64,7 +65,7 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
             let role = role.map(|role| InvitationRole { role, project: in_project, organisation: in_org });
             let role = role.map(|role| limited(invocation, role)).transpose()?;
 
-            let call = client.call(Method::POST, &["invitations"]).body(&NewInvitationBody { email, role });
+            let call = client.request(operations::invite(&NewInvitationBody { email, role }));
             let advice =
                 |_: &str| "repeat the command: the new invitation replaces any earlier one".to_owned();
             let made: CreatedInvitationBody = call.json().await.map_err(|error| if_lost(error, advice))?;
@@ -76,7 +77,7 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
             ShownOnce { name: &made.invitation.id, raw, text: &text }.print(out, &made)
         }
         InvitationCommand::Revoke { id } => {
-            client.call(Method::DELETE, &["invitations", &id]).send().await?;
+            client.request(operations::revoke_invitation(&id)).send().await?;
             out.text("The invitation is revoked.")
         }
     }

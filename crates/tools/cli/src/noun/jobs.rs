@@ -2,12 +2,11 @@
 
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
-use guardian_client::Method;
-use guardian_client::api::{JobBody, JobListBody};
+use guardian_client::api::{JobBody, JobListBody, operations};
 use guardian_toolkit::failure::Result;
 
 pub async fn list(invocation: &Invocation, all: bool) -> Result {
-    let mut jobs: JobListBody = invocation.call(Method::GET, &["cluster", "jobs"])?.json().await?;
+    let mut jobs: JobListBody = invocation.request(operations::list_jobs())?.json().await?;
     // A job that nobody runs, as without a leader, must stay visible.
     let active: Vec<String> =
         jobs.items.iter().filter(|job| job.state != "standby").map(|job| job.name.clone()).collect();

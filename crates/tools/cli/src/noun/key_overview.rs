@@ -3,8 +3,7 @@
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, counted, note};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{KeyNeedBody, KeyOverviewBody, KeyStandingBody, PlatformKeyAgeBody};
+use guardian_client::api::{KeyNeedBody, KeyOverviewBody, KeyStandingBody, PlatformKeyAgeBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -26,7 +25,7 @@ struct KeyOverviewRow {
 
 pub async fn run(invocation: &Invocation, args: KeyOverviewArgs) -> Result {
     let out = &invocation.out;
-    let body: KeyOverviewBody = invocation.call(Method::GET, &["cluster", "keys"])?.json().await?;
+    let body: KeyOverviewBody = invocation.request(operations::get_cluster_keys())?.json().await?;
     if let Some(name) = &args.users {
         return list_users(invocation, &body, name);
     }

@@ -2,13 +2,11 @@
 
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
-use guardian_client::Method;
-use guardian_client::api::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
+use guardian_client::api::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody, operations};
 use guardian_toolkit::failure::Result;
 
 pub async fn list(invocation: &Invocation) -> Result {
-    let limited: LimitedListBody =
-        invocation.call(Method::GET, &["cluster", "limited-principals"])?.json().await?;
+    let limited: LimitedListBody = invocation.request(operations::list_limited_principals())?.json().await?;
     let what = "principal was limited in the last hour";
     let table = ListTable::new(what, "PRINCIPAL", |limited: &LimitedPrincipalBody| limited.principal.clone())
         .column("PROJECT", |limited| limited.project.clone().unwrap_or_default())
@@ -27,12 +25,11 @@ pub async fn list(invocation: &Invocation) -> Result {
 
 /// `user` is the account with the id `id`, as it was named on the command line.
 pub async fn sign_in_delay(invocation: &Invocation, user: &str, id: &str, lift: bool) -> Result {
-    let path = ["users", id, "sign-in-delay"];
     if lift {
-        invocation.call(Method::DELETE, &path)?.send().await?;
+        invocation.request(operations::lift_sign_in_delay(id))?.send().await?;
         return invocation.out.text(&format!("The failed sign-ins of {user} no longer count."));
     }
-    let delay: SignInDelayBody = invocation.call(Method::GET, &path)?.json().await?;
+    let delay: SignInDelayBody = invocation.request(operations::get_sign_in_delay(id))?.json().await?;
     invocation.out.value(&delay, user, || match delay.delay_seconds {
         0 => format!("{user} has no delay. Recent failures: {}.", delay.failures),
         seconds => format!(

@@ -7,6 +7,7 @@ use clap::Args;
 use guardian_client::api::{
     ActionItem, ApiKeyCallerBody, CallerBody, CodeLoginBody, GrantBody, List, LoginBody, PERMISSIONS,
     ProviderBody, ProviderRedirectBody, SecondFactorBody, SignInBody, SignInResultBody, UserCallerBody,
+    operations,
 };
 use guardian_client::{Client, Credential, Method, SessionFile, Tokens};
 use guardian_toolkit::context::{Context, ContextFile, Options};
@@ -63,7 +64,7 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
             let is_code = code.expose().len() <= 8;
             let (code, recovery_code) = if is_code { (Some(code), None) } else { (None, Some(code)) };
             let body = SecondFactorBody { challenge: challenge.challenge, code, recovery_code };
-            client.call(Method::POST, &["auth", "second-factor"]).body(&body).json::<SignInBody>().await?
+            client.request(operations::verify_second_factor(&body)).json::<SignInBody>().await?
         }
     };
 
@@ -119,19 +120,19 @@ async fn with_password(client: &Client, email: Option<String>) -> Result<SignInR
     };
     let password = prompt::secret("Password")?;
     let body = LoginBody { email, password, device: DEVICE.to_owned() };
-    Ok(client.call(Method::POST, &["auth", "login"]).body(&body).json().await?)
+    Ok(client.request(operations::login(&body)).json().await?)
 }
 
 async fn with_code(client: &Client) -> Result<SignInResultBody> {
     let mut body = CodeLoginBody::new(prompt::pasted_secret("Sign-in code")?);
     DEVICE.clone_into(&mut body.device);
-    Ok(client.call(Method::POST, &["auth", "codes", "login"]).body(&body).json().await?)
+    Ok(client.request(operations::login_with_code(&body)).untyped().json().await?)
 }
 
 /// Signs in with a browser. The provider redirects the browser to a page of Guardian, which cannot return the
 /// result to this program. The user therefore pastes the URL of that page into the terminal.
 async fn at_provider(client: &Client, provider: &str) -> Result<SignInResultBody> {
-    let providers: List<ProviderBody> = client.call(Method::GET, &["auth", "providers"]).json().await?;
+    let providers: List<ProviderBody> = client.request(operations::list_providers()).json().await?;
     if !providers.items.iter().any(|item| item.name == provider) {
         let names: Vec<String> = providers.items.into_iter().map(|item| item.name).collect();
         let known = if names.is_empty() {
@@ -143,7 +144,7 @@ async fn at_provider(client: &Client, provider: &str) -> Result<SignInResultBody
             Failure::new(exit::NOT_FOUND, format!("there is no identity provider {provider}")).advise(known)
         );
     }
-    let begun = client.call(Method::POST, &["auth", "providers", provider, "begin"]).send().await?;
+    let begun = client.request(operations::begin_provider_sign_in(provider)).send().await?;
     let cookie = begun.header("set-cookie").and_then(|cookie| cookie.split(';').next()).unwrap_or_default();
     let ProviderRedirectBody { location } = begun.json()?;
     note(&format!("Open this page in a browser and sign in:\n\n{location}\n"));
@@ -164,7 +165,7 @@ pub async fn logout(invocation: &Invocation) -> Result {
     let session = invocation.target.session().filter(|session| session.path().exists());
     let Some(session) = session else { return invocation.out.text("You are not signed in.") };
     let client = invocation.target.client_as(Credential::Session(session.clone()))?;
-    let ended = client.call(Method::POST, &["auth", "logout"]).send().await;
+    let ended = client.request(operations::logout()).send().await;
     session.remove()?;
     match ended.map_err(Failure::from) {
         // `FORBIDDEN` counts as success: it means that the session had already ended.
@@ -178,7 +179,7 @@ pub async fn logout(invocation: &Invocation) -> Result {
 
 /// Shows the caller with its permissions.
 pub async fn whoami(invocation: &Invocation) -> Result {
-    let who: CallerBody = invocation.call(Method::GET, &["auth", "me"])?.json().await?;
+    let who: CallerBody = invocation.request(operations::me())?.json().await?;
     let (name, text) = match &who {
         CallerBody::User(me) => (&me.user.email, user_summary(me)),
         CallerBody::Key(key) => (&key.api_key.id, api_key(key)),
@@ -189,7 +190,7 @@ pub async fn whoami(invocation: &Invocation) -> Result {
 /// Lists the permissions of the caller in the environment, or on a config.
 pub async fn can(invocation: &Invocation, args: CanArgs) -> Result {
     let target = &invocation.target;
-    let call = invocation.call(Method::GET, &["auth", "actions"])?.query("project", target.project_name()?);
+    let call = invocation.request(operations::list_actions())?.query("project", target.project_name()?);
     let actions =
         call.query("environment", target.environment_name()).query_if("key", args.key).pages().all().await?;
     let table = ListTable::new("permissions", "PERMISSION", |action: &ActionItem| action.permission.clone())

@@ -4,8 +4,9 @@ use super::{scope, whole};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::api::{MemberPut, RoleMemberBody};
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::operation::{InCluster, InProject, Request};
+use guardian_client::api::{MemberPut, RoleMemberBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian member`.
@@ -70,8 +71,15 @@ pub struct GrantArgs {
 pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
     match command {
         MemberCommand::List(scope) => {
-            let members =
-                whole(call(invocation, Method::GET, &scope, &[])?).pages::<RoleMemberBody>().all().await?;
+            let members = whole(scope.request(
+                invocation,
+                operations::list_organisation_members,
+                operations::list_platform_members(),
+                operations::list_project_members(),
+            )?)
+            .pages::<RoleMemberBody>()
+            .all()
+            .await?;
             let table = ListTable::new("members", "MEMBER", |member: &RoleMemberBody| {
                 member.email.clone().unwrap_or_else(|| member.subject.clone())
             })
@@ -83,7 +91,15 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
         }
         MemberCommand::Get(SubjectArgs { subject, scope }) => {
             let id = super::user::id(invocation, &subject).await?;
-            let member: RoleMemberBody = call(invocation, Method::GET, &scope, &[&id])?.json().await?;
+            let member: RoleMemberBody = scope
+                .request(
+                    invocation,
+                    |name| operations::get_organisation_member(name, &id),
+                    operations::get_platform_member(&id),
+                    operations::get_project_member(&id),
+                )?
+                .json()
+                .await?;
             invocation.out.details(&member, &subject)
         }
         MemberCommand::Grant(args) => grant(invocation, args).await,
@@ -94,7 +110,15 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
             }
 
             let id = super::user::id(invocation, &subject).await?;
-            call(invocation, Method::DELETE, &scope, &[&id])?.send().await?;
+            scope
+                .request(
+                    invocation,
+                    |name| operations::remove_organisation_member(name, &id),
+                    operations::remove_platform_member(&id),
+                    operations::remove_project_member(&id),
+                )?
+                .send()
+                .await?;
             invocation.out.text(&format!("{subject} no longer has a role there."))
         }
     }
@@ -134,7 +158,15 @@ async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
         all_key_prefixes: all_keys,
     };
     let id = super::user::id(invocation, &subject).await?;
-    let member: RoleMemberBody = call(invocation, Method::PUT, &scope, &[&id])?.body(&body).json().await?;
+    let member: RoleMemberBody = scope
+        .request(
+            invocation,
+            |name| operations::put_organisation_member(name, &id, &body),
+            operations::put_platform_member(&id, &body),
+            operations::put_project_member(&id, &body),
+        )?
+        .json()
+        .await?;
 
     invocation.out.value(&member, &subject, || {
         let mut lines = vec![format!("{subject} has the role {}.", member.role)];
@@ -151,11 +183,19 @@ async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
     })
 }
 
-fn call(invocation: &Invocation, method: Method, scope: &ScopeArgs, rest: &[&str]) -> Result<Call> {
-    let base = match &scope.org {
-        Some(organisation) => vec!["organisations", organisation.as_str(), "members"],
-        None if scope.platform => vec!["members"],
-        None => vec!["projects", invocation.target.project_name()?, "members"],
-    };
-    invocation.call(method, &[base.as_slice(), rest].concat())
+impl ScopeArgs {
+    /// The call of the operation for the members of this scope.
+    fn request<Response>(
+        &self,
+        invocation: &Invocation,
+        of_organisation: impl FnOnce(&str) -> Request<InCluster, Response>,
+        of_platform: Request<InCluster, Response>,
+        of_project: Request<InProject, Response>,
+    ) -> Result<Call<Response>> {
+        match &self.org {
+            Some(organisation) => invocation.request(of_organisation(organisation)),
+            None if self.platform => invocation.request(of_platform),
+            None => Ok(invocation.project()?.request(of_project)),
+        }
+    }
 }

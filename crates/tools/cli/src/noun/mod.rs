@@ -49,6 +49,8 @@ pub mod webhook;
 
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
+use guardian_client::api::List;
+use guardian_client::api::operation::Holds;
 use guardian_client::{Call, CallPrecondition, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Result;
 use serde::de::DeserializeOwned;
@@ -61,24 +63,30 @@ pub struct NameArg {
 }
 
 /// Sets the largest page size, so that reading a whole list needs few requests.
-fn whole(call: Call) -> Call {
+fn whole<Response>(call: Call<Response>) -> Call<Response> {
     call.query("page_size", PAGE_SIZE_MAX)
 }
 
 /// The first items of a list, at most `limit`.
-async fn first<T: DeserializeOwned + Send + 'static>(call: Call, limit: usize) -> Result<Vec<T>> {
+async fn first<T: DeserializeOwned + Send + 'static>(
+    call: Call<impl Holds<List<T>>>,
+    limit: usize,
+) -> Result<Vec<T>> {
     let pages = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages();
     Ok(pages.take(limit).try_collect().await?)
 }
 
 /// With `create_only`, asks the server to refuse a name that is in use.
-fn creating(call: Call, create_only: bool) -> Call {
+fn creating<Response>(call: Call<Response>, create_only: bool) -> Call<Response> {
     if create_only { call.precondition(CallPrecondition::Absent) } else { call }
 }
 
 /// Asks the server to keep the stored value of each field that is marked `true`, so that a concurrent change to it is not
 /// lost.
-fn keeping<'a>(call: Call, fields: impl IntoIterator<Item = (&'a str, bool)>) -> Call {
+fn keeping<'a, Response>(
+    call: Call<Response>,
+    fields: impl IntoIterator<Item = (&'a str, bool)>,
+) -> Call<Response> {
     let names: Vec<_> = fields.into_iter().filter_map(|(name, is_kept)| is_kept.then_some(name)).collect();
     if names.is_empty() { call } else { call.header("Guardian-Keep", names.join(",")) }
 }

@@ -5,8 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::{inert, note};
 use crate::prompt;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{OffboardingBody, OffboardingItemBody, OffboardingRequestBody};
+use guardian_client::api::{OffboardingBody, OffboardingItemBody, OffboardingRequestBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -39,12 +38,12 @@ pub async fn offboard(invocation: &Invocation, id: &str, args: OffboardArgs) -> 
         prompt::confirm(&format!("Offboard {user}?"), false)?;
     }
 
-    let call = invocation.call(Method::POST, &["users", id, "offboarding"])?;
+    let call = invocation.request(operations::offboard_user(id, &request))?;
     let advice = |_: &str| {
         "repeat the command, and rotate each API key and webhook that it reports as handed over earlier"
             .to_owned()
     };
-    let report: OffboardingBody = call.body(&request).json().await.map_err(|error| if_lost(error, advice))?;
+    let report: OffboardingBody = call.json().await.map_err(|error| if_lost(error, advice))?;
     let mut lines: Vec<String> = report.items.iter().map(result_paragraph).collect();
     lines.extend(report.complete.then(|| format!("{user} is offboarded.")));
     print(invocation, &report, &lines.join("\n"))?;
@@ -62,8 +61,8 @@ async fn preview(
     id: &str,
     request: &OffboardingRequestBody,
 ) -> Result<OffboardingBody> {
-    let call = invocation.call(Method::POST, &["users", id, "offboarding", "preview"])?;
-    Ok(call.body(request).json().await?)
+    let call = invocation.request(operations::preview_offboarding(id, request))?;
+    Ok(call.json().await?)
 }
 
 fn print(invocation: &Invocation, report: &OffboardingBody, text: &str) -> Result {

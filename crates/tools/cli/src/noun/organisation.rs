@@ -4,8 +4,7 @@ use super::{NameArg, creating, keeping, scope, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{List, OrganisationBody, OrganisationPut, OwnedProjectBody};
+use guardian_client::api::{List, OrganisationBody, OrganisationPut, OwnedProjectBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian org`.
@@ -60,7 +59,6 @@ pub struct ProjectArgs {
 pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
-    let call = |method, path: &[&str]| client.call(method, &[&["organisations"], path].concat());
 
     match command {
         OrganisationCommand::List => {
@@ -69,10 +67,11 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
                 .column("SECOND FACTOR", |item| {
                     if item.second_factor_required { "required" } else { "" }.to_owned()
                 });
-            out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
+            out.list(&whole(client.request(operations::list_organisations())).pages().all().await?, &table)
         }
         OrganisationCommand::Set(SetArgs { name, display_name, second_factor, create }) => {
-            let present: Vec<OrganisationBody> = whole(call(Method::GET, &[])).pages().all().await?;
+            let present: Vec<OrganisationBody> =
+                whole(client.request(operations::list_organisations())).pages().all().await?;
             let present = present.into_iter().find(|organisation| organisation.name == name);
             let is_required = present.as_ref().is_some_and(|present| present.second_factor_required);
             let old_name = present.map(|present| present.display_name);
@@ -86,16 +85,17 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
                 second_factor_required: second_factor.unwrap_or(is_required),
             };
 
-            let put = creating(call(Method::PUT, &[&name]), create);
-            let organisation: OrganisationBody = keeping(put, kept).body(&body).json().await?;
+            let put = creating(client.request(operations::put_organisation(&name, &body)), create);
+            let organisation: OrganisationBody = keeping(put, kept).json().await?;
             out.value(&organisation, &name, || format!("The organisation {name} is stored."))
         }
         OrganisationCommand::Delete(NameArg { name }) => {
-            call(Method::DELETE, &[&name]).send().await?;
+            client.request(operations::delete_organisation(&name)).send().await?;
             out.text(&format!("Deleted the organisation {name}."))
         }
         OrganisationCommand::Projects(NameArg { name }) => {
-            let projects: List<OwnedProjectBody> = call(Method::GET, &[&name, "projects"]).json().await?;
+            let projects: List<OwnedProjectBody> =
+                client.request(operations::list_organisation_projects(&name)).json().await?;
             let table = ListTable::new("projects", "PROJECT", |item: &OwnedProjectBody| item.project.clone());
             out.list(&projects.items, &table)
         }
@@ -103,11 +103,11 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
             let reach = "the roles in the organisation apply to the whole project that you add";
             scope::refuse_project(invocation, Some(&project), reach)?;
             scope::refuse_environment(invocation, reach)?;
-            call(Method::PUT, &[&organisation, "projects", &project]).send().await?;
+            client.request(operations::add_organisation_project(&organisation, &project)).send().await?;
             out.text(&format!("{project} belongs to {organisation}."))
         }
         OrganisationCommand::RemoveProject(ProjectArgs { organisation, project }) => {
-            call(Method::DELETE, &[&organisation, "projects", &project]).send().await?;
+            client.request(operations::remove_organisation_project(&organisation, &project)).send().await?;
             out.text(&format!("{project} no longer belongs to {organisation}."))
         }
     }

@@ -5,8 +5,8 @@ use crate::invocation::Invocation;
 use crate::output::pretty_json;
 use crate::prompt;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{PersonalDataBody, UpdatedUserBody};
+use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::{PersonalDataBody, UpdatedUserBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian user erase`.
@@ -23,11 +23,11 @@ pub struct EraseArgs {
 }
 
 /// Prints all pages of an export as one document.
-pub async fn export(invocation: &Invocation, path: &[&str]) -> Result {
-    let call = || invocation.call(Method::GET, path).map(whole);
-    let mut all: PersonalDataBody = call()?.json().await?;
+pub async fn export(invocation: &Invocation, request: Request<InCluster, PersonalDataBody>) -> Result {
+    let call = whole(invocation.request(request)?);
+    let mut all: PersonalDataBody = call.clone().json().await?;
     while !all.next_page_token.is_empty() {
-        let page: PersonalDataBody = call()?.query("page_token", &all.next_page_token).json().await?;
+        let page: PersonalDataBody = call.clone().query("page_token", &all.next_page_token).json().await?;
         all.audit.extend(page.audit);
         all.next_page_token = page.next_page_token;
     }
@@ -41,7 +41,7 @@ pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Resul
     let EraseArgs { user, revoke_api_keys, yes } = args;
     prompt::confirm(&format!("Erase the name, addresses and credentials of {user} for good?"), *yes)?;
     let before = offboarding::before_revocation(invocation, id, *revoke_api_keys).await;
-    let call = invocation.call(Method::DELETE, &["users", id, "personal-data"])?;
+    let call = invocation.request(operations::erase_user(id))?;
     let erased: UpdatedUserBody =
         call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
     invocation.out.value(&erased, id, || {

@@ -5,10 +5,9 @@ use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::Method;
 use guardian_client::api::{
     NewProject, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
-    SuspensionPut,
+    SuspensionPut, operations,
 };
 use guardian_toolkit::failure::{Failure, Result};
 use serde_json::{Value, json};
@@ -130,7 +129,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::Init(args) => Box::pin(project_init::run(invocation, args)).await,
         ProjectCommand::List => {
             let projects =
-                whole(invocation.call(Method::GET, &["projects"])?).pages::<ProjectBody>().all().await?;
+                whole(invocation.request(operations::list_projects())?).pages::<ProjectBody>().all().await?;
             let mut table = ListTable::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
                 .column("DISPLAY NAME", |project| project.display_name.clone())
                 .column("CREATED", |project| ago(&project.created_at));
@@ -140,12 +139,13 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
             invocation.out.list(&projects, &table)
         }
         ProjectCommand::Get(NameArg { name }) => {
-            let project: ProjectBody = invocation.call(Method::GET, &["projects", &name])?.json().await?;
+            let project: ProjectBody =
+                invocation.client()?.project(&name).request(operations::get_project()).json().await?;
             invocation.out.details(&project, &name)
         }
         ProjectCommand::Create(CreateArgs { name, display_name, change }) => {
             let body = NewProject { name, display_name };
-            let call = invocation.call(Method::POST, &["projects"])?.body(&body);
+            let call = invocation.request(operations::create_project(&body))?;
             invocation
                 .change(call, &change.into(), |project: &ProjectBody| {
                     Confirmation::new(&project.name, format!("Created the project {}.", project.name))
@@ -158,14 +158,17 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::SecretPolicy(args) => secret_policy::run(invocation, args).await,
         ProjectCommand::Suspend { name, reason, change } => {
             super::scope::refuse_environment(invocation, "this suspends the whole project")?;
-            let call = invocation.call(Method::PUT, &["projects", &name, "suspension"])?;
+            let call = invocation
+                .client()?
+                .project(&name)
+                .request(operations::suspend_project(&SuspensionPut::new(reason)));
             let done =
                 |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is suspended."));
-            invocation.change(call.body(&SuspensionPut::new(reason)), &change.into(), done).await
+            invocation.change(call, &change.into(), done).await
         }
         ProjectCommand::Resume { name, change } => {
             super::scope::refuse_environment(invocation, "this resumes the whole project")?;
-            let call = invocation.call(Method::DELETE, &["projects", &name, "suspension"])?;
+            let call = invocation.client()?.project(&name).request(operations::resume_project());
             let done = |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is active."));
             invocation.change(call, &change.into(), done).await
         }
@@ -177,16 +180,17 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
 async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
     let UpdateArgs { name, display_name, keep_versions, keep_days, quotas, change } = args;
     let mut body = ProjectChange { display_name, quotas: None, retention: None };
-    let mut call = invocation.call(Method::PATCH, &["projects", &name])?;
+    let client = invocation.client()?.project(&name);
+    let mut kept = Vec::new();
+
     if keep_versions.is_some() || keep_days.is_some() || !quotas.is_empty() {
-        let project: ProjectBody = invocation.call(Method::GET, &["projects", &name])?.json().await?;
+        let project: ProjectBody = client.request(operations::get_project()).json().await?;
         let present = json!(project.quotas);
         let names = present.as_object().into_iter().flat_map(serde_json::Map::keys);
-        let kept = names.map(|name| (name.as_str(), quotas.iter().all(|(named, _)| named != name)));
-        call = keeping(
-            call,
-            kept.chain([("versions", keep_versions.is_none()), ("age_days", keep_days.is_none())]),
-        );
+        kept.extend(names.map(|name| (name.clone(), quotas.iter().all(|(named, _)| named != name))));
+        kept.push(("versions".to_owned(), keep_versions.is_none()));
+        kept.push(("age_days".to_owned(), keep_days.is_none()));
+
         if !quotas.is_empty() {
             body.quotas = Some(quotas_of(own_quotas(invocation, &name, &project.quotas).await?, quotas)?);
         }
@@ -197,7 +201,9 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
         };
         body.retention = (keep_versions.is_some() || keep_days.is_some()).then_some(retention);
     }
-    let call = call.body(&body);
+
+    let kept = kept.iter().map(|(name, is_kept)| (name.as_str(), *is_kept));
+    let call = keeping(client.request(operations::update_project(&body)), kept);
     let done = |_: &ProjectBody| Confirmation::new(&name, format!("Changed the project {name}."));
     invocation.change(call, &change, done).await
 }
@@ -228,7 +234,9 @@ async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody
 
 /// The effective quotas of a project that sets only the given quotas.
 async fn quotas_with(invocation: &Invocation, project: &str, own: &Value) -> Result<Value> {
-    let call = invocation.call(Method::PATCH, &["projects", project])?.body(&json!({ "quotas": own }));
+    let quotas = Some(quotas_of(own.clone(), Vec::new())?);
+    let body = ProjectChange { display_name: None, quotas, retention: None };
+    let call = invocation.client()?.project(project).request(operations::update_project(&body));
     let changed: ProjectBody = call.query("dry_run", true).json().await?;
     Ok(json!(changed.quotas))
 }

@@ -7,11 +7,13 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{counted, note};
 use crate::prompt::confirm;
 use clap::Args;
-use guardian_client::api::{Code, ConfigItem, EnvironmentBody, NoBody};
-use guardian_client::{Call, Method, ProjectClient};
+use guardian_client::api::{
+    Code, ConfigItem, EnvironmentBody, ExpectedVersion, NoBody, TransactionBody, TransactionOperationBody,
+    TransactionOperationKind, operations,
+};
+use guardian_client::{Call, ProjectClient};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// Maximum number of operations in a transaction.
@@ -35,7 +37,7 @@ pub(super) async fn run(invocation: &Invocation, args: DeleteArgs) -> Result {
     let DeleteArgs { name, change, .. } = &args;
     let project = invocation.client()?.project(name);
     let target = DeletionTarget { project: &project, environment: None };
-    let call = project.call(Method::DELETE, &[]);
+    let call = project.request(operations::delete_project());
     if args.with_configs && !Box::pin(delete_configs(invocation, &target, &call, &args)).await? {
         return Ok(());
     }
@@ -52,7 +54,7 @@ pub(super) async fn run(invocation: &Invocation, args: DeleteArgs) -> Result {
 async fn delete_configs(
     invocation: &Invocation,
     target: &DeletionTarget<'_>,
-    last_step: &Call,
+    last_step: &Call<NoBody>,
     DeleteArgs { name, yes, change, .. }: &DeleteArgs,
 ) -> Result<bool> {
     // The server checks the permission before the configs, but the policies only after them.
@@ -80,9 +82,8 @@ async fn delete_configs(
     }
 
     for operations in transactions {
-        let body =
-            json!({ "operations": operations, "message": change.message.as_deref().unwrap_or_default() });
-        let call = target.project.call(Method::POST, &["transactions"]).body(&body);
+        let body = TransactionBody { operations, message: change.message.clone() };
+        let call = target.project.request(operations::transact(&body));
         // The body has the message already.
         let step = ChangeArgs { message: None, ..change.clone() };
         let is_made = invocation.make(call, &step).await.map_err(with_advice_for_one_user)?.is_some();
@@ -95,19 +96,25 @@ async fn delete_configs(
 }
 
 /// The deletions of all layers, as transactions. The layers of a key go together, because one alone may break its schema.
-async fn deletions(project: &ProjectClient) -> Result<Vec<Vec<Value>>> {
-    let mut by_key: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+async fn deletions(project: &ProjectClient) -> Result<Vec<Vec<TransactionOperationBody>>> {
+    let mut by_key: BTreeMap<String, Vec<TransactionOperationBody>> = BTreeMap::new();
     for EnvironmentBody { name, .. } in
-        whole(project.call(Method::GET, &["environments"])).pages().all().await?
+        whole(project.request(operations::list_environments())).pages().all().await?
     {
-        let layers = whole(project.environment(&name).call(Method::GET, &["configs"])).query("layer", "own");
+        let layers =
+            whole(project.environment(&name).request(operations::list_configs())).query("layer", "own");
         for ConfigItem { meta, .. } in layers.pages().all().await? {
-            let operation = json!({ "op": "delete", "environment": name, "key": meta.key, "expected_version": meta.version });
+            let operation = TransactionOperationBody::new(
+                TransactionOperationKind::Delete,
+                &name,
+                &meta.key,
+                ExpectedVersion::Number(meta.version),
+            );
             by_key.entry(meta.key).or_default().push(operation);
         }
     }
 
-    let mut transactions: Vec<Vec<Value>> = Vec::new();
+    let mut transactions: Vec<Vec<TransactionOperationBody>> = Vec::new();
     for layers in by_key.into_values() {
         match transactions.last_mut().filter(|last| last.len() + layers.len() <= OPERATIONS_MAX) {
             Some(last) => last.extend(layers),

@@ -8,9 +8,10 @@ use super::{protection, whole};
 use crate::invocation::Invocation;
 use futures_util::TryStreamExt as _;
 use guardian_client::api::{
-    AccessReportBody, Code, EnvironmentBody, NewEnvironment, NewProject, PolicyBody, ProjectBody, WebhookBody,
+    AccessReportBody, Code, EnvironmentBody, NewEnvironment, NewProject, PolicyBody, ProjectBody,
+    WebhookBody, operations,
 };
-use guardian_client::{Call, Client, Method, ProjectClient};
+use guardian_client::{Call, Client, ProjectClient};
 use guardian_toolkit::context::DEFAULT_ENVIRONMENT;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::IgnoredAny;
@@ -48,7 +49,7 @@ pub async fn run(invocation: &Invocation, args: CreateArgs) -> Result {
     invocation.hints.name_project(&args.name);
     let client = invocation.client()?;
     let project = client.project(&args.name);
-    let read = || client.call(Method::GET, &["projects", &args.name]);
+    let read = || client.project(&args.name).request(operations::get_project());
 
     let InitPlan { steps, findings } = match read().send().await {
         Ok(_) => complete_existing(&client, &project).await?,
@@ -101,13 +102,15 @@ impl InitStep {
         match self {
             Self::CreateProject => {
                 let new = NewProject { name: args.name.clone(), display_name: args.display_name.clone() };
-                client.call(Method::POST, &["projects"]).body(&new)
+                client.request(operations::create_project(&new)).untyped()
             }
             Self::CreateEnvironment(name) => {
-                project.call(Method::POST, &["environments"]).body(&NewEnvironment::new(name))
+                project.request(operations::create_environment(&NewEnvironment::new(name))).untyped()
             }
-            Self::ProtectProd => protection::creation(&project.environment(PROD), Vec::new()),
-            Self::DeleteDefault => project.call(Method::DELETE, &["environments", DEFAULT_ENVIRONMENT]),
+            Self::ProtectProd => protection::creation(&project.environment(PROD), Vec::new()).untyped(),
+            Self::DeleteDefault => {
+                project.environment(DEFAULT_ENVIRONMENT).request(operations::delete_environment()).untyped()
+            }
         }
     }
 
@@ -143,14 +146,16 @@ impl InitStep {
 /// The plan for a project that exists.
 async fn complete_existing(client: &Client, project: &ProjectClient) -> Result<InitPlan> {
     let environments: Vec<EnvironmentBody> =
-        whole(project.call(Method::GET, &["environments"])).pages().all().await?;
-    let policies: Vec<PolicyBody> = project.call(Method::GET, &["policies"]).pages().all().await?;
+        whole(project.request(operations::list_environments())).pages().all().await?;
+    let policies: Vec<PolicyBody> = project.request(operations::list_policies()).pages().all().await?;
     let protected: Vec<&str> = policies.iter().map(|policy| policy.environment.as_str()).collect();
     let mut filled = Vec::new();
     for EnvironmentBody { name, is_abstract, .. } in &environments {
         // An API key of the project cannot read an abstract environment.
         let is_read = name == PROD || *is_abstract != Some(true);
-        if is_read && has_items(project.environment(name).call(Method::GET, &["configs"])).await? {
+        if is_read
+            && has_items(project.environment(name).request(operations::list_configs()).untyped()).await?
+        {
             filled.push(name.as_str());
         }
     }
@@ -210,14 +215,15 @@ async fn use_of_default(
         }
     }
 
-    let list = |name| project.environment(DEFAULT_ENVIRONMENT).call(Method::GET, &[name]);
-    let requests = project.call(Method::GET, &["changes"]).query("environment", DEFAULT_ENVIRONMENT);
+    let default = project.environment(DEFAULT_ENVIRONMENT);
+    let configs = default.request(operations::list_configs()).untyped();
+    let requests = project.request(operations::list_changes()).query("environment", DEFAULT_ENVIRONMENT);
     let lists = [
-        (list("configs"), "it has configs"),
-        (list("configs").query("deleted", true), "it has deleted configs"),
-        (requests, "it has change requests"),
-        (list("contracts"), "it has contracts"),
-        (list("instances"), "instances read it"),
+        (configs.clone(), "it has configs"),
+        (configs.query("deleted", true), "it has deleted configs"),
+        (requests.untyped(), "it has change requests"),
+        (default.request(operations::list_contracts()).untyped(), "it has contracts"),
+        (default.request(operations::list_instances()).untyped(), "instances read it"),
     ];
     for (call, reason) in lists {
         if has_items(call).await? {
@@ -225,12 +231,12 @@ async fn use_of_default(
         }
     }
 
-    let webhooks: Vec<WebhookBody> = project.call(Method::GET, &["webhooks"]).pages().all().await?;
+    let webhooks: Vec<WebhookBody> = project.request(operations::list_webhooks()).pages().all().await?;
     if let Some(webhook) = webhooks.iter().find(|webhook| webhook.environments.iter().any(is_default)) {
         return because(&format!("webhook {} names it", webhook.id));
     }
 
-    let call = client.call(Method::GET, &["access"]).query("project", project.name());
+    let call = client.request(operations::list_access()).query("project", project.name());
     let AccessReportBody { items, withheld, .. } = call.json().await?;
     if let Some(grant) = items.iter().find(|grant| grant.environments.iter().flatten().any(is_default)) {
         return because(&format!(

@@ -5,8 +5,10 @@ use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use clap::Args;
-use guardian_client::api::{Code, PolicyBody, PolicyPut, RolloutPlanBody, StageBody, UntestedBody};
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_client::api::{
+    Code, PolicyBody, PolicyPut, RolloutPlanBody, StageBody, UntestedBody, operations,
+};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::failure::Result;
 
 const FIRST_STAGE_PERCENT: u8 = 5;
@@ -30,7 +32,7 @@ pub struct ProtectArgs {
 /// or else is shown.
 pub async fn protect(invocation: &Invocation, ProtectArgs { name, after, change }: ProtectArgs) -> Result {
     let environment = invocation.project()?.environment(&name);
-    match environment.call(Method::GET, &["policy"]).json::<PolicyBody>().await {
+    match environment.request(operations::get_policy()).json::<PolicyBody>().await {
         Ok(policy) if policy.by_name => {}
         Ok(policy) if after.iter().all(|name| policy.after.contains(name)) => {
             return show_existing(invocation, &policy);
@@ -62,7 +64,7 @@ pub async fn protect(invocation: &Invocation, ProtectArgs { name, after, change 
 /// Says so if the server has protected a new environment.
 pub(super) async fn announce(invocation: &Invocation, name: &str) -> Result {
     let policy =
-        invocation.project()?.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await;
+        invocation.project()?.environment(name).request(operations::get_policy()).json::<PolicyBody>().await;
     if invocation.out.is_text() && policy.is_ok_and(|policy| policy.by_name) {
         invocation.out.remark(&confirmation(name))?;
     }
@@ -87,7 +89,7 @@ fn show_existing(invocation: &Invocation, policy: &PolicyBody) -> Result {
 }
 
 /// The call that stores the policy, on the condition that nobody has set one.
-pub(super) fn creation(environment: &EnvironmentClient, after: Vec<String>) -> Call {
+pub(super) fn creation(environment: &EnvironmentClient, after: Vec<String>) -> Call<PolicyBody> {
     let stage = |percent| {
         let mut stage = StageBody::new(BAKE_SECONDS);
         stage.percent = Some(percent);
@@ -101,7 +103,7 @@ pub(super) fn creation(environment: &EnvironmentClient, after: Vec<String>) -> C
     policy.min_plan = Some(plan);
     policy.automatic = Some(true);
     policy.after = (!after.is_empty()).then_some(after);
-    environment.call(Method::PUT, &["policy"]).precondition(CallPrecondition::Version(0)).body(&policy)
+    environment.request(operations::put_policy(&policy)).precondition(CallPrecondition::Version(0))
 }
 
 pub(super) fn confirmation(name: &str) -> String {

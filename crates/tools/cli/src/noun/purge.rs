@@ -5,9 +5,8 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{counted, impact_lines, note};
 use crate::prompt;
 use clap::Args;
-use guardian_client::Method;
 use guardian_client::api::{
-    DryRunAnswer, ImpactAnswer, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody,
+    DryRunAnswer, ImpactAnswer, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody, operations,
 };
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
@@ -56,13 +55,12 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
     let scope = if only.is_empty() { "all environments".to_owned() } else { only.join(", ") };
     let before = before.map(|time| time.announce().to_owned());
     let body = PurgeBody { before, environments: (!only.is_empty()).then_some(only) };
-    let call = || {
-        let call = invocation.call(Method::POST, &["projects", &name, "purge"]);
-        call.map(|call| call.body(&body).query_if("message", change.message.as_ref()))
-    };
+    let project = invocation.client()?.project(&name);
+    let call =
+        || project.request(operations::purge_deleted(&body)).query_if("message", change.message.as_ref());
 
     // A dry run always comes first, because the question names how much will be lost.
-    let tried = change.review.attach(call()?).query("dry_run", true).send().await?;
+    let tried = change.review.attach(call()).query("dry_run", true).send().await?;
     let plan = tried.json::<DryRunAnswer<PurgeReportBody>>()?;
     let impact = tried.impact()?;
     let count = format!("{}{}", if plan.body.more { "more than " } else { "" }, deleted(plan.body.purged));
@@ -83,7 +81,7 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
     }
 
     while total.more {
-        let done = invocation.submit(call()?, &change.review, Failure::from).await.inspect_err(|_| {
+        let done = invocation.submit(call(), &change.review, Failure::from).await.inspect_err(|_| {
             if total.purged > 0 {
                 note(&format!("Purged {} before the error.", deleted(total.purged)));
             }
@@ -105,7 +103,7 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
 pub async fn policy(invocation: &Invocation, args: PurgePolicyArgs) -> Result {
     let PurgePolicyArgs { name, after_days, never, change } = args;
     invocation.target.refuse_environment("the project, and applies to all of them")?;
-    let path = ["projects", name.as_str(), "purge-policy"];
+    let project = invocation.client()?.project(&name);
     let text = |policy: &PurgePolicyBody| match policy.after_days {
         Some(days) => {
             format!("The project {name} purges configs {} after their deletion.", counted(&days, "day"))
@@ -113,10 +111,10 @@ pub async fn policy(invocation: &Invocation, args: PurgePolicyArgs) -> Result {
         None => format!("The project {name} keeps deleted configs."),
     };
     if after_days.is_none() && !never {
-        let policy: PurgePolicyBody = invocation.call(Method::GET, &path)?.json().await?;
+        let policy: PurgePolicyBody = project.request(operations::get_purge_policy()).json().await?;
         return invocation.out.value(&policy, &name, || text(&policy));
     }
-    let call = invocation.call(Method::PUT, &path)?.body(&PurgePolicyChange { after_days });
+    let call = project.request(operations::put_purge_policy(&PurgePolicyChange { after_days }));
     invocation.change(call, &change, |policy| Confirmation::new(&name, text(policy))).await
 }
 

@@ -5,8 +5,7 @@ use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{AccessRoleBody, AccessRolePut, Code, List};
+use guardian_client::api::{AccessRoleBody, AccessRolePut, Code, List, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian role`.
@@ -48,39 +47,37 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
     let client = invocation.client()?;
     match command {
         RoleCommand::List => {
-            let roles: List<AccessRoleBody> = client.call(Method::GET, &["roles"]).json().await?;
+            let roles: List<AccessRoleBody> = client.request(operations::list_roles()).json().await?;
             let table = ListTable::new("roles", "NAME", |role: &AccessRoleBody| role.name.clone())
                 .column("BUILT IN", |role| if role.built_in { "yes" } else { "" }.to_owned())
                 .column("DESCRIPTION", |role| role.description.clone());
             invocation.out.list(&roles.items, &table)
         }
         RoleCommand::Get(NameArg { name }) => {
-            let role: AccessRoleBody = client.call(Method::GET, &["roles", &name]).json().await?;
+            let role: AccessRoleBody = client.request(operations::get_role(&name)).json().await?;
             invocation.out.details(&role, &name)
         }
         RoleCommand::Set(SetArgs { name, description, permissions, create }) => {
             scope::refuse_target(invocation, "the role has these permissions wherever it is granted")?;
 
-            let call = keeping(
-                client.call(Method::PUT, &["roles", &name]),
-                [("description", description.is_none())],
-            );
+            let kept = [("description", description.is_none())];
             let description = match description {
                 Some(description) => description,
-                None => match client.call(Method::GET, &["roles", &name]).json::<AccessRoleBody>().await {
+                None => match client.request(operations::get_role(&name)).json::<AccessRoleBody>().await {
                     Err(error) if error.code() == Some(Code::RoleNotFound) => String::new(),
                     present => present?.description,
                 },
             };
 
             let body = AccessRolePut { description, permissions };
-            let role: AccessRoleBody = creating(call, create).body(&body).json().await?;
+            let call = keeping(client.request(operations::put_role(&name, &body)), kept);
+            let role: AccessRoleBody = creating(call, create).json().await?;
             invocation.out.value(&role, &name, || {
                 format!("The role {name} has {} permissions.", role.permissions.len())
             })
         }
         RoleCommand::Delete(NameArg { name }) => {
-            client.call(Method::DELETE, &["roles", &name]).send().await?;
+            client.request(operations::delete_role(&name)).send().await?;
             invocation.out.text(&format!("Deleted the role {name}."))
         }
     }

@@ -10,8 +10,7 @@ use crate::proposal::{RequestWait, brief_request};
 use crate::staging::{WaitLimitArg, warn_of_gaps};
 use clap::{Args, Subcommand};
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::Method;
-use guardian_client::api::ChangeRequestBody;
+use guardian_client::api::{ChangeRequestBody, operations};
 use guardian_toolkit::failure::Result;
 use std::future::ready;
 
@@ -99,11 +98,14 @@ pub async fn run(invocation: &Invocation, command: RolloutVerb) -> Result {
 
 pub async fn steer(invocation: &Invocation, command: SteeringVerb) -> Result {
     match command {
-        SteeringVerb::Pause(args) => act(invocation, args, "pause").await,
-        SteeringVerb::Resume(args) => act(invocation, args, "resume").await,
-        SteeringVerb::Advance(args) => act(invocation, args, "advance").await,
+        SteeringVerb::Pause(args) => act(invocation, args, operations::pause_change).await,
+        SteeringVerb::Resume(args) => act(invocation, args, operations::resume_change).await,
+        SteeringVerb::Advance(args) => {
+            let request = args.send(invocation, operations::advance_change, false).await?;
+            print_status(invocation, &request, "Released the stage. ")
+        }
         SteeringVerb::Abort(AbortArgs { action, now }) => {
-            let request = action.send(invocation, "abort", now).await?;
+            let request = action.send(invocation, operations::abort_change, now).await?;
             print_status(invocation, &request, "")?;
             note_still_running(invocation, &request);
             Ok(())
@@ -134,7 +136,7 @@ pub async fn wait(invocation: &Invocation, args: FollowArgs, applies: bool) -> R
 
 async fn list(invocation: &Invocation, args: RolloutListArgs) -> Result {
     let project = invocation.project()?;
-    let call = whole(project.call(Method::GET, &["changes"]));
+    let call = whole(project.request(operations::list_changes()));
     let requests = call.query_if("environment", invocation.target.explicit_environment()).pages();
     let is_listed =
         |request: &ChangeRequestBody| ready(is_in_progress(request) || args.all && request.stage.is_some());

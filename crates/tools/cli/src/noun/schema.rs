@@ -13,12 +13,12 @@ use crate::output::{Format, ListTable, ago, counted, inert};
 use crate::readers::ChangedConfigs;
 use crate::schema_warnings;
 use clap::{Args, Subcommand, ValueEnum};
+use guardian_client::ProjectClient;
 use guardian_client::api::{
     Authored, BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, DryRunBody,
     ImpactAnswer, NewSchema, NoBody, SchemaAnswer, SchemaChange, SchemaItem, SchemaModeBody,
-    SchemaVersionBody,
+    SchemaVersionBody, operations,
 };
-use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result, failing};
 
@@ -156,11 +156,13 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
     match command {
         SchemaCommand::Infer(args) => inference::run(invocation, args).await,
         SchemaCommand::List => {
-            let schemas = whole(project()?.call(Method::GET, &["schemas"])).pages().all().await?;
+            let schemas =
+                whole(project()?.request(operations::list_schemas()).untyped()).pages().all().await?;
             invocation.out.list(&schemas, &versions("schemas", "NAME", |schema| schema.item.name.clone()))
         }
         SchemaCommand::Versions(schema) => {
-            let call = whole(project()?.call(Method::GET, &["schemas", schema.parts().0, "versions"]));
+            let call =
+                whole(project()?.request(operations::list_schema_versions(schema.parts().0)).untyped());
             let table = versions("versions", "VERSION", |schema| schema.item.version.to_string());
             invocation.out.list(&call.pages().all().await?, &table)
         }
@@ -169,7 +171,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         SchemaCommand::Bind(BindArgs { schema, configs }) => bind(invocation, schema.schema, configs).await,
         SchemaCommand::Unbind(configs) => bind(invocation, BindingField::Null, configs).await,
         SchemaCommand::Configs(schema) => {
-            let call = whole(project()?.call(Method::GET, &["schemas", schema.parts().0, "configs"]));
+            let call = whole(project()?.request(operations::list_bound_configs(schema.parts().0)));
             let table = ListTable::new("configs", "CONFIG", |item: &BoundConfigBody| {
                 format!("{}/{}", item.environment, item.key)
             })
@@ -180,7 +182,8 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
             invocation.out.list(&call.pages().all().await?, &table)
         }
         SchemaCommand::Failures(schema) => {
-            let call = whole(project()?.call(Method::GET, &["schemas", schema.parts().0, "failures"]));
+            let call =
+                whole(project()?.request(operations::list_schema_failures(schema.parts().0)).untyped());
             let table = ListTable::new("failing documents", "CONFIG", |item: &DocumentFailureBody| {
                 format!("{}/{}", item.environment, item.key)
             })
@@ -189,7 +192,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         }
         SchemaCommand::Delete(DeleteArgs { name, change }) => {
             built_in::require_other(&project()?, &name).await?;
-            let call = project()?.call(Method::DELETE, &["schemas", &name]).header("If-Match", "*");
+            let call = project()?.request(operations::delete_schema(&name)).header("If-Match", "*");
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the schema {name}."));
             invocation.change(call, &change, done).await
         }
@@ -213,8 +216,8 @@ fn versions(
 async fn get(invocation: &Invocation, project: &ProjectClient, args: &SchemaGetArgs) -> Result {
     let (name, version) = args.schema.parts();
     let call = match version {
-        Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),
-        None => project.call(Method::GET, &["schemas", name]),
+        Some(version) => project.request(operations::get_schema_version(name, version)),
+        None => project.request(operations::get_schema(name)),
     };
     let schema: SchemaVersionBody = call.json().await?;
     if args.bundle {
@@ -236,15 +239,14 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
 
     let name = args.name;
     built_in::require_other(project, &name).await?;
-    let call = match project.call(Method::GET, &["schemas", &name]).json::<SchemaVersionBody>().await {
+    let call = match project.request(operations::get_schema(&name)).json::<SchemaVersionBody>().await {
         Ok(newest) => {
-            let call = project.call(Method::PUT, &["schemas", &name]);
-            let call = call.header("If-Match", format_args!("\"{}\"", newest.item.version));
-            call.body(&SchemaChange { schema, mode })
+            let call = project.request(operations::update_schema(&name, &SchemaChange { schema, mode }));
+            call.header("If-Match", format_args!("\"{}\"", newest.item.version)).untyped()
         }
-        Err(error) if error.code() == Some(Code::SchemaNotFound) => {
-            project.call(Method::POST, &["schemas"]).body(&NewSchema { name: name.clone(), schema, mode })
-        }
+        Err(error) if error.code() == Some(Code::SchemaNotFound) => project
+            .request(operations::create_schema(&NewSchema { name: name.clone(), schema, mode }))
+            .untyped(),
         Err(error) => return Err(error.into()),
     };
 
@@ -272,7 +274,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
 async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs) -> Result {
     let UnbindArgs { keys, prefixes, batches, change } = configs;
     let body = BindingsBody { keys, prefixes, schema, message: change.message.clone() };
-    let call = invocation.environment()?.call(Method::POST, &["bindings"]).body(&body);
+    let call = invocation.environment()?.request(operations::bind_configs(&body));
     // Check all batches before the first is committed.
     if change.dry_run || batches.batches {
         let plan = batches.plan(&call, &change.review).await?;

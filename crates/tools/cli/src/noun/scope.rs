@@ -2,8 +2,8 @@
 
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
-use guardian_client::api::Code;
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{Code, operations};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// Lets `--env` limit an access for which `--only-env` names no `environments`. Fails if that names only others.
@@ -44,7 +44,7 @@ fn idle_limit(option: &str, name: &str, reach: &str) -> Failure {
 /// A caller who may not read environments gets no warning.
 pub async fn warn_of_unknown(project: &ProjectClient, environments: &[String]) {
     for name in environments {
-        let answer = project.call(Method::GET, &["environments", name]).send().await;
+        let answer = project.environment(name).request(operations::get_environment()).send().await;
         if answer.is_err_and(|error| error.code() == Some(Code::EnvironmentNotFound)) {
             note(&format!(
                 "warning: the project {} has no environment {}, so this gives no access to it until it is created",

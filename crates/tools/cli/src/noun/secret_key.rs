@@ -4,9 +4,9 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, counted, note};
 use crate::prompt;
 use clap::{Args, Subcommand};
-use guardian_client::Method;
 use guardian_client::api::{
     Code, DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
+    operations,
 };
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -54,8 +54,7 @@ pub async fn run(invocation: &Invocation, command: SecretKeyCommand) -> Result {
     let out = &invocation.out;
     match command {
         SecretKeyCommand::Status => {
-            let body: SecretKeyBody =
-                invocation.call(Method::GET, &["cluster", "secret-key"])?.json().await?;
+            let body: SecretKeyBody = invocation.request(operations::get_secret_key())?.json().await?;
             out.value(&body, body.current_root_key.as_deref().unwrap_or_default(), || {
                 status(&body, out.width())
             })
@@ -65,7 +64,7 @@ pub async fn run(invocation: &Invocation, command: SecretKeyCommand) -> Result {
             let loss = "Its secret values can never be read again, even if the root key is found.";
             prompt::confirm(&format!("Discard the seed of {name}? {loss}"), yes)?;
             let body = DiscardSeedBody { project: name, skip_unreported: members.skip_unreported };
-            invocation.call(Method::POST, &["cluster", "secret-key", "discard"])?.body(&body).send().await?;
+            invocation.request(operations::discard_seed(&body))?.send().await?;
             out.text(&format!("{} has a new seed. Set each of its secret values again.", body.project))
         }
     }
@@ -77,8 +76,9 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
     let mut idle = 0;
     let mut warnings = BTreeSet::new();
     let total = loop {
-        let call = invocation.call(Method::POST, &["cluster", "secret-key", "rotate"])?;
-        let done: KeyRotationBody = match call.body(&RotateSecretKeyBody { skip_unreported }).json().await {
+        let call =
+            invocation.request(operations::rotate_secret_key(&RotateSecretKeyBody { skip_unreported }))?;
+        let done: KeyRotationBody = match call.json().await {
             Err(error) if error.code() == Some(Code::SeedChangeRefused) && idle < IDLE_REQUESTS_MAX => {
                 idle += 1;
                 tokio::time::sleep(REFUSAL_PAUSE).await;

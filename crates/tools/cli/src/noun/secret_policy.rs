@@ -4,8 +4,7 @@ use crate::change::DirectChangeArgs;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago, counted, inert};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{OverdueSecretBody, SecretPolicyBody, SecretPolicyChange};
+use guardian_client::api::{OverdueSecretBody, SecretPolicyBody, SecretPolicyChange, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian project secret-policy`.
@@ -27,12 +26,12 @@ pub async fn run(invocation: &Invocation, args: SecretPolicyArgs) -> Result {
     let SecretPolicyArgs { name, max_age_days, no_max_age, change } = args;
     invocation.target.require_project(&name, "the command")?;
     invocation.target.refuse_environment("the project, and applies to all of them")?;
-    let path = ["projects", name.as_str(), "secret-policy"];
+    let project = invocation.client()?.project(&name);
     if max_age_days.is_none() && !no_max_age {
-        let policy: SecretPolicyBody = invocation.call(Method::GET, &path)?.json().await?;
+        let policy: SecretPolicyBody = project.request(operations::get_secret_policy()).json().await?;
         return invocation.out.value(&policy, &name, || text(&name, &policy));
     }
-    let call = invocation.call(Method::PUT, &path)?.body(&SecretPolicyChange { max_age_days });
+    let call = project.request(operations::put_secret_policy(&SecretPolicyChange { max_age_days }));
     invocation.change(call, &change.into(), |policy| Confirmation::new(&name, text(&name, policy))).await
 }
 

@@ -3,8 +3,9 @@
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand};
-use guardian_client::api::{List, RevokedSessionsBody, SessionBody};
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::{List, RevokedSessionsBody, SessionBody, operations};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian session`.
@@ -45,7 +46,11 @@ pub struct RevokeArgs {
 pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
     match command {
         SessionCommand::List(user) => {
-            let sessions: List<SessionBody> = call(invocation, Method::GET, &user, &[]).await?.json().await?;
+            let sessions: List<SessionBody> = user
+                .request(invocation, operations::list_own_sessions(), operations::list_sessions)
+                .await?
+                .json()
+                .await?;
             let table = ListTable::new("sessions", "ID", |session: &SessionBody| session.id.clone())
                 .column("CURRENT", |session| if session.current { "yes" } else { "" }.to_owned())
                 .column("USED", |session| ago(&session.last_used_at))
@@ -54,11 +59,17 @@ pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
             invocation.out.list(&sessions.items, &table)
         }
         SessionCommand::Revoke(RevokeArgs { session: Some(session), user, .. }) => {
-            call(invocation, Method::DELETE, &user, &[&session]).await?.send().await?;
+            let of_other = |id: &str| operations::revoke_session(id, &session);
+            user.request(invocation, operations::revoke_own_session(&session), of_other)
+                .await?
+                .send()
+                .await?;
             invocation.out.text("Revoked the session.")
         }
         SessionCommand::Revoke(RevokeArgs { all: true, except_current, user, .. }) => {
-            let call = call(invocation, Method::DELETE, &user, &[]).await?;
+            let call = user
+                .request(invocation, operations::revoke_own_sessions(), operations::revoke_sessions)
+                .await?;
             let ended: RevokedSessionsBody =
                 call.query_if("except_current", except_current.then_some(true)).json().await?;
             invocation.out.value(&ended, "", || format!("Revoked {}.", counted(&ended.revoked, "session")))
@@ -67,12 +78,17 @@ pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
     }
 }
 
-async fn call(invocation: &Invocation, method: Method, user: &UserArgs, rest: &[&str]) -> Result<Call> {
-    match &user.user {
-        None => invocation.call(method, &[&["auth", "sessions"], rest].concat()),
-        Some(user) => {
-            let id = super::user::id(invocation, user).await?;
-            invocation.call(method, &[&["users", &id, "sessions"], rest].concat())
+impl UserArgs {
+    /// The call of the operation for the caller's own sessions, or for those of the named user.
+    async fn request<Response>(
+        &self,
+        invocation: &Invocation,
+        own: Request<InCluster, Response>,
+        of_other: impl FnOnce(&str) -> Request<InCluster, Response>,
+    ) -> Result<Call<Response>> {
+        match &self.user {
+            None => invocation.request(own),
+            Some(user) => invocation.request(of_other(&super::user::id(invocation, user).await?)),
         }
     }
 }

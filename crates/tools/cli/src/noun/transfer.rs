@@ -10,8 +10,10 @@ use crate::output::{Progress, impact_lines, note};
 use crate::readers::ChangedConfigs;
 use crate::secret::{SuspectReport, withheld};
 use clap::{Args, ValueEnum};
-use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{
+    ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody, operations,
+};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::{document, exit, warnings};
 use serde::de::IgnoredAny;
@@ -93,9 +95,9 @@ enum Mode {
 /// Writes an export to a file. An incomplete export replaces no file.
 pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
     let call = if args.all {
-        invocation.project()?.call(Method::GET, &["export"])
+        invocation.project()?.request(operations::export_project())
     } else {
-        let call = invocation.environment()?.call(Method::GET, &["export"]);
+        let call = invocation.environment()?.request(operations::export_environment());
         call.query_if("layer", args.own.then_some("own"))
     };
     let call = call.query_if("reveal", args.reveal.then_some(true));
@@ -108,7 +110,13 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
 
 /// The usage of a project. `None` if it cannot be read; the export runs anyway.
 async fn read_usage(project: &ProjectClient) -> Option<UsageBody> {
-    project.call(Method::GET, &[]).timeout(ESTIMATE_TIMEOUT).json::<ProjectBody>().await.ok()?.usage
+    project
+        .request(operations::get_project())
+        .timeout(ESTIMATE_TIMEOUT)
+        .json::<ProjectBody>()
+        .await
+        .ok()?
+        .usage
 }
 
 /// The estimated size of the export of a project.
@@ -136,7 +144,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         Mode::Merge => "merge",
         Mode::Replace => "replace",
     };
-    let call = project.call(Method::POST, &["import"]).query("mode", mode);
+    let call = project.request(operations::import_project()).query("mode", mode);
     let call = call.query_if("bases", args.change_bases.then_some("change"));
     let call = ChangeCall::import(call.query_if("message", args.message), text);
     let sent = if args.dry_run {

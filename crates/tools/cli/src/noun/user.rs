@@ -8,10 +8,9 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, json_text};
 use crate::prompt;
 use clap::{Args, Subcommand};
-use guardian_client::Method;
 use guardian_client::api::{
     Code, NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
-    UserIdBody,
+    UserIdBody, operations,
 };
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -134,7 +133,7 @@ pub struct DeactivateArgs {
 }
 
 async fn locked(invocation: &Invocation) -> Result<Vec<UserBody>> {
-    Ok(whole(invocation.call(Method::GET, &["locked-users"])?).pages().all().await?)
+    Ok(whole(invocation.request(operations::list_locked_users())?).pages().all().await?)
 }
 
 /// Names the locked users, or the one with the id `only`: their status does not show a lock.
@@ -149,7 +148,6 @@ async fn note_locks(invocation: &Invocation, only: Option<&str>) {
 pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
     let client = invocation.client()?;
     let out = &invocation.out;
-    let call = |method, path: &[&str]| client.call(method, &[&["users"], path].concat());
     let table = |what| {
         ListTable::new(what, "EMAIL", |user: &UserBody| user.email.clone())
             .column("NAME", |user| user.name.clone())
@@ -160,7 +158,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
 
     match command {
         UserCommand::List => {
-            out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table("users"))?;
+            out.list(&whole(client.request(operations::list_users())).pages().all().await?, &table("users"))?;
             note_locks(invocation, None).await;
             Ok(())
         }
@@ -170,11 +168,12 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             let id = id(invocation, &user).await?;
             // A caller who may confirm users may lack the permission to list them.
             let was_free = locked(invocation).await.is_ok_and(|all| all.iter().all(|user| user.id != id));
-            call(Method::POST, &[&id, "confirm"]).send().await?;
+            client.request(operations::confirm_user(&id)).send().await?;
             out.text(&if was_free { format!("{user} is not locked.") } else { format!("Unlocked {user}.") })
         }
         UserCommand::Get(UserArg { user }) => {
-            let found: UserBody = call(Method::GET, &[&id(invocation, &user).await?]).json().await?;
+            let found: UserBody =
+                client.request(operations::get_user(&id(invocation, &user).await?)).json().await?;
             out.details(&found, &user)?;
             note_locks(invocation, Some(&found.id)).await;
             Ok(())
@@ -182,7 +181,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
         UserCommand::Create(CreateArgs { email, name, password, second_factor }) => {
             let password = if password { Some(prompt::secret("First password")?) } else { None };
             let body = NewUserBody { email, name, password, second_factor_required: second_factor };
-            let user: UserBody = call(Method::POST, &[]).body(&body).json().await?;
+            let user: UserBody = client.request(operations::create_user(&body)).json().await?;
             out.value(&user, &user.id, || format!("Created the user {}.", user.email))
         }
         UserCommand::Update(UpdateArgs { user, email, name, status, second_factor }) => {
@@ -193,7 +192,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
                 second_factor_required: second_factor,
                 revoke_api_keys: false,
             };
-            let call = call(Method::PATCH, &[&id(invocation, &user).await?]).body(&body);
+            let call = client.request(operations::update_user(&id(invocation, &user).await?, &body));
             let changed: UpdatedUserBody = call.json().await?;
             out.value(&changed, &user, || format!("Changed the user {}.", changed.user.email))?;
             if changed.api_keys.is_some() {
@@ -206,7 +205,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             offboarding::offboard(invocation, &id(invocation, &args.user).await?, args).await
         }
         UserCommand::Export(UserArg { user }) => {
-            personal_data::export(invocation, &["users", &id(invocation, &user).await?, "personal-data"])
+            personal_data::export(invocation, operations::export_user_data(&id(invocation, &user).await?))
                 .await
         }
         UserCommand::Erase(args) => {
@@ -218,7 +217,10 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             super::limited::sign_in_delay(invocation, &user, &id(invocation, &user).await?, lift).await
         }
         UserCommand::RemoveSecondFactor(UserArg { user }) => {
-            call(Method::DELETE, &[&id(invocation, &user).await?, "second-factor"]).send().await?;
+            client
+                .request(operations::remove_user_second_factor(&id(invocation, &user).await?))
+                .send()
+                .await?;
             out.text(&format!("{user} no longer has a second factor."))
         }
     }
@@ -226,7 +228,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
 
 async fn reset_password(invocation: &Invocation, user: &str) -> Result {
     scope::refuse_target(invocation, "the token gives all the access that the user has")?;
-    let call = invocation.call(Method::POST, &["users", &id(invocation, user).await?, "password-reset"])?;
+    let call = invocation.request(operations::reset_user_password(&id(invocation, user).await?))?;
     let advice = |_: &str| "repeat the command to get another token".to_owned();
     let reset: PasswordResetTokenBody = call.json().await.map_err(|error| if_lost(error, advice))?;
 
@@ -243,7 +245,7 @@ async fn deactivate(invocation: &Invocation, args: DeactivateArgs) -> Result {
     let id = id(invocation, &user).await?;
     let before = offboarding::before_revocation(invocation, &id, revoke_api_keys).await;
 
-    let call = invocation.call(Method::DELETE, &["users", &id])?;
+    let call = invocation.request(operations::deactivate_user(&id))?;
     let changed: UpdatedUserBody =
         call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
     invocation.out.value(&changed, &user, || {
@@ -257,7 +259,7 @@ async fn deactivate(invocation: &Invocation, args: DeactivateArgs) -> Result {
 }
 
 async fn made_keys(invocation: &Invocation, id: &str) -> Result {
-    let keys: UserApiKeysBody = invocation.call(Method::GET, &["users", id, "api-keys"])?.json().await?;
+    let keys: UserApiKeysBody = invocation.request(operations::list_user_api_keys(id))?.json().await?;
     let table =
         ListTable::new("valid API keys of the user", "ID", |key: &guardian_client::api::ApiKeyBody| {
             key.id.clone()
@@ -279,7 +281,7 @@ pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     if !name.contains('@') {
         return Ok(name.to_owned());
     }
-    let lookup = invocation.call(Method::GET, &["user-ids"])?.query("email", name);
+    let lookup = invocation.request(operations::get_user_id())?.query("email", name);
     let lookup = lookup.query_if("project", invocation.target.project_name().ok());
     let refusal = match lookup.json::<UserIdBody>().await {
         Ok(found) => return Ok(found.id),
@@ -290,7 +292,7 @@ pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     }
 
     // The list has similar addresses. It also finds the user if the project of the context does not exist.
-    let users = match whole(invocation.call(Method::GET, &["users"])?).pages::<UserBody>().all().await {
+    let users = match whole(invocation.request(operations::list_users())?).pages::<UserBody>().all().await {
         Err(error) if error.code() == Some(Code::Forbidden) && refusal.code == Some(Code::UserNotFound) => {
             let missing = Failure::new(exit::NOT_FOUND, format!("there is no user {name} that you may see"));
             return Err(

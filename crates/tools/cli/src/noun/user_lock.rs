@@ -2,8 +2,7 @@
 
 use crate::invocation::Invocation;
 use crate::output::note;
-use guardian_client::Method;
-use guardian_client::api::{Code, UserLockBody};
+use guardian_client::api::{Code, UserLockBody, operations};
 use guardian_toolkit::failure::Result;
 
 pub async fn run(invocation: &Invocation, user: &str) -> Result {
@@ -15,7 +14,7 @@ pub async fn run(invocation: &Invocation, user: &str) -> Result {
     })?;
     let id = id.strip_prefix("user:").unwrap_or(&id);
 
-    let lock: UserLockBody = invocation.call(Method::POST, &["users", id, "lock"])?.json().await?;
+    let lock: UserLockBody = invocation.request(operations::lock_user(id))?.json().await?;
     // An address has just been looked up.
     if !lock.verified && !user.contains('@') {
         note(&format!(

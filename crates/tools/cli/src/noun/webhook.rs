@@ -7,11 +7,11 @@ use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago, inert};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
+use guardian_client::Call;
 use guardian_client::api::{
     NewWebhookBody, NoBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody,
-    WebhookFormatBody,
+    WebhookFormatBody, operations,
 };
-use guardian_client::{Call, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::seconds;
@@ -183,9 +183,6 @@ pub struct SkipArgs {
 pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
     let project = invocation.project()?;
     let out = &invocation.out;
-    let call = |method, webhook: IdArg, rest: &[&str]| {
-        project.call(method, &[&["webhooks", &webhook.id.to_string()], rest].concat())
-    };
 
     match command {
         WebhookVerb::List => {
@@ -194,17 +191,19 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
                 .column("EVENTS", |webhook| or_all(&webhook.events))
                 .column("ENVIRONMENTS", |webhook| or_all(&webhook.environments))
                 .column("URL", |webhook| inert(&webhook.url));
-            out.list(&project.call(Method::GET, &["webhooks"]).pages().all().await?, &table)
+            out.list(&project.request(operations::list_webhooks()).pages().all().await?, &table)
         }
-        WebhookVerb::Show(webhook) => out
-            .details(&call(Method::GET, webhook, &[]).json::<WebhookBody>().await?, &webhook.id.to_string()),
+        WebhookVerb::Show(webhook) => out.details(
+            &project.request(operations::get_webhook(webhook.id)).json::<WebhookBody>().await?,
+            &webhook.id.to_string(),
+        ),
         WebhookVerb::Create(CreateArgs { url, mut messages, change }) => {
             scope::limit_to_environment(invocation, &mut messages.environments)?;
             let mut body = NewWebhookBody::new(url);
             body.events = messages.events;
             body.environments = messages.environments;
             body.format = messages.format.map(Into::into);
-            issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change, None).await
+            issue(invocation, project.request(operations::create_webhook(&body)), change, None).await
         }
         WebhookVerb::Update(args) => {
             invocation.target.refuse_environment("--only-env")?;
@@ -213,25 +212,30 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
             let done = |webhook: &WebhookBody| {
                 Confirmation::new(&id, format!("Changed the webhook {id}. It is {}.", webhook.state))
             };
-            invocation
-                .change(call(Method::PATCH, args.webhook, &[]).body(&changes(args)), &change, done)
-                .await
+            let call = project.request(operations::update_webhook(args.webhook.id, &changes(args)));
+            invocation.change(call, &change, done).await
         }
         WebhookVerb::Delete(DeleteArgs { webhook, change }) => {
             let id = webhook.id.to_string();
             let done = |_: &NoBody| Confirmation::new(&id, format!("Deleted the webhook {id}."));
-            invocation.change(call(Method::DELETE, webhook, &[]), &change.into(), done).await
+            invocation
+                .change(project.request(operations::delete_webhook(webhook.id)), &change.into(), done)
+                .await
         }
         WebhookVerb::Rotate(RotateArgs { webhook, overlap, change }) => {
-            let call = call(Method::POST, webhook, &["rotate"]).query_if("overlap_seconds", overlap);
+            let call =
+                project.request(operations::rotate_webhook(webhook.id)).query_if("overlap_seconds", overlap);
             issue(invocation, call, change, Some(webhook)).await
         }
         WebhookVerb::Skip(SkipArgs { event: RedeliverArgs { webhook, event }, change }) => {
-            let call = call(Method::POST, webhook, &["skip"]).body(&RedeliveryBody::new(event.clone()));
+            let call = project
+                .request(operations::skip_webhook_event(webhook.id, &RedeliveryBody::new(event.clone())));
             let done = |_: &WebhookBody| Confirmation::new(&event, format!("Skipped the event {event}."));
             invocation.change(call, &change.into(), done).await
         }
-        WebhookVerb::Test(webhook) => deliver(invocation, call(Method::POST, webhook, &["test"])).await,
+        WebhookVerb::Test(webhook) => {
+            deliver(invocation, project.request(operations::test_webhook(webhook.id))).await
+        }
         WebhookVerb::Attempts(AttemptsArgs { webhook, limit }) => {
             let table =
                 ListTable::new("attempts", "EVENT", |attempt: &WebhookAttemptBody| attempt.event_id.clone())
@@ -240,11 +244,17 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
                     .column("WHEN", |attempt| ago(&attempt.created_at))
                     .minor_column("TOOK", |attempt| format!("{} ms", attempt.duration_ms))
                     .column("RESULT", outcome);
-            out.list(&first(call(Method::GET, webhook, &["attempts"]), limit).await?, &table)
+            out.list(
+                &first(project.request(operations::list_webhook_attempts(webhook.id)), limit).await?,
+                &table,
+            )
         }
         WebhookVerb::Redeliver(RedeliverArgs { webhook, event }) => {
-            deliver(invocation, call(Method::POST, webhook, &["redeliver"]).body(&RedeliveryBody::new(event)))
-                .await
+            deliver(
+                invocation,
+                project.request(operations::redeliver_webhook_event(webhook.id, &RedeliveryBody::new(event))),
+            )
+            .await
         }
     }
 }
@@ -265,13 +275,13 @@ fn changes(args: UpdateArgs) -> WebhookChangeBody {
 /// Makes a call whose response contains a secret, and prints the secret. `rotated` is absent for a new webhook.
 async fn issue(
     invocation: &Invocation,
-    call: Call,
+    call: Call<WebhookBody>,
     change: DirectChangeArgs,
     rotated: Option<IdArg>,
 ) -> Result {
     let call = call.query_if("message", change.message);
     if change.dry_run {
-        return invocation.out.dry_run(&call.query("dry_run", true).json().await?, None);
+        return invocation.out.dry_run(&call.untyped().query("dry_run", true).json().await?, None);
     }
 
     let again = |id| format!("get a new secret: guardian webhook rotate {id}");
@@ -295,7 +305,7 @@ async fn issue(
 }
 
 /// Makes a call that delivers an event. Fails unless the endpoint accepted the event.
-async fn deliver(invocation: &Invocation, call: Call) -> Result {
+async fn deliver(invocation: &Invocation, call: Call<WebhookAttemptBody>) -> Result {
     let attempt: WebhookAttemptBody = call.json().await?;
     let id = &attempt.event_id;
     let kind = &attempt.event_type;

@@ -5,8 +5,8 @@ use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
 use crate::output::{note, parse_time, request_status};
 use crate::staging::warn_of_gaps;
-use guardian_client::api::ChangeRequestBody;
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ChangeRequestBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// Prints a new request with its link. With `--wait`, follows it to its end.
@@ -49,7 +49,8 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
 /// For a command that sends only what differs from the present documents: warns of requests that are due before `--at`.
 pub async fn warn_of_earlier_steps(project: &ProjectClient, review: &ReviewArgs) {
     let Some(time) = &review.at else { return };
-    let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
+    let open =
+        project.request(operations::list_changes()).query("state", "open").pages::<ChangeRequestBody>();
     let is_earlier = |request: &&ChangeRequestBody| {
         let start = request.not_before.as_deref().and_then(parse_time);
         !request.stale

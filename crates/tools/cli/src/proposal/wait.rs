@@ -9,8 +9,8 @@ use crate::output::{
 use crate::readers::ChangedConfigs;
 use crate::temporary;
 use crate::verdict::ending;
-use guardian_client::api::{ChangeRequestBody, Code};
-use guardian_client::{Error, Method, ProjectClient};
+use guardian_client::api::{ChangeRequestBody, Code, operations};
+use guardian_client::{Error, ProjectClient};
 use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -37,7 +37,7 @@ pub async fn brief_request(
     project: &ProjectClient,
     id: u64,
 ) -> std::result::Result<ChangeRequestBody, Error> {
-    project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true).json().await
+    project.request(operations::get_change(id)).query("brief", true).json().await
 }
 
 /// How far a request must get before a wait is over. Its failure always ends the wait.
@@ -308,7 +308,7 @@ impl<'a> RequestWait<'a> {
     }
 
     async fn enqueue(&mut self) -> std::result::Result<(), Error> {
-        let call = self.project.call(Method::POST, &["changes", &self.request.id.to_string(), "apply"]);
+        let call = self.project.request(operations::apply_change(self.request.id));
         match call.query("apply", "when_ready").json().await {
             Ok(request) => self.request = request,
             // The request has changed since the read, or the members have no queue yet. The next read goes on.

@@ -4,8 +4,10 @@ use super::answers::ReachedReaders;
 use super::instances::{instances_call, list_instances, reads};
 use super::wait::{PAUSE_MIN, ReaderWait, SAMPLE_SIZE, WrittenKeys, unknown};
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, note};
-use guardian_client::api::{ChangeRequestBody, Code, EnvironmentBody, PolicyBody, TransactionAnswer};
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{
+    ChangeRequestBody, Code, EnvironmentBody, PolicyBody, TransactionAnswer, operations,
+};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::context::Target;
 use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +74,7 @@ impl ChangedConfigs {
 
     /// The keys by the environments that have or inherit them.
     async fn reach(&self, project: &ProjectClient) -> Result<BTreeMap<String, WrittenKeys>> {
-        let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
+        let list = project.request(operations::list_environments()).query("page_size", PAGE_SIZE_MAX);
         let environments = match list.pages::<EnvironmentBody>().all().await {
             Err(error) if error.code() == Some(Code::Forbidden) && !self.keys.contains_key(&None) => {
                 Vec::new()
@@ -110,7 +112,7 @@ impl ChangedConfigs {
     /// An environment with live readers of the change, if no policy concerns the change. It is only for a hint, so a
     /// sample of the instances is enough.
     pub async fn unprotected_environment(&self, project: &ProjectClient) -> Option<String> {
-        let policies = project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await.ok()?;
+        let policies = project.request(operations::list_policies()).pages::<PolicyBody>().all().await.ok()?;
         let reach = self.reach(project).await.ok()?;
         if policies.iter().any(|policy| reach.contains_key(&policy.environment)) {
             return None;

@@ -1,7 +1,7 @@
 //! Lists the instances that read some keys, and describes what they have reported.
 
-use guardian_client::api::{InstanceBody, InstanceListBody, RejectedKeyBody};
-use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{InstanceBody, InstanceListBody, RejectedKeyBody, operations};
+use guardian_client::{ApiResponse, Call, Error, PAGE_SIZE_MAX, ProjectClient};
 use std::collections::BTreeSet;
 
 /// The revision of the state in a response.
@@ -10,7 +10,10 @@ pub fn revision_of(answer: &ApiResponse) -> Option<u64> {
 }
 
 /// Reads the pages of a list of instances until it has `limit` of them. Also returns the lowest revision of the pages.
-pub async fn list_instances(call: Call, limit: usize) -> std::result::Result<(InstanceListBody, u64), Error> {
+pub async fn list_instances(
+    call: Call<InstanceListBody>,
+    limit: usize,
+) -> std::result::Result<(InstanceListBody, u64), Error> {
     let call = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into()));
     let first = call.clone().send().await?;
     let mut list = first.json::<InstanceListBody>()?;
@@ -30,9 +33,9 @@ pub(super) fn instances_call(
     project: &ProjectClient,
     environment: &str,
     keys: Option<&BTreeSet<String>>,
-) -> Call {
+) -> Call<InstanceListBody> {
     let only = keys.filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
-    project.environment(environment).call(Method::GET, &["instances"]).query_if("key", only)
+    project.environment(environment).request(operations::list_instances()).query_if("key", only)
 }
 
 pub(super) fn reads(instance: &InstanceBody, keys: Option<&BTreeSet<String>>) -> bool {

@@ -4,8 +4,8 @@ use super::{is_within, mask, places};
 use crate::optional_read::unless_refused;
 use crate::output::note;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Document, HistoryVersion};
-use guardian_client::{EnvironmentClient, Method};
+use guardian_client::EnvironmentClient;
+use guardian_client::api::{Document, HistoryVersion, operations};
 use guardian_toolkit::document::{self, leaves};
 use guardian_toolkit::failure::Result;
 
@@ -64,7 +64,7 @@ async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut poin
 
 /// The own layer of a version; `None` if it is pruned, or the caller may not read it.
 pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Result<Option<Document>> {
-    let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
+    let call = environment.request(operations::get_config_version(key, version));
     Ok(unless_refused(call.json::<HistoryVersion>().await)?.and_then(|version| version.content))
 }
 

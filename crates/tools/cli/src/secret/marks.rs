@@ -35,7 +35,7 @@ impl SecretArgs {
     }
 
     /// Adds the marks to a `PATCH`.
-    pub fn attach(&self, call: Call) -> Call {
+    pub fn attach<Response>(&self, call: Call<Response>) -> Call<Response> {
         let call = self.secret.iter().fold(call, |call, pointer| call.query("secret", pointer));
         self.unseal.iter().fold(call, |call, pointer| call.query("unseal", pointer))
     }

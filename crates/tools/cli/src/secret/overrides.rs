@@ -3,8 +3,8 @@
 use super::{exposure, places};
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
-use guardian_client::api::{ConfigBody, ConfigMeta, EnvironmentBody};
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{ConfigBody, ConfigMeta, EnvironmentBody, operations};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use std::iter::successors;
 
 /// Checks the secrets that the previous version lacks, in the layers above that the caller may read.
@@ -20,7 +20,7 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, config: &Co
         return;
     }
 
-    let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
+    let list = project.request(operations::list_environments()).query("page_size", PAGE_SIZE_MAX);
     let all = list.pages::<EnvironmentBody>().all().await.unwrap_or_default();
     let base_of = |name: &str| all.iter().find(|environment| environment.name == name)?.base.as_deref();
 
@@ -29,7 +29,7 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, config: &Co
             continue;
         }
 
-        let call = project.environment(name).call(Method::GET, &["configs", key]).query("layer", "own");
+        let call = project.environment(name).request(operations::get_config(key)).query("layer", "own");
         let Ok(own) = call.json::<ConfigBody>().await else { continue };
         let plain: Vec<_> =
             sealed.iter().filter(|pointer| exposure::has_plaintext(&own.content, pointer)).collect();

@@ -2,8 +2,8 @@
 
 use crate::invocation::Invocation;
 use crate::output::note;
-use guardian_client::api::EnvironmentDetail;
-use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_client::api::{EnvironmentDetail, operations};
+use guardian_client::{PAGE_SIZE_MAX, ProjectClient};
 use std::collections::BTreeSet;
 use std::iter::successors;
 
@@ -12,8 +12,8 @@ pub async fn check(invocation: &Invocation, project: &ProjectClient, bases: &BTr
     if bases.is_empty() {
         return;
     }
-    let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
-    let all = list.pages::<EnvironmentDetail>().all().await.unwrap_or_default();
+    let list = project.request(operations::list_environments()).query("page_size", PAGE_SIZE_MAX);
+    let all = list.untyped().pages::<EnvironmentDetail>().all().await.unwrap_or_default();
     let base_of =
         |name: &str| all.iter().find(|listed| listed.environment.name == name)?.environment.base.as_deref();
     for name in

@@ -3,8 +3,8 @@
 use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use guardian_client::api::{ImpactBody, MEASURES, PolicyBody, RolloutPlanBody, UntestedBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::ProjectClient;
+use guardian_client::api::{ImpactBody, MEASURES, PolicyBody, RolloutPlanBody, UntestedBody, operations};
 use guardian_toolkit::failure::Failure;
 use guardian_toolkit::given_time::seconds;
 use std::time::Duration;
@@ -172,7 +172,7 @@ fn duration(text: &str) -> Result<u32, String> {
 /// that out only after an earlier change, or after the user's work in an editor.
 pub async fn require_plan(project: &ProjectClient, terms: &RolloutTerms) -> Result<(), Failure> {
     let Err(reason) = terms.clone().build_on(None) else { return Ok(()) };
-    match project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await {
+    match project.request(operations::list_policies()).pages::<PolicyBody>().all().await {
         Ok(policies) if policies.iter().all(|policy| policy.min_plan.is_none()) => {
             Err(Failure::usage(reason))
         }

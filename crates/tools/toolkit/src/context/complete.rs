@@ -3,8 +3,8 @@
 use super::{Options, Target};
 use crate::failure::Result;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
-use guardian_client::api::{EnvironmentBody, List, ProjectBody};
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::{EnvironmentBody, List, ProjectBody, operations};
 use serde::de::DeserializeOwned;
 use std::ffi::OsStr;
 use std::time::Duration;
@@ -15,7 +15,7 @@ const TIMEOUT: Duration = Duration::from_millis(1500);
 /// Completes names of projects.
 pub(super) fn projects() -> ArgValueCompleter {
     ArgValueCompleter::new(|typed: &OsStr| {
-        let call = |target: &Target| Ok(target.client()?.call(Method::GET, &["projects"]));
+        let call = |target: &Target| Ok(target.client()?.request(operations::list_projects()));
         fetch(&typed.to_string_lossy(), call, |item: ProjectBody| Some(item.name))
     })
 }
@@ -23,7 +23,7 @@ pub(super) fn projects() -> ArgValueCompleter {
 /// Completes names of environments.
 pub fn environments() -> ArgValueCompleter {
     ArgValueCompleter::new(|typed: &OsStr| {
-        let call = |target: &Target| Ok(target.project()?.call(Method::GET, &["environments"]));
+        let call = |target: &Target| Ok(target.project()?.request(operations::list_environments()));
         fetch(&typed.to_string_lossy(), call, |item: EnvironmentBody| Some(item.name))
     })
 }
@@ -32,7 +32,7 @@ pub fn environments() -> ArgValueCompleter {
 /// because a completion cannot report errors.
 pub fn fetch<T: DeserializeOwned>(
     typed: &str,
-    call: impl FnOnce(&Target) -> Result<Call>,
+    call: impl FnOnce(&Target) -> Result<Call<List<T>>>,
     name: fn(T) -> Option<String>,
 ) -> Vec<CompletionCandidate> {
     let items = || -> Option<List<T>> {

@@ -5,7 +5,8 @@ use crate::failure::Failure;
 use crate::output::note;
 use crate::pauses::doubling;
 use futures_util::{Stream, StreamExt as _};
-use guardian_client::{EnvironmentClient, Method};
+use guardian_client::EnvironmentClient;
+use guardian_client::api::operations;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -39,7 +40,7 @@ pub async fn next_event<S: Stream + Unpin, F: Future<Output = ()>>(
 /// The reason why no node answers; `None` if one does, even with a refusal.
 pub async fn obstacle(environment: &EnvironmentClient) -> Option<Failure> {
     let call =
-        environment.call(Method::GET, &["configs"]).query("page_size", 1).query("consistency", "stale");
+        environment.request(operations::list_configs()).query("page_size", 1).query("consistency", "stale");
     let error = call.send().await.err()?;
     (error.is_temporary() && error.problem().is_none()).then(|| error.into())
 }

@@ -2,20 +2,19 @@
 
 use super::sign_in::signed_in;
 use crate::extract::{Anonymous, CallbackQuery, ModeQuery, ProviderPath, Query, RedirectQuery};
-use crate::openapi::{ANONYMOUS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::{console, cookie};
 use application::identity::{FinishExternal, SignInResult};
+use axum::Router;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use domain::Digest;
-use guardian_api::{List, ProviderBody, ProviderRedirectBody, SignInResultBody};
+use guardian_api::{List, ProviderBody, ProviderRedirectBody};
 use http::{HeaderMap, StatusCode};
 use secrecy::ExposeSecret;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Prefixes of the state cookie's value: `BROWSER` if the session will use cookies, `CONSOLE` if the callback also
 /// redirects to the console, otherwise `PLAIN`.
@@ -23,37 +22,16 @@ const CONSOLE: &str = "console.";
 const BROWSER: &str = "cookie.";
 const PLAIN: &str = "plain.";
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_providers))
-        .routes(routes!(begin_provider_sign_in))
-        .routes(routes!(finish_provider_sign_in))
+pub(super) fn routes() -> Router<Api> {
+    routes![list_providers, begin_provider_sign_in, finish_provider_sign_in]
 }
 
-refusals! {
-    ListRefusals: ANONYMOUS;
-    BeginRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable];
-    FinishRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable,
-        Code::ProviderRefused,
-        Code::RegistrationClosed, Code::SignInFailed, Code::Taken, Code::UserLocked, Code::ProjectSuspended];
-}
-
-/// List identity providers
-#[utoipa::path(get, path = "/api/v1/auth/providers", tag = "auth", security(()),
-    responses((status = 200, description = "The identity providers", body = List<ProviderBody>), ListRefusals))]
 async fn list_providers(State(api): State<Api>) -> Result<Response, Problem> {
     let names = api.app.identity()?.external.providers();
     let items = names.iter().map(|name| ProviderBody { name: name.to_string() }).collect();
     Ok(Reply::json(StatusCode::OK, &List::<ProviderBody>::whole(items))?.done())
 }
 
-/// Start a sign-in at an identity provider
-///
-/// Sets a cookie that the callback needs, and returns the URL for the browser.
-#[utoipa::path(post, path = "/api/v1/auth/providers/{provider}/begin", tag = "auth", security(()),
-    extensions(("x-handling" = json!("sign_in"))),
-    params(ProviderPath, ModeQuery, RedirectQuery),
-    responses((status = 200, description = "The URL for the browser", body = ProviderRedirectBody), BeginRefusals))]
 async fn begin_provider_sign_in(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -72,15 +50,6 @@ async fn begin_provider_sign_in(
     Ok(response)
 }
 
-/// Finish a sign-in at an identity provider
-///
-/// The identity provider redirects the browser here. After `redirect=console`, the response is a redirect to the console.
-#[utoipa::path(get, path = "/api/v1/auth/providers/{provider}/callback", tag = "auth", security(()),
-    extensions(("x-handling" = json!("callback"))),
-    params(ProviderPath, CallbackQuery),
-    responses((status = 200, description = "The session, or the challenge for the second factor",
-        body = SignInResultBody),
-        (status = 303, description = "The redirect to the console"), FinishRefusals))]
 async fn finish_provider_sign_in(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,

@@ -8,10 +8,10 @@ mod security_keys;
 mod sign_in;
 
 use crate::state::Api;
-use utoipa_axum::router::OpenApiRouter;
+use axum::Router;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
+pub(super) fn routes() -> Router<Api> {
+    Router::new()
         .merge(sign_in::routes())
         .merge(account::routes())
         .merge(factors::routes())

@@ -3,43 +3,32 @@
 use super::sign_in::signed_with;
 use crate::convert::auth::security_key_body;
 use crate::extract::{Anonymous, Caller, JsonBody, ModeQuery, Query, RequestHead, SecurityKeyPath};
-use crate::openapi::{ANONYMOUS, BODY, COMMON, IDENTITY, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use application::identity::{AnswerChallenge, FactorAnswer};
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::KeyLabel;
 use guardian_api::{
     AddedSecurityKeyBody, Document, EnrolmentRequestBody, KeyChallengeBody, KeyChallengeRequestBody,
-    KeyOptionsBody, KeyResponseBody, NewSecurityKeyBody, SecondFactorsBody, SignInBody,
+    KeyOptionsBody, KeyResponseBody, NewSecurityKeyBody, SecondFactorsBody,
 };
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(list_security_keys, add_security_key))
-        .routes(routes!(begin_security_key))
-        .routes(routes!(remove_security_key))
-        .routes(routes!(challenge_security_key))
-        .routes(routes!(verify_security_key))
+pub(super) fn routes() -> Router<Api> {
+    routes![
+        list_security_keys,
+        add_security_key,
+        begin_security_key,
+        remove_security_key,
+        challenge_security_key,
+        verify_security_key
+    ]
 }
 
-refusals! {
-    ListRefusals: COMMON, IDENTITY;
-    BeginRefusals: COMMON, IDENTITY, BODY, &[Code::SignInFailed, Code::TooManyAttempts];
-    AddRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::Taken];
-    RemoveRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::SecondFactorNotFound, Code::SignInFailed,
-        Code::TooManyAttempts];
-    SignInRefusals: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::UserLocked];
-}
-
-/// List the caller's security keys
-#[utoipa::path(get, path = "/api/v1/auth/security-keys", tag = "auth",
-    responses((status = 200, description = "The forms of the second factor", body = SecondFactorsBody), ListRefusals))]
 async fn list_security_keys(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let methods = api.app.identity()?.factors.methods(&ctx).await?;
     let body = SecondFactorsBody {
@@ -50,11 +39,6 @@ async fn list_security_keys(State(api): State<Api>, Caller(ctx): Caller) -> Resu
     Ok(Reply::json(StatusCode::OK, &body)?.done())
 }
 
-/// Start the registration of a security key
-///
-/// The same session must finish it within ten minutes. Needs `http.public_url` with a host name.
-#[utoipa::path(post, path = "/api/v1/auth/security-keys/options", tag = "auth", request_body = EnrolmentRequestBody,
-    responses((status = 200, description = "The options for the browser", body = KeyOptionsBody), BeginRefusals))]
 async fn begin_security_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -67,11 +51,6 @@ async fn begin_security_key(
         .done())
 }
 
-/// Add a security key
-///
-/// From then on, sign-ins need the second factor. The first second factor revokes all other sessions of the user.
-#[utoipa::path(post, path = "/api/v1/auth/security-keys", tag = "auth", request_body = NewSecurityKeyBody,
-    responses((status = 201, description = "The security key", body = AddedSecurityKeyBody), AddRefusals))]
 async fn add_security_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -85,12 +64,6 @@ async fn add_security_key(
     Ok(Reply::json(StatusCode::CREATED, &body)?.done())
 }
 
-/// Remove a security key
-///
-/// The only form of a second factor is not removed; remove the second factor instead.
-#[utoipa::path(post, path = "/api/v1/auth/security-keys/{security_key}/removal", tag = "auth",
-    params(SecurityKeyPath), request_body = EnrolmentRequestBody,
-    responses((status = 204, description = "Deleted"), RemoveRefusals))]
 async fn remove_security_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -103,12 +76,6 @@ async fn remove_security_key(
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }
 
-/// Get the challenge for a security key
-///
-/// Between the two steps of a sign-in. Each challenge allows one response, and replaces the user's previous one.
-#[utoipa::path(post, path = "/api/v1/auth/second-factor/key-options", tag = "auth", security(()),
-    extensions(("x-handling" = json!("sign_in"))), request_body = KeyChallengeRequestBody,
-    responses((status = 200, description = "The ways to complete the sign-in", body = KeyChallengeBody), SignInRefusals))]
 async fn challenge_security_key(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -120,10 +87,6 @@ async fn challenge_security_key(
     Ok(Reply::json(StatusCode::OK, &KeyChallengeBody { options, totp: challenge.has_totp })?.done())
 }
 
-/// Complete a sign-in with a security key
-#[utoipa::path(post, path = "/api/v1/auth/second-factor/key", tag = "auth", security(()),
-    extensions(("x-handling" = json!("token"))), params(ModeQuery), request_body = KeyResponseBody,
-    responses((status = 200, description = "The session", body = SignInBody), SignInRefusals))]
 async fn verify_security_key(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,

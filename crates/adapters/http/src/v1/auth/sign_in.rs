@@ -6,58 +6,26 @@ use crate::convert::auth::{
 use crate::convert::user::user_body;
 use crate::cookie;
 use crate::extract::{Anonymous, Caller, JsonBody, ModeQuery, Query, RequestHead, by_cookie};
-use crate::openapi::{ANONYMOUS, BODY, COMMON, IDENTITY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::request_info::RequestInfo;
+use crate::routes::routes;
 use crate::state::Api;
 use application::identity::{Refresh, SessionTokens, SignInResult};
 use application::{AddressRefusal, Error};
 use axum::Extension;
+use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use guardian_api::{
-    BootstrapBody, LoginBody, RefreshBody, RegisterBody, SecondFactorBody, SignInBody, SignInResultBody,
-    UserBody,
-};
+use guardian_api::RefreshBody;
 use http::{HeaderValue, StatusCode};
 use std::sync::Arc;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
-        .routes(routes!(bootstrap))
-        .routes(routes!(register))
-        .routes(routes!(login))
-        .routes(routes!(verify_second_factor))
-        .routes(routes!(refresh))
-        .routes(routes!(logout))
-        .routes(routes!(jwks))
+pub(super) fn routes() -> Router<Api> {
+    routes![bootstrap, register, login, verify_second_factor, refresh, logout, jwks]
 }
 
-refusals! {
-    BootstrapRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::SignInFailed,
-        Code::Taken, Code::NetworkNotAllowed,
-        Code::Contended, Code::InvalidName];
-    RegisterRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::ProjectSuspended,
-        Code::InvitationNotFound, Code::Taken,
-        Code::QuotaExceeded, Code::InvalidName];
-    LoginRefusals: ANONYMOUS, BODY, &[Code::SignInFailed, Code::CsrfFailed, Code::InvalidName, Code::UserLocked];
-    SecondFactorRefusals: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::CsrfFailed, Code::UserLocked,
-        Code::ClusterKeyMissing];
-    RefreshRefusals: ANONYMOUS, BODY, &[Code::SessionOver, Code::CsrfFailed];
-    LogoutRefusals: COMMON, IDENTITY, &[Code::SessionOver, Code::TooManyAttempts];
-    ReadRefusals: ANONYMOUS;
-}
-
-/// Create the first administrator
-///
-/// Needs the bootstrap token. Works only while there are no users.
-#[utoipa::path(post, path = "/api/v1/auth/bootstrap", tag = "auth", security(()),
-    extensions(("x-handling" = json!("sign_in"))), request_body = BootstrapBody,
-    responses((status = 201, description = "The user", body = UserBody), BootstrapRefusals))]
 async fn bootstrap(
     State(api): State<Api>,
     Extension(info): Extension<Arc<RequestInfo>>,
@@ -72,12 +40,6 @@ async fn bootstrap(
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
 
-/// Register an account
-///
-/// Needs an invitation, unless registration is open.
-#[utoipa::path(post, path = "/api/v1/auth/register", tag = "auth", security(()),
-    extensions(("x-handling" = json!("sign_in"))), request_body = RegisterBody,
-    responses((status = 201, description = "The user", body = UserBody), RegisterRefusals))]
 async fn register(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -88,14 +50,6 @@ async fn register(
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
 
-/// Sign in
-///
-/// An unknown user, a wrong password and a deactivated account have the same response. A user with a second
-/// factor receives a challenge.
-#[utoipa::path(post, path = "/api/v1/auth/login", tag = "auth", security(()),
-    extensions(("x-handling" = json!("login"))), params(ModeQuery), request_body = LoginBody,
-    responses((status = 200, description = "The session, or the challenge for the second factor",
-        body = SignInResultBody), LoginRefusals))]
 async fn login(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -119,11 +73,6 @@ async fn login(
     signed_in(&signed, mode.browser())
 }
 
-/// Complete a sign-in with the second factor
-#[utoipa::path(post, path = "/api/v1/auth/second-factor", tag = "auth", security(()),
-    extensions(("x-handling" = json!("token"))), params(ModeQuery),
-    request_body = SecondFactorBody,
-    responses((status = 200, description = "The session", body = SignInBody), SecondFactorRefusals))]
 async fn verify_second_factor(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -139,13 +88,6 @@ async fn verify_second_factor(
     signed_with(&signed, mode.browser())
 }
 
-/// Refresh a session
-///
-/// A refresh token works once. Reusing it revokes the session, unless the same client retries within 10 seconds: that
-/// retry gets the same response. A browser sends an empty object and its cookie.
-#[utoipa::path(post, path = "/api/v1/auth/refresh", tag = "auth", security(()),
-    extensions(("x-handling" = json!("token"))), request_body = RefreshBody,
-    responses((status = 200, description = "The session", body = SignInBody), RefreshRefusals))]
 async fn refresh(
     State(api): State<Api>,
     Anonymous(caller): Anonymous,
@@ -175,12 +117,6 @@ async fn refresh(
     }
 }
 
-/// Sign out
-///
-/// Revokes the caller's session, immediately and on every node. If a browser's access token has expired, its refresh
-/// cookie identifies the session. The cookies are removed in any case.
-#[utoipa::path(post, path = "/api/v1/auth/logout", tag = "auth",
-    responses((status = 204, description = "The session has ended"), LogoutRefusals))]
 async fn logout(
     State(api): State<Api>,
     caller: Result<Caller, Problem>,
@@ -211,13 +147,6 @@ async fn logout(
     }
 }
 
-/// Read the public keys of access tokens
-///
-/// A JWK set (RFC 7517), for services that verify access tokens themselves.
-#[utoipa::path(get, path = "/.well-known/jwks.json", tag = "auth", security(()),
-    responses((status = 200, description = "The JWK set", body = serde_json::Value,
-        example = json!({"keys": [{"kty": "OKP", "crv": "Ed25519", "use": "sig", "alg": "EdDSA", "kid": "kPrK_qmxVWaY",
-            "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]})), ReadRefusals))]
 async fn jwks(State(api): State<Api>) -> Result<Response, Problem> {
     let keys = api.app.identity()?.sign_in.jwks();
     let kind = HeaderValue::from_static("application/json");

@@ -11,10 +11,10 @@ mod user_ids;
 mod users;
 
 use crate::state::Api;
-use utoipa_axum::router::OpenApiRouter;
+use axum::Router;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new()
+pub(super) fn routes() -> Router<Api> {
+    Router::new()
         .merge(users::routes())
         .merge(user_ids::routes())
         .merge(offboarding::routes())

@@ -3,37 +3,24 @@
 use crate::convert::audit::audit_record_body;
 use crate::convert::user::{changed_user_body, made_keys_body, user_body};
 use crate::extract::{Caller, PageQuery, Query, RevokeKeysQuery, UserPath};
-use crate::openapi::{COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::RequestContext;
+use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use domain::{Revision, UserId};
-use guardian_api::{PersonalDataBody, PersonalFactBody, UpdatedUserBody};
+use guardian_api::{PersonalDataBody, PersonalFactBody};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(export_own_data)).routes(routes!(export_user_data, erase_user))
+pub(super) fn routes() -> Router<Api> {
+    routes![export_own_data, export_user_data, erase_user]
 }
 
-refusals! {
-    OwnRefusals: COMMON, IDENTITY, LIST, &[Code::SecondFactorRequired];
-    ExportRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::UserNotFound];
-    EraseRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound, Code::Taken,
-        Code::LastAdministrator, Code::BeyondOwnRights];
-}
-
-/// Export the caller's personal data
-///
-/// Only `audit` differs between the pages.
-#[utoipa::path(get, path = "/api/v1/auth/personal-data", tag = "auth", params(PageQuery),
-    responses((status = 200, description = "The data", body = PersonalDataBody), OwnRefusals))]
 async fn export_own_data(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -42,11 +29,6 @@ async fn export_own_data(
     export(&api, &ctx, None, &page).await
 }
 
-/// Export the personal data of a user
-///
-/// Needs the permissions to read users and the audit of the platform. Only `audit` differs between the pages.
-#[utoipa::path(get, path = "/api/v1/users/{user}/personal-data", tag = "users", params(UserPath, PageQuery),
-    responses((status = 200, description = "The data", body = PersonalDataBody), ExportRefusals))]
 async fn export_user_data(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -81,13 +63,6 @@ async fn export(
     Ok(Reply::json(StatusCode::OK, &body)?.done())
 }
 
-/// Erase the personal data of a user
-///
-/// Permanently removes the name, addresses, credentials and roles. The id stays, and the audit stays verifiable. API
-/// keys, join tokens and trust rules that the user created stay valid unless `revoke_api_keys` is `true`; the
-/// response lists them.
-#[utoipa::path(delete, path = "/api/v1/users/{user}/personal-data", tag = "users", params(UserPath, RevokeKeysQuery),
-    responses((status = 200, description = "What is left of the user", body = UpdatedUserBody), EraseRefusals))]
 async fn erase_user(
     State(api): State<Api>,
     Caller(ctx): Caller,

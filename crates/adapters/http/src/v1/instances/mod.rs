@@ -8,42 +8,27 @@ use crate::extract::{
     Caller, EnvironmentPath, InstanceListQuery, InstancePath, NamesUsedKeys, PageQuery, Query, ReadQuery,
     ReportBytes,
 };
-use crate::openapi::{BODY, COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::server::EarlyClose;
 use crate::state::Api;
 use application::fleet::{InstancePosition, ReportRefusal};
 use application::ports::{Consistency, Freshness};
+use axum::Router;
 use axum::extract::{Extension, OriginalUri, State};
 use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report, reported_uses};
 use domain::InstanceName;
 use guardian_api::{
-    ALL_ROUTES_HEADER, InstanceBody, InstanceListBody, InstanceReportBody, NEWEST_REPORT_VERSION,
-    REPORT_AFTER_HEADER, REPORT_VERSION_HEADER, RESTART_HEADER, ROUTES_HEADER,
+    ALL_ROUTES_HEADER, InstanceListBody, InstanceReportBody, NEWEST_REPORT_VERSION, REPORT_AFTER_HEADER,
+    REPORT_VERSION_HEADER, RESTART_HEADER, ROUTES_HEADER,
 };
 use http::{HeaderValue, StatusCode, Uri};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_instances)).routes(routes!(
-        get_instance,
-        report_instance,
-        delete_instance
-    ))
-}
-
-/// Refusals of reports and goodbyes.
-const REPORT: &[Code] = &[Code::InvalidParameter, Code::InvalidBody, Code::Unavailable, Code::OutcomeUnknown];
-
-refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::InstanceNotFound];
-    ReportRefusals: COMMON, REPORT, BODY, IN_ENVIRONMENT, &[Code::QuotaExceeded];
-    GoodbyeRefusals: COMMON, REPORT, IN_ENVIRONMENT;
+pub(super) fn routes() -> Router<Api> {
+    routes![list_instances, get_instance, report_instance, delete_instance]
 }
 
 /// The fleet matters most during an outage, so a read needs no leader unless it asks for a consistency.
@@ -58,14 +43,6 @@ fn position(text: &str) -> Option<InstancePosition> {
     Some((InstanceName::parse(name).ok()?, credential.to_owned()))
 }
 
-/// List instances
-///
-/// Sorted by id, without those that said goodbye. Needs the permission to read the environment or all its configs; with
-/// `key`, to read that config. Reports reach other nodes within a second. `consistency` concerns the configs that they
-/// are compared with, and defaults to `linearizable-or-stale`.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/instances", tag = "fleet",
-    params(EnvironmentPath, InstanceListQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of instances", body = InstanceListBody), ListRefusals))]
 async fn list_instances(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -105,13 +82,6 @@ async fn list_instances(
         .done())
 }
 
-/// Read an instance
-///
-/// If several credentials report with this id: the caller's own instance, or else the one that reported last.
-/// `consistency` defaults to `linearizable-or-stale`.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
-    tag = "fleet", params(InstancePath, ReadQuery),
-    responses((status = 200, description = "The instance", body = InstanceBody), ReadRefusals))]
 async fn get_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -132,19 +102,6 @@ async fn get_instance(
         .done())
 }
 
-/// Report the state of an instance
-///
-/// Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
-/// memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys.
-#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
-    tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
-    responses((status = 204, description = "Stored", headers(
-        ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
-        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 4."),
-        ("Guardian-Routes" = Option<String>, description = "The numbers of the routes that the next report should list."),
-        ("Guardian-All-Routes" = Option<bool>, description = "Whether the next report should list all routes, with their counts."),
-        ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
-        ReportRefusals))]
 async fn report_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -214,22 +171,11 @@ async fn without_malformed_counts(
     Ok(body.map(|body| (body, measures::MALFORMED)))
 }
 
-#[derive(serde::Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-struct GoodbyeQuery {
-    /// The process that leaves, so that its goodbye cannot remove a successor with the same id.
-    #[param(min_length = 1, max_length = 64, example = "7f3a9c")]
+#[derive(serde::Deserialize)]
+pub(crate) struct GoodbyeQuery {
     boot_id: Option<String>,
 }
 
-/// Say goodbye, or forget an instance
-///
-/// An instance sends this on a clean stop, so that it counts neither as lost nor as restarted. A caller with
-/// `project:enrolment:write` and no instance of this id forgets the instances of all credentials. Their next report
-/// brings them back. An unknown id is no error.
-#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
-    tag = "fleet", params(InstancePath, GoodbyeQuery),
-    responses((status = 204, description = "The instance has left"), GoodbyeRefusals))]
 async fn delete_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -9,69 +9,30 @@ use crate::extract::{
     EnvironmentPath, KeyQuery, LastEventId, LastStateMark, Query, ReadingCaller, RevealQuery, SnapshotForm,
     WatchQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, REVEAL, refusals};
-use crate::problem::{Code, Problem};
+use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::routes::routes;
 use crate::server::{Backlogged, EarlyClose};
 use crate::state::Api;
 use crate::watchers::{WatchSlot, event_text};
 use application::ports::{Consistency, Freshness};
 use application::{ActiveWatch, OpenWatch, WatchPart};
+use axum::Router;
 use axum::body::Body;
 use axum::extract::{Extension, State};
 use axum::response::Response;
 use bytes::Bytes;
 use domain::{ConfigRevision, Revision};
-use guardian_api::{WatchBookmark, WatchEvent};
+use guardian_api::WatchBookmark;
 use http::{HeaderValue, StatusCode};
 use std::convert::Infallible;
 use std::pin::Pin;
 use tokio::time::{Instant, Sleep, sleep};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(watch_configs))
+pub(super) fn routes() -> Router<Api> {
+    routes![watch_configs]
 }
 
-refusals! {
-    WatchRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
-}
-
-/// Watch configs
-///
-/// A stream of Server-Sent Events: `put` and `delete` for each change, in order, and `bookmark` after a time
-/// without changes.
-///
-/// Unless the watch is resumed, the stream starts with a snapshot of all matching configs at one revision: `reset`, one
-/// `put` for each config, `synced`. A snapshot is also sent if the history since the resume point was pruned; it
-/// replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
-/// configs as `items`, in one line of any length.
-///
-/// Only the last event of a revision has an `id`: the revision number. `Last-Event-ID` or `after_revision` resumes
-/// after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
-/// the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
-/// be resumed at another node.
-///
-/// Without `reveal`, the stream also ends before a document with secrets, and the next request gets 409.
-///
-/// For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
-///
-/// With `form=state`, the events are `state` and `heartbeat` instead. A `state` has `revision`, `full`, `more`, `put`,
-/// `delete`, `errors` and `candidates`, and its `id` is opaque. `docs/state-stream.md` has the protocol.
-#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/watch", tag = "configs",
-    extensions(("x-handling" = json!("watch"))),
-    params(EnvironmentPath, KeyQuery, WatchQuery, RevealQuery,
-        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
-        ("Last-Event-ID" = Option<String>, Header, example = "1",
-            description = "Resume after the event with this id")),
-    responses((status = 200, description = "The stream of events. The schema describes the `data` of an event",
-        body = WatchEvent, content_type = "text/event-stream",
-        headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"),
-            ("Guardian-Heartbeat-Ms" = Option<u64>, description = "With `form=state`: the longest time until the first event"),
-            ("Guardian-Report-Version" = Option<u32>, description = "With `form=state`: the newest form of a report that the node accepts"),
-            ("Guardian-Report-After-Ms" = Option<u64>, description = "With `form=state`: the longest time between two reports"))),
-        WatchRefusals))]
 #[expect(clippy::too_many_arguments, reason = "each is an extractor")]
 async fn watch_configs(
     State(api): State<Api>,

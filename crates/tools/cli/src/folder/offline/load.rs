@@ -9,8 +9,10 @@ use crate::folder::manifest::Manifest;
 use crate::folder::schemas;
 use crate::folder::server::KeyTrace;
 use crate::output::{inert, note};
-use guardian_client::api::{BaseField, BindingField, LayerModeBody, NewEnvironment, ViolationBody};
-use guardian_client::{Client, Method, ProjectClient};
+use guardian_client::api::{
+    BaseField, BindingField, LayerModeBody, NewEnvironment, ViolationBody, operations,
+};
+use guardian_client::{Client, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
 
@@ -57,10 +59,15 @@ pub(super) async fn load(
 
 /// The environments have their final settings at once, so that one refusal lists the errors of all.
 async fn create_project(client: &Client, manifest: &Manifest) -> Result<ProjectClient> {
-    let new = serde_json::json!({ "name": manifest.project });
-    client.call(Method::POST, &["projects"]).body(&new).send().await?;
+    let new = guardian_client::api::NewProject::new(&manifest.project);
+    client.request(operations::create_project(&new)).send().await?;
     let project = client.project(&manifest.project);
-    project.call(Method::DELETE, &["environments", "default"]).header("If-Match", "*").send().await?;
+    project
+        .environment("default")
+        .request(operations::delete_environment())
+        .header("If-Match", "*")
+        .send()
+        .await?;
 
     for name in manifest.bases_first() {
         let settings = &manifest.environments[name];
@@ -71,7 +78,7 @@ async fn create_project(client: &Client, manifest: &Manifest) -> Result<ProjectC
             description: None,
             unprotected: Some(settings.unprotected),
         };
-        let made = project.call(Method::POST, &["environments"]).body(&new).send().await;
+        let made = project.request(operations::create_environment(&new)).send().await;
         made.map_err(|error| Failure::from(error).during(format_args!("environment {name}")))?;
     }
     Ok(project)

@@ -11,8 +11,7 @@ use super::report::{AnnotationArgs, FileFault};
 use crate::invocation::Invocation;
 use crate::output::{counted, inert, note};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::LayerModeBody;
+use guardian_client::api::{LayerModeBody, operations};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use load::{LoadPurpose, load};
@@ -98,7 +97,8 @@ pub async fn rendered(folder: &Path, environment: &str) -> Result<RenderedEnviro
             let faults = FileFault::behind(&failure, folder);
             located(failure, &faults)
         })?;
-        let call = node.client.environment(&manifest.project, environment).call(Method::GET, &["export"]);
+        let call =
+            node.client.environment(&manifest.project, environment).request(operations::export_environment());
         let export = call.query("reveal", true).send().await?;
         Ok(loaded.placeholders.fill(&String::from_utf8_lossy(&export.body), &local, environment))
     };

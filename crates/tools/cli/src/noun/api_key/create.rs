@@ -8,8 +8,7 @@ use crate::invocation::Invocation;
 use crate::noun::scope;
 use crate::noun::shown_once::{ShownOnce, if_lost};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{ApiKeyRequestBody, Code, CreatedApiKeyBody, PERMISSIONS};
+use guardian_client::api::{ApiKeyRequestBody, Code, CreatedApiKeyBody, PERMISSIONS, operations};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 
@@ -117,7 +116,11 @@ pub(super) async fn create(invocation: &Invocation, mut args: CreateArgs) -> Res
     body.networks = some(args.networks);
     body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
 
-    let call = owner.call(invocation, Method::POST, &["api-keys"])?.body(&body);
+    let call = owner.request(
+        invocation,
+        operations::create_platform_api_key(&body),
+        operations::create_api_key(&body),
+    )?;
     let platform = if owner.platform { " --platform" } else { "" };
     let advice = |id: &str| {
         if args.for_assistant {

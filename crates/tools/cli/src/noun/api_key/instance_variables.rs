@@ -4,8 +4,7 @@ use crate::invocation::Invocation;
 use crate::noun::whole;
 use crate::output::note;
 use crate::prompt;
-use guardian_client::Method;
-use guardian_client::api::{CreatedApiKeyBody, EnvironmentBody};
+use guardian_client::api::{CreatedApiKeyBody, EnvironmentBody, operations};
 use guardian_toolkit::context::DEFAULT_ENVIRONMENT;
 use guardian_toolkit::failure::Result;
 
@@ -35,7 +34,7 @@ async fn environment(invocation: &Invocation, key: &CreatedApiKeyBody) -> Option
     let names: Vec<String> = if let Some(scope) = &key.item.environments {
         scope.clone()
     } else {
-        let call = whole(invocation.project().ok()?.call(Method::GET, &["environments"]));
+        let call = whole(invocation.project().ok()?.request(operations::list_environments()));
         let all = call.pages::<EnvironmentBody>().all().await.ok()?;
         all.into_iter().map(|environment| environment.name).collect()
     };

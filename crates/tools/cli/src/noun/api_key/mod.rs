@@ -13,8 +13,9 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use create::{ALL, CreateArgs};
-use guardian_client::Method;
-use guardian_client::api::{ApiKeyBody, ApiKeyGrantBody, Code, KeyLeftoversBody, NoBody, PERMISSIONS};
+use guardian_client::api::{
+    ApiKeyBody, ApiKeyGrantBody, Code, KeyLeftoversBody, NoBody, PERMISSIONS, operations,
+};
 use guardian_toolkit::failure::Result;
 use owner::{ALL_PROJECTS, KeyOwnerArg, with_advice};
 use rotate::{RotateArgs, leftover_lines};
@@ -99,10 +100,14 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
 async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     match command {
         ApiKeyCommand::List(owner) => {
-            let keys = whole(owner.call(invocation, Method::GET, &["api-keys"])?)
-                .pages::<ApiKeyBody>()
-                .all()
-                .await?;
+            let keys = whole(owner.request(
+                invocation,
+                operations::list_platform_api_keys(),
+                operations::list_api_keys(),
+            )?)
+            .pages::<ApiKeyBody>()
+            .all()
+            .await?;
             let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
                 .minor_column("USED", |key| key.last_used_at.as_deref().map_or_default(ago))
@@ -111,7 +116,10 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             invocation.out.list(&keys, &table)
         }
         ApiKeyCommand::Get(IdArg { id, owner }) => {
-            let key: ApiKeyBody = owner.call(invocation, Method::GET, &["api-keys", &id])?.json().await?;
+            let key: ApiKeyBody = owner
+                .request(invocation, operations::get_platform_api_key(&id), operations::get_api_key(&id))?
+                .json()
+                .await?;
             invocation.out.details(&key, &id)
         }
         ApiKeyCommand::Create(args) => create::create(invocation, args).await,
@@ -123,13 +131,22 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             }
 
             let text = format!("Granted {} to the API key {id}.", permissions.join(", "));
-            let call = owner.call(invocation, Method::POST, &["api-keys", &id, "permissions"])?;
+            let grant = ApiKeyGrantBody::new(permissions);
+            let call = owner.request(
+                invocation,
+                operations::add_platform_api_key_permissions(&id, &grant),
+                operations::add_api_key_permissions(&id, &grant),
+            )?;
             let done = |_: &NoBody| Confirmation::new(&id, text);
-            invocation.change(call.body(&ApiKeyGrantBody::new(permissions)), &change.into(), done).await
+            invocation.change(call, &change.into(), done).await
         }
         ApiKeyCommand::Rotate(args) => rotate::rotate(invocation, args).await,
         ApiKeyCommand::Revoke(RevokeArgs { id, owner, change }) => {
-            let call = owner.call(invocation, Method::DELETE, &["api-keys", &id])?;
+            let call = owner.request(
+                invocation,
+                operations::revoke_platform_api_key(&id),
+                operations::revoke_api_key(&id),
+            )?;
             let done = |leftovers: &KeyLeftoversBody| {
                 let lines = [vec![format!("Revoked the API key {id}.")], leftover_lines(leftovers)].concat();
                 Confirmation::new(&id, lines.join("\n"))

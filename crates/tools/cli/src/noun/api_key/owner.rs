@@ -2,7 +2,8 @@
 
 use crate::invocation::Invocation;
 use clap::Args;
-use guardian_client::{Call, Method};
+use guardian_client::Call;
+use guardian_client::api::operation::{InCluster, InProject, Request};
 use guardian_toolkit::failure::{Failure, Result};
 
 pub(super) const ALL_PROJECTS: &str =
@@ -17,13 +18,17 @@ pub struct KeyOwnerArg {
 }
 
 impl KeyOwnerArg {
-    /// A call of a path below the owner.
-    pub(super) fn call(&self, invocation: &Invocation, method: Method, path: &[&str]) -> Result<Call> {
+    /// The call of the operation for the owner's keys.
+    pub(super) fn request<Response>(
+        &self,
+        invocation: &Invocation,
+        of_platform: Request<InCluster, Response>,
+        of_project: Request<InProject, Response>,
+    ) -> Result<Call<Response>> {
         if self.platform {
-            invocation.call(method, path)
+            invocation.request(of_platform)
         } else {
-            let project = invocation.project().map_err(|failure| with_advice(failure, self.other_owner()))?;
-            Ok(project.call(method, path))
+            Ok(invocation.project()?.request(of_project))
         }
     }
 

@@ -7,8 +7,7 @@ use crate::invocation::Invocation;
 use crate::noun::shown_once::{ShownOnce, if_lost};
 use crate::output::note;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{CreatedApiKeyBody, KeyLeftoversBody};
+use guardian_client::api::{CreatedApiKeyBody, KeyLeftoversBody, operations};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::given_time::seconds;
 
@@ -29,7 +28,11 @@ pub struct RotateArgs {
 
 pub(super) async fn rotate(invocation: &Invocation, args: RotateArgs) -> Result {
     let RotateArgs { id, owner, overlap, change } = args;
-    let call = owner.call(invocation, Method::POST, &["api-keys", &id, "rotate"])?;
+    let call = owner.request(
+        invocation,
+        operations::rotate_platform_api_key(&id),
+        operations::rotate_api_key(&id),
+    )?;
     let made = invocation.make(call.query_if("overlap_seconds", overlap), &change.into()).await;
     let made = made.map_err(|failure| if_lost(failure, |_| lost_rotation(&owner, overlap)))?;
     let Some(answer) = made else { return Ok(()) };

@@ -6,7 +6,7 @@ use crate::invocation::Invocation;
 use crate::staging::WaitLimitArg;
 use clap::Args;
 use guardian_client::api::ChangeRequestBody;
-use guardian_client::{Call, Method};
+use guardian_client::api::operation::{InProject, Request};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The id of a change request.
@@ -38,23 +38,21 @@ pub struct ActionArgs {
     message: Option<String>,
 }
 
-impl IdArg {
-    /// A call that acts on the request.
-    pub fn post(self, invocation: &Invocation, verb: &str) -> Result<Call> {
-        Ok(invocation.project()?.call(Method::POST, &["changes", &self.id.to_string(), verb]))
-    }
-}
+/// An operation that acts on a change request, such as `operations::pause_change`.
+pub type Action = fn(u64) -> Request<InProject, ChangeRequestBody>;
 
 impl ActionArgs {
     /// Acts on the request, and returns its new state. `now` is for an abort.
-    pub async fn send(self, invocation: &Invocation, verb: &str, now: bool) -> Result<ChangeRequestBody> {
-        let call = self.request.post(invocation, verb)?.query_if("now", now.then_some(true));
+    pub async fn send(self, invocation: &Invocation, action: Action, now: bool) -> Result<ChangeRequestBody> {
+        let request = action(self.request.id);
+        let verb = request.operation.id.trim_end_matches("_change");
+
+        let call = invocation.project()?.request(request).query_if("now", now.then_some(true));
         let answer = call.query_if("message", self.message).json().await.map_err(Failure::from);
         advised(invocation, self.request.id, verb, answer).await
     }
 }
 
-pub async fn act(invocation: &Invocation, args: ActionArgs, verb: &str) -> Result {
-    let request = args.send(invocation, verb, false).await?;
-    print_status(invocation, &request, if verb == "advance" { "Released the stage. " } else { "" })
+pub async fn act(invocation: &Invocation, args: ActionArgs, action: Action) -> Result {
+    print_status(invocation, &args.send(invocation, action, false).await?, "")
 }

@@ -5,8 +5,7 @@ use crate::invocation::Invocation;
 use crate::noun::first;
 use crate::output::{ListTable, actor_name, ago, inert};
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::ChangeRequestBody;
+use guardian_client::api::{ChangeRequestBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian change list`.
@@ -21,7 +20,7 @@ pub struct ListArgs {
 }
 
 pub(super) async fn list(invocation: &Invocation, ListArgs { state, limit }: ListArgs) -> Result {
-    let call = invocation.project()?.call(Method::GET, &["changes"]);
+    let call = invocation.project()?.request(operations::list_changes());
     let call = call.query_if("environment", invocation.target.explicit_environment());
     let what = if state == "open" { "open change requests" } else { "change requests" };
     let requests = first(call.another().query_if("state", (state != "all").then_some(&state)), limit).await?;

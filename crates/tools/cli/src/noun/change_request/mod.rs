@@ -15,8 +15,8 @@ use crate::proposal::{RequestWait, brief_request};
 use crate::staging::warn_of_gaps;
 use action::ApplyArgs;
 use clap::{Args, Subcommand};
-use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewCommentBody};
-use guardian_client::{Error, Method};
+use guardian_client::Error;
+use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewCommentBody, operations};
 use guardian_toolkit::advice;
 use guardian_toolkit::failure::{Failure, Result};
 use list::{ListArgs, table};
@@ -134,7 +134,7 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
     match command {
         ChangeRequestVerb::List(args) => list::list(invocation, args).await,
         ChangeRequestVerb::Inbox => {
-            let call = invocation.call(Method::GET, &["changes"])?;
+            let call = invocation.request(operations::list_inbox())?;
             let mut requests = call.clone().pages().all().await?;
             requests.extend(call.query("select", "to_confirm").pages().all().await?);
             out.list(&requests, &table("change requests wait for your approval", true))
@@ -153,8 +153,9 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
             let project = invocation.project()?;
             // Only a request that lacks nothing but its turn waits for it.
             let waits = wait && brief_request(&project, id).await?.ready;
-            let call =
-                IdArg { id }.post(invocation, "apply")?.query_if("apply", waits.then_some("when_ready"));
+            let call = project
+                .request(operations::apply_change(id))
+                .query_if("apply", waits.then_some("when_ready"));
             let request: ChangeRequestBody = call.json().await.map_err(|error| unapplied(error, id))?;
 
             if request.state == "open" {
@@ -171,10 +172,12 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Steer(command) => rollout::steer(invocation, command).await,
         ChangeRequestVerb::Undo(args) => undo::undo(invocation, &args).await,
         ChangeRequestVerb::Retry(args) => undo::retry(invocation, &args).await,
-        ChangeRequestVerb::Reject(args) => act(invocation, args, "reject").await,
-        ChangeRequestVerb::Withdraw(args) => act(invocation, args, "withdraw").await,
+        ChangeRequestVerb::Reject(args) => act(invocation, args, operations::reject_change).await,
+        ChangeRequestVerb::Withdraw(args) => act(invocation, args, operations::withdraw_change).await,
         ChangeRequestVerb::Comment(CommentArgs { request, text }) => {
-            let call = request.post(invocation, "comments")?.body(&NewCommentBody::new(text));
+            let call = invocation
+                .project()?
+                .request(operations::comment_change(request.id, &NewCommentBody::new(text)));
             let id = request.id.to_string();
             let request: ChangeRequestBody = call.json().await?;
             out.value(&request, &id, || format!("Added the comment to change request {id}."))
@@ -201,7 +204,7 @@ async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
         })?;
         request.digest
     };
-    let call = args.request.post(invocation, "approvals")?.body(&NewApprovalBody::new(digest));
+    let call = invocation.project()?.request(operations::approve_change(id, &NewApprovalBody::new(digest)));
     let approved = call.json().await.map_err(Failure::from).map_err(|failure| match failure.code {
         Some(Code::ChangeStale) => failure.advise(advice::of_stale(id)),
         _ => failure,

@@ -7,8 +7,7 @@ use crate::invocation::Invocation;
 use crate::staging::StagingArgs;
 use crate::typed_document;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::NewChangeRequestBody;
+use guardian_client::api::{NewChangeRequestBody, operations};
 use guardian_toolkit::document::{self, ScalarType};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
@@ -54,15 +53,17 @@ pub(super) async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result 
 
     let project = invocation.project()?;
     let review = ReviewArgs { propose: true, wait: args.wait, allow: args.allow, ..ReviewArgs::default() };
-    let submission = review.attach_allowed(project.call(Method::POST, &["changes"]));
+
     if rollout.lacks_stages() {
-        let tried = submission.another().body(&body).query("dry_run", true).send().await?;
+        let call = review.attach_allowed(project.request(operations::submit_change(&body)));
+        let tried = call.query("dry_run", true).send().await?;
         rollout.build_on(tried.impact()?.as_ref()).map_err(Failure::usage)?;
     }
     body.plan = rollout.plan.clone();
 
     let review = ReviewArgs { rollout, ..review };
-    let call = submission.body(&body).query_if("for_seconds", review.rollout.for_seconds);
+    let call = review.attach_allowed(project.request(operations::submit_change(&body)));
+    let call = call.query_if("for_seconds", review.rollout.for_seconds);
     let call = call.query_if("apply", (args.wait && body.not_before.is_none()).then_some("when_ready"));
     invocation.proposed(call.json().await?, &review).await
 }

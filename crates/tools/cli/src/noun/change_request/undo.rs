@@ -1,5 +1,6 @@
 //! `guardian change undo`, `retry` and `confirm`: the changes that are made from an earlier request.
 
+use super::action::Action;
 use super::action::{ApplyArgs, IdArg};
 use super::state_advice::advised;
 use super::text::{page, print_status};
@@ -12,7 +13,7 @@ use crate::readers::{ChangedConfigs, revision_of};
 use crate::staging::{IgnoreArgs, RolloutTerms};
 use clap::Args;
 use guardian_client::Call;
-use guardian_client::api::{ChangeRequestBody, Code};
+use guardian_client::api::{ChangeRequestBody, Code, operations};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::warnings;
 
@@ -46,7 +47,8 @@ pub struct ConfirmArgs {
 
 pub async fn undo(invocation: &Invocation, args: &UndoArgs) -> Result {
     let id = args.request.id;
-    let made = invocation.make(args.request.post(invocation, "undo")?, &args.change).await;
+    let call = invocation.project()?.request(operations::undo_change(id));
+    let made = invocation.make(call, &args.change).await;
     let Some(answer) = advised(invocation, id, "undo", made).await? else { return Ok(()) };
     let mut request: ChangeRequestBody = answer.json()?;
     if request.state == "aborted" {
@@ -74,8 +76,10 @@ pub async fn retry(invocation: &Invocation, args: &RetryArgs) -> Result {
     let old = args.start.request;
     let IgnoreArgs { ignore, ignore_route } = &args.ignored;
     let send = async |is_dry_run: bool| {
-        let call =
-            args.start.resubmission(invocation, "retry")?.query_if("dry_run", is_dry_run.then_some(true));
+        let call = args
+            .start
+            .resubmission(invocation, operations::retry_change)?
+            .query_if("dry_run", is_dry_run.then_some(true));
         let call = ignore.iter().fold(call, |call, name| call.query("ignore", name));
         let call = ignore_route.iter().fold(call, |call, name| call.query("ignore_route", name));
         let made = call.json::<ChangeRequestBody>().await.map_err(Failure::from);
@@ -88,8 +92,10 @@ pub async fn retry(invocation: &Invocation, args: &RetryArgs) -> Result {
 pub async fn confirm_proposal(invocation: &Invocation, args: &ConfirmArgs) -> Result {
     let proposal = args.start.request;
     let send = async |is_dry_run: bool| {
-        let call =
-            args.start.resubmission(invocation, "confirm")?.query_if("dry_run", is_dry_run.then_some(true));
+        let call = args
+            .start
+            .resubmission(invocation, operations::confirm_change)?
+            .query_if("dry_run", is_dry_run.then_some(true));
         call.json::<ChangeRequestBody>().await.map_err(Failure::from).map_err(|failure| match failure.code {
             Some(Code::NotApprover) => failure.advise("sign in as a user: guardian login"),
             Some(Code::ChangeStale) => failure.advise("ask the assistant to propose it again"),
@@ -129,10 +135,8 @@ async fn resubmit(
 
 impl ApplyArgs {
     /// The call that makes a new request from this one.
-    fn resubmission(&self, invocation: &Invocation, verb: &str) -> Result<Call> {
-        Ok(self
-            .request
-            .post(invocation, verb)?
-            .query("apply", if self.wait { "when_ready" } else { "if_ready" }))
+    fn resubmission(&self, invocation: &Invocation, action: Action) -> Result<Call<ChangeRequestBody>> {
+        let call = invocation.project()?.request(action(self.request.id));
+        Ok(call.query("apply", if self.wait { "when_ready" } else { "if_ready" }))
     }
 }

@@ -6,10 +6,12 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::noun::{scope, whole};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
+use guardian_client::api::operation::{InCluster, Request};
 use guardian_client::api::{
     Code, EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
+    operations,
 };
-use guardian_client::{Credential, EnrolmentFolder, Error, Method, ShortLivedCredential};
+use guardian_client::{Credential, EnrolmentFolder, Error, ShortLivedCredential};
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
@@ -66,8 +68,10 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
     let out = &invocation.out;
     match command {
         EnrolmentVerb::List => {
-            let all =
-                whole(invocation.project()?.call(Method::GET, &["enrolled-instances"])).pages().all().await?;
+            let all = whole(invocation.project()?.request(operations::list_enrolled_instances()))
+                .pages()
+                .all()
+                .await?;
             let table = ListTable::new("enrolled instances", "ID", |instance: &EnrolledInstanceBody| {
                 instance.id.clone()
             })
@@ -79,7 +83,7 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
             out.list(&all, &table)
         }
         EnrolmentVerb::Deregister { id, change } => {
-            let call = invocation.project()?.call(Method::DELETE, &["enrolled-instances", &id]);
+            let call = invocation.project()?.request(operations::deregister_instance(&id));
             let done = |_: &NoBody| Confirmation::new(&id, format!("Deregistered the instance {id}."));
             invocation.change(call, &change.into(), done).await
         }
@@ -89,7 +93,7 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
             let credential = ShortLivedCredential::joining(folder.clone(), token_file, &id);
             let client = invocation.target.client_as(Credential::ShortLived(credential))?;
             // The credential enrols the host when it is first used, so any request will do.
-            client.call(Method::GET, &["auth", "me"]).send().await.map_err(|error| refused(error, advice))?;
+            client.request(operations::me()).send().await.map_err(|error| refused(error, advice))?;
 
             let other = || {
                 Failure::usage("the folder has the enrolment of another instance")
@@ -99,21 +103,23 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
             out.value(&enrolled, &id, || format!("Enrolled {id} in the project {}.", enrolled.access.project))
         }
         EnrolmentVerb::Token(folder) => {
-            let issued: ShortLivedTokenBody = prove(invocation, folder, "instance-token").await?;
+            let issued: ShortLivedTokenBody =
+                prove(invocation, folder, operations::create_instance_token).await?;
             out.value(&issued, issued.access_token.expose(), || issued.access_token.expose().to_owned())
         }
         EnrolmentVerb::Certificate(folder) => {
-            let issued: InstanceCertificateBody = prove(invocation, folder, "instance-certificate").await?;
+            let issued: InstanceCertificateBody =
+                prove(invocation, folder, operations::create_instance_certificate).await?;
             out.value(&issued, &issued.certificate, || issued.certificate.trim_end().to_owned())
         }
     }
 }
 
-/// Presents the assertion of this host to an operation below `/api/v1/auth`.
+/// Presents the assertion of this host  to an operation.
 async fn prove<T: DeserializeOwned>(
     invocation: &Invocation,
     folder: EnrolmentFolderArg,
-    operation: &str,
+    operation: fn(&InstanceAssertionBody) -> Request<InCluster, T>,
 ) -> Result<T> {
     let folder = EnrolmentFolder::new(folder.folder);
     let reach = "this gives all the access that this host has";
@@ -125,7 +131,7 @@ async fn prove<T: DeserializeOwned>(
     // The credential brings the pinned certificate authority.
     let client =
         invocation.target.client_as(Credential::ShortLived(ShortLivedCredential::enrolled(folder)))?;
-    let answer = client.call(Method::POST, &["auth", operation]).body(&body).json().await;
+    let answer = client.request(operation(&body)).json().await;
     answer.map_err(|error| refused(error, ENROL_AGAIN))
 }
 

@@ -9,8 +9,8 @@ use crate::noun::shown_once::{ShownOnce, if_lost};
 use crate::noun::whole;
 use crate::output::{ListTable, ago, counted, inert};
 use clap::{Args, Subcommand};
-use guardian_client::api::{CreatedJoinTokenBody, JoinTokenBody, NewJoinTokenBody, NoBody};
-use guardian_client::{JoinToken, Method};
+use guardian_client::JoinToken;
+use guardian_client::api::{CreatedJoinTokenBody, JoinTokenBody, NewJoinTokenBody, NoBody, operations};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::given_time::GivenTime;
 
@@ -72,7 +72,7 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
     match command {
         JoinTokenVerb::Create(args) => create(invocation, *args).await,
         JoinTokenVerb::List => {
-            let tokens = whole(project.call(Method::GET, &["join-tokens"])).pages().all().await?;
+            let tokens = whole(project.request(operations::list_join_tokens())).pages().all().await?;
             let table = ListTable::new("join tokens", "ID", |token: &JoinTokenBody| token.id.clone())
                 .column("NAME", |token| inert(&token.name))
                 .column("USED", |token| format!("{} of {}", token.used, token.uses))
@@ -86,11 +86,11 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
             invocation.out.list(&tokens, &table)
         }
         JoinTokenVerb::Get { id } => {
-            let token: JoinTokenBody = project.call(Method::GET, &["join-tokens", &id]).json().await?;
+            let token: JoinTokenBody = project.request(operations::get_join_token(&id)).json().await?;
             invocation.out.details(&token, &id)
         }
         JoinTokenVerb::Delete { id, deregister, change } => {
-            let call = project.call(Method::DELETE, &["join-tokens", &id]);
+            let call = project.request(operations::delete_join_token(&id));
             let rest = if deregister { ", and deregistered its instances" } else { "" };
             let done = |_: &NoBody| Confirmation::new(&id, format!("Deleted the join token {id}{rest}."));
             invocation
@@ -111,7 +111,7 @@ async fn create(invocation: &Invocation, mut args: NewJoinTokenArgs) -> Result {
     body.networks = unless_empty(args.access.networks);
     body.labels = args.access.labels.into_iter().collect();
 
-    let call = invocation.project()?.call(Method::POST, &["join-tokens"]).body(&body);
+    let call = invocation.project()?.request(operations::create_join_token(&body));
     let change: ChangeArgs = args.change.into();
     if change.dry_run {
         let done = |created: &CreatedJoinTokenBody| Confirmation::new(&created.item.id, "");

@@ -8,8 +8,7 @@ use crate::noun::scope;
 use crate::noun::{NameArg, whole};
 use crate::output::{ListTable, inert, label_terms, note};
 use clap::{Args, Subcommand};
-use guardian_client::Method;
-use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody};
+use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody, operations};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -73,7 +72,7 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
         TrustRuleVerb::Create(args) => create(invocation, *args).await,
         TrustRuleVerb::List => {
             let rules: Vec<TrustRuleBody> =
-                whole(project.call(Method::GET, &["trust-rules"])).pages().all().await?;
+                whole(project.request(operations::list_trust_rules())).pages().all().await?;
             let table = ListTable::new("trust rules", "NAME", |rule: &TrustRuleBody| rule.name.clone())
                 .column("ISSUER", |rule| inert(&rule.issuer))
                 .column("CLAIMS", |rule| inert(&label_terms(&rule.claims).join(" ")))
@@ -87,14 +86,14 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
             invocation.out.list(&rules, &table)
         }
         TrustRuleVerb::Get(NameArg { name }) => {
-            let rule: TrustRuleBody = project.call(Method::GET, &["trust-rules", &name]).json().await?;
+            let rule: TrustRuleBody = project.request(operations::get_trust_rule(&name)).json().await?;
             warn(&rule);
             invocation.out.details(&rule, &name)
         }
         TrustRuleVerb::Delete { rule: NameArg { name }, change } => {
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the trust rule {name}."));
             invocation
-                .change(project.call(Method::DELETE, &["trust-rules", &name]), &change.into(), done)
+                .change(project.request(operations::delete_trust_rule(&name)), &change.into(), done)
                 .await
         }
     }
@@ -126,7 +125,7 @@ async fn create(invocation: &Invocation, mut args: NewTrustRuleArgs) -> Result {
     body.access_ends_at = args.access.ends_at();
     body.networks = unless_empty(args.access.networks);
     body.labels = args.access.labels.into_iter().collect();
-    let call = invocation.project()?.call(Method::POST, &["trust-rules"]).body(&body);
+    let call = invocation.project()?.request(operations::create_trust_rule(&body));
     let done = |rule: &TrustRuleBody| {
         Confirmation::new(&rule.name, format!("Created the trust rule {}.", rule.name))
     };

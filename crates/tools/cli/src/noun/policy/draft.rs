@@ -9,8 +9,8 @@ use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::inert;
 use clap::Args;
-use guardian_client::api::{Code, PolicyBody, PolicyPut};
-use guardian_client::{Call, CallPrecondition, Method};
+use guardian_client::api::{Code, PolicyBody, PolicyPut, operations};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The environment of a policy.
@@ -37,8 +37,8 @@ impl ProtectedArg {
         }
     }
 
-    pub(super) fn call(&self, invocation: &Invocation, method: Method) -> Result<Call> {
-        Ok(invocation.project()?.environment(self.name(invocation)?).call(method, &["policy"]))
+    pub(super) fn environment(&self, invocation: &Invocation) -> Result<EnvironmentClient> {
+        Ok(invocation.project()?.environment(self.name(invocation)?))
     }
 
     /// Replaces the policy with what `edit` makes of it. A new policy begins with `approvals`; without them, the policy
@@ -68,7 +68,7 @@ impl ProtectedArg {
         let mut body = PolicyPut::new(approvals.unwrap_or_default());
         let mut version = 0;
         let mut is_by_name = false;
-        match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
+        match self.environment(invocation)?.request(operations::get_policy()).json::<PolicyBody>().await {
             Ok(policy) => {
                 body.approvals = policy.approvals;
                 body.approvers = policy.approvers;
@@ -86,8 +86,8 @@ impl ProtectedArg {
         }
 
         edit(&mut body, is_by_name)?;
-        let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
-        let call = call.body(&body);
+        let call = self.environment(invocation)?.request(operations::put_policy(&body));
+        let call = call.precondition(CallPrecondition::Version(version));
 
         // The change itself gets any refusal.
         let trial = change.review.attach(call.another()).query("dry_run", true);
@@ -100,7 +100,7 @@ impl ProtectedArg {
 
 /// A changed policy that is not sent yet.
 pub(super) struct PolicyDraft {
-    call: Call,
+    call: Call<PolicyBody>,
     pub(super) body: PolicyPut,
     /// Whether the environment has no policy yet.
     pub(super) is_new: bool,

@@ -14,8 +14,7 @@ use clap::{Args, Subcommand};
 use draft::{print_warnings, with_review_advice};
 use exception::ExceptionVerb;
 use freeze::{FreezeArgs, UnfreezeArgs, next_freeze};
-use guardian_client::Method;
-use guardian_client::api::{NoBody, PolicyBody};
+use guardian_client::api::{NoBody, PolicyBody, operations};
 use guardian_toolkit::failure::Result;
 use set::SetArgs;
 use text::approvers;
@@ -72,7 +71,7 @@ pub struct DeleteArgs {
 pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
     match command {
         PolicyVerb::List => {
-            let policies = invocation.project()?.call(Method::GET, &["policies"]).pages().all().await?;
+            let policies = invocation.project()?.request(operations::list_policies()).pages().all().await?;
             let table = ListTable::new("protected environments", "ENVIRONMENT", |policy: &PolicyBody| {
                 policy.environment.clone()
             })
@@ -87,7 +86,8 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             invocation.out.list(&policies, &table)
         }
         PolicyVerb::Show(protected) => {
-            let policy: PolicyBody = protected.call(invocation, Method::GET)?.json().await?;
+            let policy: PolicyBody =
+                protected.environment(invocation)?.request(operations::get_policy()).json().await?;
             print_warnings(&policy);
             invocation.out.value(&policy, &policy.environment, || describe(&policy))
         }
@@ -99,10 +99,8 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
         PolicyVerb::Delete(DeleteArgs { protected, change }) => {
             let name = protected.name(invocation)?;
             let done = |_: &NoBody| Confirmation::new(name, format!("{name} is no longer protected."));
-            invocation
-                .change(protected.call(invocation, Method::DELETE)?, &change, done)
-                .await
-                .map_err(with_review_advice)
+            let call = protected.environment(invocation)?.request(operations::delete_policy());
+            invocation.change(call, &change, done).await.map_err(with_review_advice)
         }
     }
 }

@@ -9,8 +9,7 @@ use crate::output::note;
 use crate::prompt;
 use crate::staging::MinPlanArgs;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::{Code, PolicyPut, RoleMemberBody};
+use guardian_client::api::{Code, PolicyPut, RoleMemberBody, operations};
 use guardian_toolkit::failure::Result;
 
 /// `guardian policy set`.
@@ -112,7 +111,7 @@ pub fn advise_automatic(invocation: &Invocation, name: &str) {
 async fn user_ids(invocation: &Invocation, users: &[String]) -> Result<Vec<String>> {
     let mut members: Vec<RoleMemberBody> = Vec::new();
     if users.iter().any(|user| user.contains('@')) {
-        match whole(invocation.project()?.call(Method::GET, &["members"])).pages().all().await {
+        match whole(invocation.project()?.request(operations::list_project_members())).pages().all().await {
             Err(error) if error.code() == Some(Code::Forbidden) => {}
             found => members = found?,
         }

@@ -2,9 +2,8 @@
 //! requirements become `components`. All refusals of an operation become its `default` response.
 
 use super::parts;
-use super::refusals::{BODY, CHANGE, COMMON, IDENTITY, LIST, READ};
-use crate::path_item;
-use crate::problem::Code;
+use guardian_api::Code;
+use guardian_api::operations::refusals::{BODY, CHANGE, COMMON, IDENTITY, LIST, READ};
 use std::collections::BTreeMap;
 use utoipa::openapi::content::ContentBuilder;
 use utoipa::openapi::header::Header;
@@ -203,7 +202,10 @@ fn refusal() -> Response {
 }
 
 fn operations(document: &mut Document) -> impl Iterator<Item = &mut Operation> {
-    document.paths.paths.values_mut().flat_map(path_item::operations).map(|(_, operation)| operation)
+    let items = document.paths.paths.values_mut();
+    items
+        .flat_map(|item| [&mut item.get, &mut item.put, &mut item.post, &mut item.delete, &mut item.patch])
+        .flatten()
 }
 
 fn has_parameter(operation: &Operation, is_wanted: fn(&Parameter) -> bool) -> bool {

@@ -13,13 +13,12 @@
 //!   is removed.
 
 use super::parts;
-use crate::media_type::OCTET_STREAM;
 use std::collections::BTreeSet;
 use yaml_serde::{Mapping, Value};
 
 /// The prefix of references to schemas.
 const SCHEMAS: &str = "#/components/schemas/";
-/// The prefix that utoipa gives to a list of items.
+/// The prefix of the name of a list.
 const LIST: &str = "List_";
 /// The suffix of Rust types.
 const BODY: &str = "Body";
@@ -28,7 +27,6 @@ const BODY: &str = "Body";
 pub(super) fn rewrite(document: &mut Value) {
     let in_requests = schemas_of_requests(document);
     if let Some(schemas) = schemas(document) {
-        refer_to_items(schemas);
         add_names_of_authors(schemas);
         add_effect_of_activity(schemas);
         add_review_members(schemas);
@@ -50,7 +48,7 @@ pub(super) fn rewrite(document: &mut Value) {
 
     visit(document, &mut super::patterns::expand);
     visit(document, &mut |content| {
-        if let Some(file) = content.get_mut(OCTET_STREAM) {
+        if let Some(file) = content.get_mut("application/octet-stream") {
             file["schema"]["format"] = "binary".into();
         }
     });
@@ -215,19 +213,6 @@ fn add_review_members(schemas: &mut Mapping) {
         let member = &mut problem["properties"][member];
         member["type"] = kind.into();
         member["description"] = description.into();
-    }
-}
-
-/// Replaces the items of lists by references to components.
-fn refer_to_items(schemas: &mut Mapping) {
-    let names: Vec<Value> = schemas.keys().cloned().collect();
-    for (name, list) in schemas {
-        let item = name.as_str().and_then(|name| name.strip_prefix(LIST));
-        if let Some(item) = item.filter(|item| names.iter().any(|name| name == item))
-            && let Some(items) = list["properties"]["items"].get_mut("items")
-        {
-            *items = reference(item);
-        }
     }
 }
 
