@@ -1,15 +1,7 @@
 //! Compares two texts line by line, and makes the differences visible that have no letters.
 
-use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices_deadline, group_diff_ops};
+use exact_json::line_hunks;
 use std::borrow::Cow;
-use std::ops::Range;
-use std::time::Duration;
-use tokio::time::Instant;
-
-/// Number of unchanged lines around a change.
-const CONTEXT_LINES: usize = 3;
-/// After this time, the lines that are not compared yet count as changed. The diff is then longer, but still right.
-const COMPARISON_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The hunks of a unified diff. `margin` stands between the sign and the text of each line. A text that does not exist
 /// is empty.
@@ -32,24 +24,10 @@ pub fn hunks(old: &str, new: &str, margin: &str) -> String {
 
     let old: Vec<&str> = old.split_inclusive('\n').collect();
     let new: Vec<&str> = new.split_inclusive('\n').collect();
-    let deadline = (Instant::now() + COMPARISON_TIMEOUT).into_std();
-    let operations = capture_diff_slices_deadline(Algorithm::Myers, &old, &new, Some(deadline));
-
-    for hunk in group_diff_ops(operations, CONTEXT_LINES) {
-        diff.extend([
-            "@@ -",
-            &span(&hunk, DiffOp::old_range),
-            " +",
-            &span(&hunk, DiffOp::new_range),
-            " @@\n",
-        ]);
-        for operation in hunk {
-            if operation.tag() == DiffTag::Equal {
-                push_lines(&mut diff, " ", margin, &old[operation.old_range()]);
-            } else {
-                push_lines(&mut diff, "-", margin, &old[operation.old_range()]);
-                push_lines(&mut diff, "+", margin, &new[operation.new_range()]);
-            }
+    for hunk in line_hunks(&old, &new) {
+        diff.extend([&hunk.header, "\n"]);
+        for (sign, line) in hunk.lines {
+            push_line(&mut diff, sign, margin, line);
         }
     }
     diff
@@ -74,23 +52,13 @@ impl LineEnding {
     }
 }
 
-/// The first line and the number of lines of a hunk on one side.
-fn span(hunk: &[DiffOp], side: fn(&DiffOp) -> Range<usize>) -> String {
-    let start = hunk.iter().map(side).find(|range| !range.is_empty()).map_or(0, |range| range.start + 1);
-    match hunk.iter().map(|operation| side(operation).len()).sum::<usize>() {
-        1 => start.to_string(),
-        length => format!("{start},{length}"),
-    }
-}
-
-fn push_lines(diff: &mut String, sign: &str, margin: &str, lines: &[&str]) {
-    for line in lines {
-        // A carriage return would pass for a part of the diff's own line ending, and a byte order mark has no width.
-        let shown = line.replace('\r', r"\u{d}").replace('\u{feff}', r"\u{feff}");
-        diff.extend([sign, margin, &shown]);
-        if !line.ends_with('\n') {
-            diff.push_str("\n\\ No newline at end of file\n");
-        }
+fn push_line(diff: &mut String, sign: char, margin: &str, line: &str) {
+    // A carriage return would pass for a part of the diff's own line ending, and a byte order mark has no width.
+    let shown = line.replace('\r', r"\u{d}").replace('\u{feff}', r"\u{feff}");
+    diff.push(sign);
+    diff.extend([margin, &shown]);
+    if !line.ends_with('\n') {
+        diff.push_str("\n\\ No newline at end of file\n");
     }
 }
 
