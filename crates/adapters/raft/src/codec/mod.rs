@@ -8,6 +8,7 @@ mod first_release;
 mod fixtures;
 mod members;
 mod membership;
+mod message_pack;
 pub mod row;
 mod rpc;
 

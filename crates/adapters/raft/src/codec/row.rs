@@ -45,9 +45,8 @@ pub(crate) fn encode_state(row: &Row) -> io::Result<Vec<u8>> {
 /// Decodes a row; fails for unknown versions and malformed bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     match bytes.split_first() {
-        Some((&version, body)) if is_known(version) => {
-            rmp_serde::from_slice(body).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
-        }
+        Some((&version, body)) if is_known(version) => super::message_pack::from_slice(body)
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error)),
         Some((version, _)) => Err(unknown(*version)),
         None => Err(io::Error::new(io::ErrorKind::InvalidData, "an empty row")),
     }
