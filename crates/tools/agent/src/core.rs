@@ -3,6 +3,7 @@
 use super::accept::request_file;
 use super::board::Board;
 use super::config_map::{ConfigMapKeeper, ConfigMapTarget, JudgedConfigMaps};
+use super::instance::InstancePlan;
 use super::judge::CandidateJudge;
 use super::keep::{Keeper, KeptTarget};
 use super::last_known_good::{LastKnownGood, Saver};
@@ -71,6 +72,45 @@ struct Start {
     copy: Option<(LastKnownGood, Duration)>,
 }
 
+/// The configs that the agent needs of an environment.
+struct NeededConfigs {
+    followed: Vec<Pattern>,
+    /// Those that are written to files or config maps, and not only served.
+    written: Vec<Pattern>,
+    /// Those whose last config is kept if the server deletes it.
+    protected: Vec<Pattern>,
+}
+
+impl Start {
+    fn needed_configs(&self, plan: &AgentPlan) -> NeededConfigs {
+        // Each pattern comes with its setting `allow_empty`.
+        let of_files = self.targets.iter().flat_map(|(_, target)| {
+            target.patterns.iter().map(|pattern| (pattern.clone(), target.allow_empty))
+        });
+        let served = plan.served.iter().filter(|_| self.name == plan.environment);
+        let served = served.map(|pattern| (pattern.clone(), plan.allow_empty));
+        let of_maps = self.config_maps.iter().map(|(_, target)| (target.pattern(), target.allow_empty));
+
+        let all = of_files.clone().chain(served).chain(of_maps.clone());
+        NeededConfigs {
+            followed: all.clone().map(|(pattern, _)| pattern).collect(),
+            written: of_files.chain(of_maps).map(|(pattern, _)| pattern).collect(),
+            protected: all.filter(|(_, allow_empty)| !allow_empty).map(|(pattern, _)| pattern).collect(),
+        }
+    }
+}
+
+/// What the keepers of one environment share.
+struct KeeperParts<'a> {
+    plan: &'a AgentPlan,
+    folder: &'a Arc<StateFolder>,
+    processes: &'a Arc<dyn Processes>,
+    /// The replica that the follower updates, and that takes the verdicts about candidates.
+    replica: &'a watch::Sender<Replica>,
+    /// The replica that the targets get.
+    released: &'a watch::Sender<Replica>,
+}
+
 impl RunningAgent {
     /// Starts an agent. `upstream` creates the source of events for an environment.
     pub fn start<U: Upstream + 'static>(
@@ -127,26 +167,13 @@ impl RunningAgent {
     fn follow<U: Upstream + 'static>(
         &mut self,
         plan: &AgentPlan,
-        Start { name, targets, config_maps, copy }: Start,
+        start: Start,
         folder: &Arc<StateFolder>,
         processes: &Arc<dyn Processes>,
         upstream: impl Fn(&str, Selection) -> Result<U>,
     ) -> Result {
-        let stores_secrets = plan.secrets == SecretHandling::Stored;
-        let served = if name == plan.environment { &plan.served[..] } else { &[] };
-        let mut patterns: Vec<Pattern> =
-            targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
-        let in_files = targets.iter().flat_map(|(_, target)| &target.patterns).cloned();
-        let in_files: Vec<Pattern> =
-            in_files.chain(config_maps.iter().map(|(_, target)| target.pattern())).collect();
-        let lasting = targets.iter().filter(|(_, target)| !target.allow_empty);
-        let lasting_served: &[Pattern] = if plan.allow_empty { &[] } else { served };
-        let protected = lasting.flat_map(|(_, target)| &target.patterns);
-        let mut protected: Vec<Pattern> = protected.chain(lasting_served).cloned().collect();
-        for (_, target) in &config_maps {
-            patterns.push(target.pattern());
-            protected.extend((!target.allow_empty).then(|| target.pattern()));
-        }
+        let NeededConfigs { followed: patterns, written, protected } = start.needed_configs(plan);
+        let Start { name, targets, config_maps, copy } = start;
 
         let replica =
             copy.map(|(copy, age)| Replica::from_copy(copy.state, age).with_rejections(copy.rejections));
@@ -155,68 +182,27 @@ impl RunningAgent {
         self.tasks.spawn(log_outages(name.clone(), receiver.clone()));
         self.tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
 
-        let entries = self.board.subscribe();
-        let mut reloaders = Vec::new();
         let reporting = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new));
         // The targets of an instance follow a second replica, so that its judge decides when they get a change.
         let released =
             if reporting.is_some() { watch::Sender::new(receiver.borrow().clone()) } else { replica.clone() };
 
-        for group in groups(&targets) {
-            let reload = group[0].1.reload.as_ref();
-            let reloader =
-                reload.and_then(|reload| self.reloaders.iter().find(|known| known.does(reload))).cloned();
-            reloaders.extend(
-                reloader.clone().filter(|own| !reloaders.iter().any(|known| Arc::ptr_eq(known, own))),
-            );
-            let kept = |(index, target): (usize, _)| {
-                KeptTarget::new(target, index, entries.borrow()[index].applied.clone())
-            };
-            let keeper = Keeper {
-                reloader,
-                targets: group.into_iter().map(kept).collect(),
-                replica: released.subscribe(),
-                board: self.board.clone(),
-                processes: processes.clone(),
-                refresh: self.refresh.subscribe(),
-                accept_step: plan.accept_step.clone(),
-                verdicts: replica.clone(),
-                folder: folder.clone(),
-                written: BTreeSet::new(),
-                in_place_failure: None,
-                stores_secrets,
-            };
-            self.tasks.spawn(keeper.run());
-        }
+        let parts = KeeperParts { plan, folder, processes, replica: &replica, released: &released };
+        let reloaders = self.keep_files(&parts, &targets);
+        let indices = targets
+            .iter()
+            .map(|(index, _)| *index)
+            .chain(config_maps.iter().map(|(index, _)| *index))
+            .collect();
+        let instance = reporting.as_ref().map(|(instance, _)| instance);
+        let judged = self.keep_config_maps(&parts, config_maps, instance);
 
-        let mut indices: Vec<usize> = targets.iter().map(|(index, _)| *index).collect();
-        let mut judged = JudgedConfigMaps::default();
-        for (index, target) in config_maps {
-            indices.push(index);
-            let keeper = ConfigMapKeeper {
-                target,
-                index,
-                project: plan.project.clone(),
-                replica: released.subscribe(),
-                board: self.board.clone(),
-                processes: processes.clone(),
-                refresh: self.refresh.subscribe(),
-                accept_step: plan.accept_step.clone(),
-                folder: folder.clone(),
-                verdicts: replica.clone(),
-                delivery: watch::Sender::default(),
-            };
-            if let Some((instance, _)) = &reporting {
-                self.tasks.spawn(judged.add(&keeper, instance.health_start));
-            }
-            self.tasks.spawn(keeper.run());
-        }
-
+        let stores_secrets = plan.secrets == SecretHandling::Stored;
         if let Some((plan, reporter)) = reporting {
             self.reporters.push((replica.clone(), reporter.clone()));
             let judge = CandidateJudge {
                 plan,
-                participant: Participant::new(replica.clone(), reporter).delivering(in_files),
+                participant: Participant::new(replica.clone(), reporter).delivering(written),
                 replica: receiver.clone(),
                 released,
                 targets: targets.clone(),
@@ -251,6 +237,76 @@ impl RunningAgent {
             FollowedEnvironment { name, patterns, targets: indices, all_or_nothing, replica: receiver },
         );
         Ok(())
+    }
+
+    /// Starts a keeper for each group of files. Returns the reloaders that they use.
+    fn keep_files(
+        &mut self,
+        parts: &KeeperParts<'_>,
+        targets: &[(usize, Arc<AgentTarget>)],
+    ) -> Vec<Arc<Reloader>> {
+        let KeeperParts { plan, folder, processes, replica, released } = *parts;
+        let entries = self.board.subscribe();
+        let mut reloaders = Vec::new();
+
+        for group in groups(targets) {
+            let reload = group[0].1.reload.as_ref();
+            let reloader =
+                reload.and_then(|reload| self.reloaders.iter().find(|known| known.does(reload))).cloned();
+            reloaders.extend(
+                reloader.clone().filter(|own| !reloaders.iter().any(|known| Arc::ptr_eq(known, own))),
+            );
+            let kept = |(index, target): (usize, _)| {
+                KeptTarget::new(target, index, entries.borrow()[index].applied.clone())
+            };
+            let keeper = Keeper {
+                reloader,
+                targets: group.into_iter().map(kept).collect(),
+                replica: released.subscribe(),
+                board: self.board.clone(),
+                processes: processes.clone(),
+                refresh: self.refresh.subscribe(),
+                accept_step: plan.accept_step.clone(),
+                verdicts: replica.clone(),
+                folder: folder.clone(),
+                written: BTreeSet::new(),
+                in_place_failure: None,
+                stores_secrets: plan.secrets == SecretHandling::Stored,
+            };
+            self.tasks.spawn(keeper.run());
+        }
+        reloaders
+    }
+
+    /// Starts a keeper for each config map. Only an instance judges their workloads.
+    fn keep_config_maps(
+        &mut self,
+        parts: &KeeperParts<'_>,
+        config_maps: Vec<(usize, Arc<ConfigMapTarget>)>,
+        instance: Option<&InstancePlan>,
+    ) -> JudgedConfigMaps {
+        let KeeperParts { plan, folder, processes, replica, released } = *parts;
+        let mut judged = JudgedConfigMaps::default();
+        for (index, target) in config_maps {
+            let keeper = ConfigMapKeeper {
+                target,
+                index,
+                project: plan.project.clone(),
+                replica: released.subscribe(),
+                board: self.board.clone(),
+                processes: processes.clone(),
+                refresh: self.refresh.subscribe(),
+                accept_step: plan.accept_step.clone(),
+                folder: folder.clone(),
+                verdicts: replica.clone(),
+                delivery: watch::Sender::default(),
+            };
+            if let Some(instance) = instance {
+                self.tasks.spawn(judged.add(&keeper, instance.health_start));
+            }
+            self.tasks.spawn(keeper.run());
+        }
+        judged
     }
 
     /// Renders every target again, and writes those that differ.
