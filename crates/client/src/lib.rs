@@ -61,6 +61,8 @@ mod endpoints;
 mod environment;
 mod error;
 mod flag;
+#[doc(hidden)]
+pub mod follow;
 mod foreign;
 mod instance;
 mod node_failures;

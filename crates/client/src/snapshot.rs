@@ -1,6 +1,7 @@
 //! The configs of an environment in memory, updated with every change.
 
 use crate::error::Error;
+use crate::follow::{RevisionCollector, WatchRevision};
 use crate::panics::caught_async;
 use crate::secrets::mismatch;
 use crate::watch::{
@@ -91,16 +92,12 @@ impl SnapshotState {
     }
 
     pub(crate) fn of_stale(stale: StaleConfigs) -> Self {
-        let items = stale.configs.into_iter().map(|put| (put.meta.key.clone(), Arc::new(put.into())));
-        Self {
-            revision: stale.revision,
-            items: items.collect(),
-            unreadable: Arc::new(stale.unreadable),
-            ..Self::default()
-        }
+        let mut configs = Self::default();
+        configs.receive(stale.into());
+        configs
     }
 
-    pub(crate) fn candidates(&self) -> &OfferedCandidates {
+    pub(crate) fn candidates(&self) -> &Arc<OfferedCandidates> {
         &self.candidates
     }
 
@@ -123,6 +120,27 @@ impl SnapshotState {
         };
         let changed = self.items.iter().filter(|(key, own)| !is_same(key, own)).map(|(key, _)| key);
         changed.chain(other.items.keys().filter(|key| !self.items.contains_key(*key))).cloned().collect()
+    }
+
+    /// Applies a complete revision. Returns the events by which the state has changed.
+    fn receive(&mut self, next: WatchRevision) -> Vec<WatchUpdate> {
+        let WatchRevision { whole, mut changes, revision, origin, unreadable, candidates, report_allowance } =
+            next;
+        if whole {
+            changes = self.changes_to(changes, revision);
+            // An unreadable config keeps its earlier document.
+            changes.retain(
+                |event| !matches!(event, WatchUpdate::Deleted(gone) if unreadable.contains_key(&gone.key)),
+            );
+        }
+        changes.push(WatchUpdate::Synced { revision, origin });
+        changes.iter().cloned().for_each(|event| self.apply(event));
+
+        self.error = None;
+        self.candidates = candidates;
+        self.unreadable = unreadable;
+        self.report_allowance = report_allowance;
+        changes
     }
 
     fn apply(&mut self, event: WatchUpdate) {
@@ -173,18 +191,15 @@ impl Snapshot {
         on_change: impl Fn(&WatchUpdate) + Send + Sync + 'static,
     ) -> Result<Self, Error> {
         let mut watch = Watch::start(calls.clone()).await?;
-        let mut first = SnapshotState::default();
-        while first.revision == 0 {
-            let event = watch.next().await.ok_or_else(ended)??;
-            on_change(&event);
-            first.apply(event);
+        let mut collector = RevisionCollector::default();
+        let (sender, _) = watch::channel(Arc::<SnapshotState>::default());
+        while sender.borrow().revision == 0 {
+            receive_next(&mut watch, &mut collector, &sender, &on_change).await?;
         }
-        first.candidates = watch.candidates();
-        first.unreadable = watch.unreadable();
-        let (sender, view) = watch::channel(Arc::new(first));
+
+        let view = sender.subscribe();
         let task = tokio::spawn(async move {
             let mut watch = Ok(watch);
-            let mut is_new = false;
             let backoff = ExponentialBuilder::new()
                 .with_min_delay(REFUSED_PAUSE_MIN)
                 .with_max_delay(REFUSED_PAUSE_MAX)
@@ -192,9 +207,11 @@ impl Snapshot {
             let mut pauses = backoff.build();
             loop {
                 let error = match watch {
-                    Ok(watch) => caught_async(Box::pin(follow(watch, is_new, &sender, &on_change)))
-                        .await
-                        .unwrap_or_else(|cause| panicked(&calls, &cause)),
+                    Ok(watch) => {
+                        caught_async(Box::pin(follow(watch, mem::take(&mut collector), &sender, &on_change)))
+                            .await
+                            .unwrap_or_else(|cause| panicked(&calls, &cause))
+                    }
                     Err(error) => error,
                 };
                 let was_refused = sender.borrow().error.is_some();
@@ -211,7 +228,6 @@ impl Snapshot {
                 watch = caught_async(Box::pin(Watch::start(calls.clone())))
                     .await
                     .unwrap_or_else(|cause| Err(panicked(&calls, &cause)));
-                is_new = true;
             }
         });
         Ok(Self { view, task })
@@ -239,40 +255,34 @@ impl Drop for Snapshot {
     }
 }
 
-/// Applies complete revisions until the watch ends, and returns the error that ended it. `is_new` means that the watch
-/// begins with the whole state.
+/// Applies complete revisions until the watch ends, and returns the error that ended it.
 async fn follow(
     mut watch: Watch,
-    mut is_new: bool,
+    mut collector: RevisionCollector,
     sender: &watch::Sender<Arc<SnapshotState>>,
     on_change: &impl Fn(&WatchUpdate),
 ) -> Error {
-    let mut pending = Vec::new();
-    while let Some(event) = watch.next().await {
-        match event {
-            Ok(WatchUpdate::Synced { revision, origin }) => {
-                let mut events = mem::take(&mut pending);
-                if mem::take(&mut is_new) {
-                    events = sender.borrow().changes_to(events, revision);
-                    let unreadable = watch.unreadable();
-                    events.retain(|event| !matches!(event, WatchUpdate::Deleted(gone) if unreadable.contains_key(&gone.key)));
-                }
-                events.push(WatchUpdate::Synced { revision, origin });
-                sender.send_modify(|view| {
-                    let view = Arc::make_mut(view);
-                    view.error = None;
-                    view.candidates = watch.candidates();
-                    view.unreadable = watch.unreadable();
-                    view.report_allowance = watch.report_allowance();
-                    events.iter().cloned().for_each(|event| view.apply(event));
-                });
-                events.iter().for_each(on_change);
-            }
-            Ok(event) => pending.push(event),
-            Err(error) => return error,
+    loop {
+        if let Err(error) = receive_next(&mut watch, &mut collector, sender, on_change).await {
+            return error;
         }
     }
-    ended()
+}
+
+/// Reads one event, and applies the revision if that completes it.
+async fn receive_next(
+    watch: &mut Watch,
+    collector: &mut RevisionCollector,
+    sender: &watch::Sender<Arc<SnapshotState>>,
+    on_change: &impl Fn(&WatchUpdate),
+) -> Result<(), Error> {
+    let item = watch.next().await;
+    if let Some(revision) = collector.take(item, watch)? {
+        let mut events = Vec::new();
+        sender.send_modify(|view| events = Arc::make_mut(view).receive(revision));
+        events.iter().for_each(on_change);
+    }
+    Ok(())
 }
 
 /// Shows a panic in the status of the stream, and returns it as the error of the watch.
@@ -282,11 +292,6 @@ fn panicked(calls: &WatchCalls, cause: &str) -> Error {
         rounds.set_failure(Some(text.clone()));
     }
     Error::Invalid(text)
-}
-
-/// The error for a watch that ends without reporting one, which should not happen.
-fn ended() -> Error {
-    Error::Invalid("the watch has ended".to_owned())
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use super::condition::{HealthFinding, InstanceCondition};
 use super::mask::SecretMask;
 use super::status::InstanceStatus;
 use super::usage::KeyUsage;
+use crate::follow::CandidateVerdicts;
 use crate::snapshot::SnapshotState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -40,6 +41,8 @@ pub(super) struct OfferLedger {
     pub(super) refused: BTreeMap<String, String>,
     pub(super) usage: Arc<KeyUsage>,
     pub(super) mask: SecretMask,
+    verdicts: CandidateVerdicts,
+    /// Without the verdicts.
     status: InstanceStatus,
 }
 
@@ -49,15 +52,10 @@ impl OfferLedger {
         let is_same = self.offer.number > 0
             && state.candidates() == self.newest.candidates()
             && state.differing_keys(&self.newest).is_empty();
-        // A rejection outlasts a refused watch, after which the same candidates may be offered again.
-        let is_refused = state.error().is_some();
-        self.status
-            .changes
-            .retain(|id, verdict| state.candidates().contains(*id) || (is_refused && verdict.is_err()));
-        for id in state.candidates().requests() {
-            if let Some(reason) = state.candidates().error(id) {
-                self.status.changes.insert(id, Err(reason.to_owned()));
-            }
+        if state.error().is_some() {
+            self.verdicts.withdraw();
+        } else {
+            self.verdicts.offer(state.candidates().clone());
         }
         self.newest = state;
         if !is_same {
@@ -71,11 +69,12 @@ impl OfferLedger {
 
     /// Forgets the verdicts of candidates that have got other documents.
     pub(super) fn forget(&mut self, requests: &BTreeSet<u64>) {
-        self.status.changes.retain(|id, _| !requests.contains(id));
+        self.verdicts.forget(requests);
     }
 
     pub(super) fn status(&self) -> InstanceStatus {
-        let mut status = self.status.clone();
+        let mut status =
+            InstanceStatus { changes: self.verdicts.by_request().clone(), ..self.status.clone() };
         status.rejected.extend(self.refused.clone());
         status
             .rejected
@@ -104,8 +103,12 @@ impl OfferLedger {
         }
         let reason = self.mask.apply(reason);
         let is_outdated = offer.number < self.answered;
-        let mut suspects: Vec<u64> =
-            offer.candidates.iter().copied().filter(|id| !self.status.changes.contains_key(id)).collect();
+        let mut suspects: Vec<u64> = offer
+            .candidates
+            .iter()
+            .copied()
+            .filter(|id| !self.verdicts.by_request().contains_key(id))
+            .collect();
         if is_outdated || (suspects.is_empty() && offer.stable.differing_keys(&self.accepted.0).is_empty()) {
             suspects.clone_from(&offer.candidates);
         }
@@ -158,10 +161,10 @@ impl OfferLedger {
         if offer.number < self.answered || self.has_rejected_candidate(offer) {
             return;
         }
-        let newest = self.newest.candidates();
-        let replaced = newest.replaced_since(offer.stable.candidates());
-        let offered = offer.candidates.iter().filter(|id| newest.contains(**id) && !replaced.contains(*id));
-        self.status.changes.extend(offered.map(|id| (*id, Ok(()))));
+        let replaced = self.newest.candidates().replaced_since(offer.stable.candidates());
+        for id in offer.candidates.iter().filter(|id| !replaced.contains(*id)) {
+            self.verdicts.accept(*id);
+        }
         let changed = offer.stable.differing_keys(&self.accepted.0);
         if !changed.is_empty() {
             self.accepted = (offer.stable.clone(), changed);
@@ -171,8 +174,7 @@ impl OfferLedger {
     }
 
     pub(super) fn reject_candidate(&mut self, request: u64, reason: &str) {
-        let blamed = self.newest.candidates().inseparable([request]);
-        self.status.changes.extend(blamed.into_iter().map(|id| (id, Err(reason.to_owned()))));
+        self.verdicts.reject([request], reason);
         self.renew_offer();
     }
 
@@ -191,18 +193,13 @@ impl OfferLedger {
         self.status.revision = state.revision();
     }
 
-    fn is_rejected(&self, request: u64) -> bool {
-        self.status.changes.get(&request).is_some_and(Result::is_err)
-    }
-
     pub(super) fn has_rejected_candidate(&self, offer: &ConfigOffer) -> bool {
-        offer.candidates.iter().any(|id| self.is_rejected(*id))
+        offer.candidates.iter().any(|id| self.verdicts.is_rejected(*id))
     }
 
     /// Makes a new offer, unless it would equal the present one.
     fn renew_offer(&mut self) {
-        let running: BTreeSet<u64> =
-            self.newest.candidates().requests().filter(|id| !self.is_rejected(*id)).collect();
+        let running = self.verdicts.running();
         let configs =
             if running.is_empty() { self.newest.clone() } else { Arc::new(self.newest.covered(&running)) };
         let candidates: Vec<u64> = running.into_iter().collect();

@@ -50,7 +50,7 @@ impl OfferedCandidates {
     }
 
     /// Adds a candidate of a state stream, or a part of one.
-    pub(super) fn add(&mut self, part: StateCandidate) {
+    pub(crate) fn add(&mut self, part: StateCandidate) {
         let configs = self.configs.entry(part.id).or_default();
         configs.extend(part.put.into_iter().map(|put| (put.meta.key.clone(), Some(Arc::new(put)))));
         configs.extend(part.delete.into_iter().map(|deletion| (deletion.key, None)));

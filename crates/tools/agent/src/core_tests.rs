@@ -125,7 +125,7 @@ impl stream::Stream for FakeWatch {
     }
 }
 
-impl guardian_toolkit::follow::UpdateStream for FakeWatch {
+impl guardian_client::follow::UpdateStream for FakeWatch {
     fn idle_time(&self) -> Option<Duration> {
         None
     }

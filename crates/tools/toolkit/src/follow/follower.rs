@@ -1,21 +1,19 @@
 //! Follows an environment: applies complete revisions, and retries after every failure.
 
 use super::outage::{OutageLog, next_event, obstacle};
-use super::{ClusterAcceptance, EventBatch, Pattern, Replica};
+use super::{ClusterAcceptance, Pattern, Replica};
 use crate::exit;
 use crate::failure::Failure;
 use crate::output::note;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::{BoxFuture, select};
-use futures_util::{FutureExt as _, Stream, StreamExt as _};
-use guardian_client::api::{Code, UnreadableConfig};
+use futures_util::{FutureExt as _, StreamExt as _};
+use guardian_client::api::Code;
+use guardian_client::follow::{RevisionCollector, UpdateStream, WatchRevision};
 use guardian_client::{
-    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, ReportAllowance,
-    Selection, StaleConfigs, Watch, WatchUpdate,
+    EnvironmentClient, Error, InstanceOptions, InstanceReporter, Selection, StaleConfigs, WatchUpdate,
 };
-use std::collections::BTreeMap;
 use std::future::{pending, ready};
-use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -32,61 +30,6 @@ const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The events of a watch.
 pub type Events = Box<dyn UpdateStream>;
-
-/// A watch, or a fake in tests.
-pub trait UpdateStream: Stream<Item = Result<WatchUpdate, Error>> + Send + Unpin {
-    /// See [`Watch::idle_time`].
-    fn idle_time(&self) -> Option<Duration>;
-
-    /// Whether a node has sent something on the current connection.
-    fn is_connected(&self) -> bool {
-        self.idle_time().is_some()
-    }
-
-    /// See [`Watch::unreadable`].
-    fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
-        Arc::default()
-    }
-
-    /// See [`Watch::candidates`].
-    fn candidates(&self) -> Arc<OfferedCandidates> {
-        Arc::default()
-    }
-
-    /// See [`Watch::report_allowance`].
-    fn report_allowance(&self) -> ReportAllowance {
-        ReportAllowance::default()
-    }
-}
-
-impl UpdateStream for Watch {
-    fn idle_time(&self) -> Option<Duration> {
-        Watch::idle_time(self)
-    }
-
-    fn candidates(&self) -> Arc<OfferedCandidates> {
-        Watch::candidates(self)
-    }
-
-    fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
-        Watch::unreadable(self)
-    }
-
-    fn report_allowance(&self) -> ReportAllowance {
-        Watch::report_allowance(self)
-    }
-}
-
-#[cfg(test)]
-impl UpdateStream for futures_util::stream::BoxStream<'static, Result<WatchUpdate, Error>> {
-    fn idle_time(&self) -> Option<Duration> {
-        None
-    }
-
-    fn is_connected(&self) -> bool {
-        true
-    }
-}
 
 /// The source of events: a Guardian cluster, or a fake in tests.
 pub trait Upstream: Send + Sync {
@@ -275,13 +218,12 @@ impl<U: Upstream> Follower<U> {
 
     /// Applies complete revisions until the watch ends. Returns the reason.
     async fn follow(&self, mut events: Events) -> Failure {
-        let mut changes = Vec::new();
-        let mut whole = true;
+        let mut collector = RevisionCollector::default();
         loop {
-            let event = if whole {
-                next_update(&mut events, FIRST_STATE_TIMEOUT).await
-            } else {
+            let event = if collector.has_snapshot() {
                 Ok(next_event(&mut events, |events| events.is_connected(), || self.diagnose()).await)
+            } else {
+                next_update(&mut events, FIRST_STATE_TIMEOUT).await
             };
             let Ok(event) = event else {
                 let seconds = FIRST_STATE_TIMEOUT.as_secs();
@@ -290,17 +232,10 @@ impl<U: Upstream> Follower<U> {
                     format!("no node sent the configs within {seconds} s"),
                 );
             };
-            match event {
-                Some(Ok(WatchUpdate::Synced { revision, origin })) => {
-                    let changes = mem::take(&mut changes);
-                    let batch =
-                        EventBatch { whole, changes, revision, origin, unreadable: events.unreadable() };
-                    self.apply(batch, events.as_ref());
-                    whole = false;
-                }
-                Some(Ok(event)) => changes.push(event),
-                Some(Err(error)) => return error.into(),
-                None => return Error::Invalid("the watch has ended".to_owned()).into(),
+            match collector.take(event, events.as_ref()) {
+                Ok(Some(revision)) => self.apply(revision),
+                Ok(None) => {}
+                Err(error) => return error.into(),
             }
         }
     }
@@ -315,17 +250,15 @@ impl<U: Upstream> Follower<U> {
         }
     }
 
-    fn apply(&self, batch: EventBatch, events: &dyn UpdateStream) {
+    fn apply(&self, revision: WatchRevision) {
         Replica::change(&self.replica, |replica| {
-            replica.report_allowance = events.report_allowance();
-            replica.receive(batch, events.candidates(), &self.protected, &self.acceptance)
+            replica.receive(revision, &self.protected, &self.acceptance)
         });
     }
 
     fn set_trouble(&self, trouble: Failure) {
         Replica::change(&self.replica, |replica| {
             let new = replica.trouble.as_ref().is_none_or(|known| known.message() != trouble.message());
-            // A watch that is refused would never learn of an abort.
             let is_refused = matches!(trouble.status, exit::FORBIDDEN | exit::NOT_FOUND)
                 || matches!(trouble.code, Some(Code::SecretLost | Code::SecretKeyUnavailable));
             let is_withdrawn = is_refused && replica.withdraw();

@@ -1,7 +1,7 @@
 //! Tests of the time limits of a start.
 
 use super::*;
-use futures_util::stream;
+use futures_util::Stream;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::time::Instant;
@@ -11,7 +11,7 @@ struct LostCluster;
 
 impl Upstream for LostCluster {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
-        async { Ok(Box::new(stream::pending::<Result<WatchUpdate, Error>>().boxed()) as Events) }.boxed()
+        async { Ok(Box::new(SlowWatch(Instant::now())) as Events) }.boxed()
     }
 }
 

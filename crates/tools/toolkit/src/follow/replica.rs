@@ -1,9 +1,10 @@
 //! The local copy of an environment: its stable configs and, for an instance, the candidates that cover them.
 
-use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
+use super::{ClusterAcceptance, Pattern, ReplicaState};
 use crate::failure::Failure;
 use crate::output::note;
-use guardian_client::{OfferedCandidates, ReportAllowance, StaleConfigs, WatchUpdate};
+use guardian_client::follow::{CandidateVerdicts, WatchRevision};
+use guardian_client::{OfferedCandidates, ReportAllowance, StaleConfigs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::sync::Arc;
@@ -29,19 +30,17 @@ pub struct Replica {
     /// The number of changes to `state` and `trouble`.
     generation: u64,
     /// Present while the instance is in the cohort of a rollout.
-    offer: Option<CandidateOffer>,
-    /// For each change request that was tried: `Ok` if its candidates work, or the reason of their rejection.
-    verdicts: BTreeMap<u64, Result<(), String>>,
+    covered: Option<CoveredState>,
+    candidates: CandidateVerdicts,
     /// Whether the process is stopping, and therefore runs no candidates.
     is_leaving: bool,
     pub(super) report_allowance: ReportAllowance,
 }
 
-/// Candidates, and the stable configs that they cover.
+/// The stable configs that candidates cover.
 #[derive(Clone, Debug)]
-struct CandidateOffer {
+struct CoveredState {
     stable: Arc<ReplicaState>,
-    candidates: Arc<OfferedCandidates>,
     /// See [`ReplicaState::next`].
     protected: Arc<[Pattern]>,
 }
@@ -87,67 +86,64 @@ impl Replica {
 
     /// The configs without candidates.
     pub fn stable(&self) -> Option<&Arc<ReplicaState>> {
-        self.offer.as_ref().map(|offer| &offer.stable).or(self.state.as_ref())
+        self.covered.as_ref().map(|covered| &covered.stable).or(self.state.as_ref())
     }
 
     /// The change requests whose candidates are in `state`.
     pub fn running(&self) -> BTreeSet<u64> {
-        let offered = self.offer.iter().flat_map(|offer| offer.candidates.requests());
-        offered.filter(|id| !self.is_leaving && self.verdicts.get(id).is_none_or(Result::is_ok)).collect()
+        if self.is_leaving { BTreeSet::new() } else { self.candidates.running() }
     }
 
     /// The running requests that change a key for which the function is true.
     pub fn running_for(&self, reads: impl Fn(&str) -> bool) -> BTreeSet<u64> {
-        let Some(offer) = &self.offer else { return BTreeSet::new() };
         let mut running = self.running();
-        running.retain(|id| offer.candidates.configs(*id).any(|(key, _)| reads(key)));
+        running.retain(|id| self.candidates.offered().configs(*id).any(|(key, _)| reads(key)));
         running
     }
 
     /// The running requests that `earlier` has not run, or has run with other documents.
     pub(super) fn new_since(&self, earlier: &Self) -> BTreeSet<u64> {
-        let offers = self.offer.as_ref().zip(earlier.offer.as_ref());
-        let replaced =
-            offers.map_or_default(|(now, before)| now.candidates.replaced_since(&before.candidates));
+        let replaced = self.candidates.offered().replaced_since(earlier.candidates.offered());
         &self.running() - &(&earlier.running() - &replaced)
     }
 
     /// The running requests whose documents are stable in `next`.
     pub(super) fn promoted_in(&self, next: &Self) -> BTreeSet<u64> {
-        let Some((offer, stable)) = self.offer.as_ref().zip(next.stable()) else { return BTreeSet::new() };
-        self.running().into_iter().filter(|id| is_stable(&offer.candidates, *id, stable)).collect()
+        let Some(stable) = next.stable() else { return BTreeSet::new() };
+        self.running().into_iter().filter(|id| is_stable(self.candidates.offered(), *id, stable)).collect()
     }
 
     /// The running requests that have no verdict yet.
     pub fn untried(&self) -> BTreeSet<u64> {
-        self.running().into_iter().filter(|id| !self.verdicts.contains_key(id)).collect()
+        self.running().into_iter().filter(|id| !self.verdicts().contains_key(id)).collect()
     }
 
     /// For each change request that was tried: `Ok` if its candidates work, or the reason of their rejection.
     pub fn verdicts(&self) -> &BTreeMap<u64, Result<(), String>> {
-        &self.verdicts
+        self.candidates.by_request()
     }
 
     /// Takes over the rejections of an earlier process, so that their candidates are not tried again.
     #[must_use]
     pub fn with_rejections(self, rejections: BTreeMap<u64, String>) -> Self {
-        Self { verdicts: rejections.into_iter().map(|(id, reason)| (id, Err(reason))).collect(), ..self }
+        Self { candidates: CandidateVerdicts::with_rejections(rejections), ..self }
     }
 
     /// The configs with the candidates of only these requests.
     pub fn state_with(&self, requests: &BTreeSet<u64>) -> Option<Arc<ReplicaState>> {
-        let Some(offer) = self.offer.as_ref().filter(|_| !requests.is_empty()) else {
+        let Some(covered) = self.covered.as_ref().filter(|_| !requests.is_empty()) else {
             return self.stable().cloned();
         };
-        Some(Arc::new(offer.stable.covered(&offer.candidates, requests, &offer.protected)))
+        Some(Arc::new(covered.stable.covered(self.candidates.offered(), requests, &covered.protected)))
     }
 
     /// Records that the candidates of these requests work, unless they were rejected or withdrawn meanwhile.
     pub fn accept(replica: &watch::Sender<Self>, requests: &BTreeSet<u64>) {
         Self::change(replica, |replica| {
-            for id in replica.untried().intersection(requests) {
-                note(&format!("change request {id}: the candidate is applied"));
-                replica.verdicts.insert(*id, Ok(()));
+            for id in &replica.running() & requests {
+                if replica.candidates.accept(id) {
+                    note(&format!("change request {id}: the candidate is applied"));
+                }
             }
             false
         });
@@ -180,8 +176,7 @@ impl Replica {
     /// Applies a complete revision. Returns whether more than the revision has changed.
     pub(super) fn receive(
         &mut self,
-        batch: EventBatch,
-        candidates: Arc<OfferedCandidates>,
+        batch: WatchRevision,
         protected: &[Pattern],
         acceptance: &ClusterAcceptance,
     ) -> bool {
@@ -189,10 +184,11 @@ impl Replica {
         self.age_at_start = Duration::ZERO;
         let first = !mem::replace(&mut self.confirmed, true);
         let recovered = self.trouble.take().is_some();
-        let (mut stable, earlier) = match (self.offer.take(), self.state.take()) {
-            (Some(offer), _) => (offer.stable, offer.candidates),
-            (None, state) => (state.unwrap_or_default(), Arc::default()),
-        };
+        self.report_allowance = batch.report_allowance;
+        let candidates = batch.candidates.clone();
+        let state = self.state.take();
+        let mut stable = self.covered.take().map(|covered| covered.stable).or(state).unwrap_or_default();
+
         // Often only the revision has changed. In that case, skip rebuilding the state.
         let changed = batch.whole
             || !batch.changes.is_empty()
@@ -212,16 +208,26 @@ impl Replica {
         if accepted {
             Arc::make_mut(&mut stable).accept(protected);
         }
+
+        let earlier = self.candidates.offered().clone();
         let is_new_offer = earlier != candidates;
         for id in earlier.requests().filter(|id| !candidates.contains(*id)) {
             let outcome = outcome(&earlier, id, &stable);
             note(&format!("change request {id}: the rollout has ended for this instance; {outcome}"));
         }
-        let replaced = candidates.replaced_since(&earlier);
-        self.verdicts.retain(|id, _| candidates.contains(*id) && !replaced.contains(id));
+        let unreadable = self.candidates.offer(candidates.clone());
+        if self.is_leaving {
+            // The next process may be able to read them, and would inherit a rejection.
+            self.candidates.forget(&unreadable);
+        } else {
+            for id in unreadable {
+                note_rejection(id, candidates.error(id).unwrap_or_default());
+            }
+        }
+
         self.state = Some(stable.clone());
         if candidates.requests().next().is_some() {
-            self.offer = Some(CandidateOffer { stable, candidates, protected: protected.into() });
+            self.covered = Some(CoveredState { stable, protected: protected.into() });
             self.cover();
         }
         first || recovered || changed || accepted || is_new_offer
@@ -229,22 +235,14 @@ impl Replica {
 
     /// Takes the stale configs of a node, unless the copy from disk is newer. Returns whether it has.
     pub(super) fn start_stale(&mut self, stale: StaleConfigs, protected: &[Pattern]) -> bool {
-        let StaleConfigs { node, age, origin, revision, configs, unreadable, .. } = stale;
+        let StaleConfigs { ref node, age, revision, .. } = stale;
         let copy = self.state.clone().unwrap_or_default();
         if copy.revision > revision {
             return false;
         }
         note(&format!("warning: starting with the stale configs of {node} at revision {revision}"));
 
-        let changes = configs.into_iter().map(|put| WatchUpdate::Put(put.into())).collect();
-        let batch = EventBatch {
-            whole: true,
-            changes,
-            revision,
-            origin: origin.into(),
-            unreadable: unreadable.into(),
-        };
-        self.state = Some(Arc::new(copy.next(batch, protected)));
+        self.state = Some(Arc::new(copy.next(stale.into(), protected)));
         self.age_at_start = self.age().map_or(age, |of_copy| of_copy.min(age));
         self.current_at = Some(Instant::now());
         self.has_started_stale = true;
@@ -258,23 +256,19 @@ impl Replica {
                 "change request {id}: the cluster refuses the watch; the stable configs apply, with the change if it passed"
             ));
         }
-        self.verdicts.retain(|_, verdict| verdict.is_err());
-        let Some(offer) = self.offer.take() else { return false };
-        self.state = Some(offer.stable);
+        self.candidates.withdraw();
+        let Some(covered) = self.covered.take() else { return false };
+        self.state = Some(covered.stable);
         true
     }
 
-    /// Puts the running candidates into `state`. Rejects one that is unreadable, or deletes a config which would be
-    /// retained.
+    /// Puts the running candidates into `state`. Rejects one that deletes a config which would be retained.
     fn cover(&mut self) {
         let running = self.running();
         self.state = self.state_with(&running);
-        let (Some(offer), Some(state)) = (&self.offer, &self.state) else { return };
+        let Some(state) = &self.state else { return };
         let unusable = running.into_iter().find_map(|id| {
-            if let Some(error) = offer.candidates.error(id) {
-                return Some((id, error.to_owned()));
-            }
-            let mut keys = offer.candidates.configs(id).map(|(key, _)| key);
+            let mut keys = self.candidates.offered().configs(id).map(|(key, _)| key);
             Some((id, keys.find_map(|key| Some(state.retained.get(key)?.explain(key)))?))
         });
         if let Some((id, reason)) = unusable {
@@ -284,17 +278,20 @@ impl Replica {
 
     /// Returns whether one of the requests was running.
     fn drop_candidates(&mut self, requests: &BTreeSet<u64>, reason: &str) -> bool {
-        let Some(offer) = &self.offer else { return false };
-        let rejected = &offer.candidates.inseparable(requests.iter().copied()) & &self.running();
+        // A process that is stopping runs no candidates, so its failures say nothing about them.
+        let rejected = self.candidates.reject(requests.iter().copied().filter(|_| !self.is_leaving), reason);
         for id in &rejected {
-            note(&format!("change request {id}: the candidate is rejected: {reason}"));
-            self.verdicts.insert(*id, Err(reason.to_owned()));
+            note_rejection(*id, reason);
         }
         if !rejected.is_empty() {
             self.cover();
         }
         !rejected.is_empty()
     }
+}
+
+fn note_rejection(request: u64, reason: &str) {
+    note(&format!("change request {request}: the candidate is rejected: {reason}"));
 }
 
 fn is_stable(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> bool {

@@ -8,6 +8,7 @@ use super::{Pattern, secrets};
 use crate::exit;
 use crate::failure::Failure;
 use guardian_client::api::{UnreadableConfig, WatchPut};
+use guardian_client::follow::WatchRevision;
 use guardian_client::{ConfigOrigin, OfferedCandidates, WatchUpdate};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -51,25 +52,11 @@ impl RetentionReason {
     }
 }
 
-/// The events of a watch up to a complete revision.
-#[derive(Clone, Debug)]
-pub struct EventBatch {
-    /// Whether the events are a snapshot, as at the start of a watch. Configs that are not in a snapshot count as
-    /// missing.
-    pub whole: bool,
-    pub changes: Vec<WatchUpdate>,
-    pub revision: u64,
-    /// The cluster that sent the events.
-    pub origin: Arc<ConfigOrigin>,
-    /// All configs that are unreadable at the revision.
-    pub unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
-}
-
 impl ReplicaState {
     /// The state after a batch. A `protected` pattern never loses its last config.
     #[must_use]
-    pub fn next(&self, batch: EventBatch, protected: &[Pattern]) -> Self {
-        let EventBatch { whole, changes, revision, origin, unreadable } = batch;
+    pub fn next(&self, batch: WatchRevision, protected: &[Pattern]) -> Self {
+        let WatchRevision { whole, changes, revision, origin, unreadable, .. } = batch;
         let doubt = self.doubt(revision, &origin);
         let missing =
             || RetentionReason { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };

@@ -27,13 +27,7 @@ fn check(protected: &[&str], batches: &[&str], expected: &str) {
             continue;
         }
         let mut origin = ConfigOrigin { cluster_id: "c".to_owned(), environment_revision: 1 };
-        let mut next = EventBatch {
-            unreadable: Arc::default(),
-            whole: false,
-            changes: Vec::new(),
-            revision: state.revision + 1,
-            origin: Arc::default(),
-        };
+        let mut next = WatchRevision { revision: state.revision + 1, ..WatchRevision::default() };
         for word in batch.split(' ') {
             let deleted = |by: Option<&str>| {
                 let by = by.map(str::to_owned);
@@ -104,7 +98,7 @@ fn the_missing_configs_of_an_accepted_cluster_count_as_deleted() {
 fn an_unchanged_config_stays_the_same_value() {
     let batch = || {
         let changes = vec![WatchUpdate::Put(Box::new(config("a", 1)))];
-        EventBatch { whole: true, changes, revision: 1, origin: Arc::default(), unreadable: Arc::default() }
+        WatchRevision { whole: true, changes, revision: 1, ..WatchRevision::default() }
     };
     let first = ReplicaState::default().next(batch(), &[]);
     assert!(Arc::ptr_eq(&first.configs["a"], &first.next(batch(), &[]).configs["a"]));
