@@ -1964,11 +1964,13 @@ paths:
       - $ref: '#/components/parameters/ChangePath'
       - name: ignore
         in: query
+        description: A measure to add to `ignore` of the plan; may be repeated.
         schema:
           type: array
           items: {type: string, examples: [4xx], pattern: '^(errors|hang|4xx|cpu|duration|traffic)$'}
       - name: ignore_route
         in: query
+        description: A route to add to `ignore_routes` of the plan; may be repeated.
         schema:
           type: array
           items: {type: string, examples: [GET /old], maxLength: 160, minLength: 1, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
@@ -2465,6 +2467,9 @@ paths:
       - $ref: '#/components/parameters/KeyPath'
       - name: sets
         in: query
+        description: |-
+          The JSON Pointer of a value that this write sets, even if the document has it already; may be repeated. A change
+          request or a temporary change covers these values, beside those that differ from the version in `If-Match`.
         schema:
           type: array
           items: {type: string, examples: [/max_items], pattern: '^(/([^~]|~[01])*)?$'}
@@ -2935,6 +2940,7 @@ paths:
         example: current
       - name: label
         in: query
+        description: Only instances with this label, written `name=value`; may be repeated.
         schema:
           type: array
           items: {type: string, examples: ['zone=a'], pattern: '^[a-z][a-z0-9._-]{0,62}=[ -~]{1,128}$'}
@@ -3953,6 +3959,7 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/SearchTextQuery'
       - $ref: '#/components/parameters/EnvironmentListQuery'
+        description: Search only this environment; may be repeated.
       - $ref: '#/components/parameters/SinglePrefixQuery'
         description: Search only the configs whose keys have this prefix.
       - $ref: '#/components/parameters/PageSizeQuery'
@@ -4155,7 +4162,7 @@ paths:
       operationId: list_last_uses
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
-      - $ref: '#/components/parameters/EnvironmentListQuery'
+      - {$ref: '#/components/parameters/EnvironmentListQuery', description: 'Only this environment; may be repeated.'}
       - {$ref: '#/components/parameters/SinglePrefixQuery', description: Only the keys with this prefix.}
       - name: unused_days
         in: query
@@ -4400,6 +4407,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/SearchTextQuery'
       - $ref: '#/components/parameters/EnvironmentListQuery'
+        description: Search only this environment; may be repeated.
       - $ref: '#/components/parameters/SinglePrefixQuery'
         description: Search only the configs whose keys have this prefix.
       - $ref: '#/components/parameters/PageSizeQuery'
@@ -9401,6 +9409,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Freeze'}
           description: The times in which nothing may change.
+        lacks_approvers:
+          type: boolean
+          description: Whether it demands more approvals than there are users who may give them. Absent in lists.
         min_plan:
           $ref: '#/components/schemas/RolloutPlan'
           description: Changes to documents need a rollout whose plan is at least as careful as this one.
@@ -9597,6 +9608,12 @@ components:
           format: int64
           description: The actual size in bytes (`document_too_large`, `schema_too_large`).
           minimum: 0
+        case:
+          type: string
+          description: |-
+            Which case of the code this is, where a program may act on that: `token_expired` or `trust_rule_not_met`
+            (`unauthenticated`), `cannot_unseal` (`invalid_secret`), `exception_hidden` (`invalid_body`), or `sealable` if
+            `seal=true` removes the hazard (`unsafe_change`). Later releases may add cases.
         checks:
           type: array
           items: {$ref: '#/components/schemas/HealthCheck'}
@@ -10253,6 +10270,8 @@ components:
       description: A refused line.
       required: [line, code, detail]
       properties:
+        allow: {type: string, description: 'The hazard of the line, as in a problem.'}
+        case: {type: string, description: 'The case of the code, as in a problem.'}
         code: {type: string, description: The stable error code.}
         detail: {type: string, description: The explanation.}
         errors:
@@ -11272,6 +11291,17 @@ components:
         state:
           type: string
           description: '`pending`, `running`, `passed`, `stopped` if the rollout ended in it, or `skipped` with `skipped_bakes`.'
+    StoppedRequest:
+      type: object
+      description: A scheduled change request that can no longer be applied.
+      required: [id, unless_aborted]
+      properties:
+        id: {type: integer, format: int64, description: The id of the request., minimum: 0}
+        not_before:
+          type: string
+          format: date-time
+          description: When it was to start. Absent if the caller may not read the request.
+        unless_aborted: {type: boolean, description: Whether an abort of the rollout that overtakes it would save it.}
     SuspectChange:
       type: object
       description: A change to a config that the harmed instances read, or that another service of their environment reads.
@@ -11772,6 +11802,14 @@ components:
         environment: {type: string, description: The environment that it is about.}
         key: {type: string, description: The key of the config that it is about.}
         message: {type: string, description: One line for people. Its wording may change.}
+        stopped:
+          $ref: '#/components/schemas/StoppedRequest'
+          description: 'With `overtaken`: the scheduled change request that the change stops.'
+        stopped_total:
+          type: integer
+          format: int64
+          description: 'With `overtaken`: how many scheduled requests the change stops in all, if only the first ones have a warning.'
+          minimum: 0
     WatchBookmark:
       type: object
       description: |-
@@ -12322,6 +12360,7 @@ components:
     EnvironmentListQuery:
       name: environment
       in: query
+      description: Only this column; may be repeated.
       schema:
         type: array
         items: {type: string, examples: [default], maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
@@ -12413,6 +12452,7 @@ components:
     KeyQuery:
       name: key
       in: query
+      description: Only this key; may be repeated. With `prefix`, a config must match a key or a prefix.
       schema:
         type: array
         items:
@@ -12509,6 +12549,7 @@ components:
     PrefixQuery:
       name: prefix
       in: query
+      description: Only keys with this prefix; may be repeated. At most 100 keys and prefixes in total.
       schema:
         type: array
         items: {type: string, examples: [checkout.], maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]*$'}

@@ -201,11 +201,14 @@ const INSIDE: &[(&str, &[&str])] = &[
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
     // dependencies are not restricted.
     ("fuzz", &[]),
+    // The generator of openapi.yaml, and the sources of `guardian-api` with their schemas.
+    ("openapi", &["domain", "guardian-api-schemas"]),
+    ("guardian-api-schemas", &[]),
 ];
 
 /// The external crates that the inner crates may depend on.
 const OUTSIDE: &[(&str, &[&str])] = &[
-    ("guardian-api", &["secrecy", "serde", "serde_json", "utoipa"]),
+    ("guardian-api", &["secrecy", "serde", "serde_json"]),
     (
         "guardian-client",
         &[
@@ -375,7 +378,7 @@ fn only_one_crate_names_each_technology() {
         ("raft-log", &["adapter-raft"]),
         // adapter-telemetry: OTLP over gRPC.
         ("tonic", &["adapter-raft", "adapter-telemetry", "bench", "unify"]),
-        ("utoipa", &["adapter-http", "guardian-api"]),
+        ("utoipa", &["guardian-api-schemas", "openapi"]),
         // The drop-in endpoints build responses of the HTTP server (ADR 0034). The client has it as a feature.
         ("axum", &["adapter-compat", "adapter-http", "drop-in", "guardian-client", "sim", "unify"]),
         // guardian-settings: checks settings against their declaration.

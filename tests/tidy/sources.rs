@@ -47,7 +47,7 @@ fn beside_their_folder(files: &[(PathBuf, String)]) -> Vec<&PathBuf> {
 }
 
 /// The files of the HTTP adapter whose `json!` takes only literals, numbers and strings.
-const WITH_UNTYPED_JSON: [&str; 3] = ["extract/query.rs", "openapi/request_rules.rs", "problem/map.rs"];
+const WITH_UNTYPED_JSON: [&str; 1] = ["problem/map.rs"];
 
 /// The places where `json!` builds a value, because it accepts domain types too. `Reply::json` checks typed bodies.
 fn untyped_json(files: &[(PathBuf, String)]) -> Vec<String> {

@@ -11,7 +11,7 @@ export interface Hazard {
   isSealed?: boolean;
 }
 
-const ADVICE = /; if that is intended, repeat the request with allow=(\w+)$/;
+const ADVICE = /; if that is intended, repeat the request with allow=\w+$/;
 const SEALING = '; seal=true stores such values as secrets';
 
 /** The words of a refusal, without its advice for users of the API. */
@@ -21,8 +21,8 @@ export const causeOf = (detail: string): string => detail.replace(ADVICE, '').re
 export function hazardOf(error: unknown): Hazard | undefined {
   const problem = error instanceof ApiError ? error.problem?.body : undefined;
   const refusal = [problem, ...(problem?.refused ?? [])].find((one) => one?.code === 'unsafe_change');
-  const name = refusal && (problem?.allow ?? ADVICE.exec(refusal.detail)?.[1]);
-  return name ? { name, cause: causeOf(refusal.detail), canSeal: refusal.detail.includes(SEALING) } : undefined;
+  if (!refusal?.allow) return undefined;
+  return { name: refusal.allow, cause: causeOf(refusal.detail), canSeal: refusal.case === 'sealable' };
 }
 
 /** The parameters with which a request gets past these hazards. */

@@ -6,7 +6,7 @@ import { openLazily } from '../attention/openLazily';
 import { CHANGES, type ChangeRequest } from '../changes/change';
 import { useSource } from '../config/source';
 import type { DryRun } from '../review/dryRun';
-import { stopsOf } from '../review/stops';
+import { stopsOf, warningsOf } from '../review/stops';
 import { isFlag } from '../schemas/builtIn';
 import { Button } from '../ui/controls';
 import { showDialog } from '../ui/dialogs';
@@ -22,7 +22,7 @@ async function show(stopped: ChangeRequest[]): Promise<void> {
 
 /** Opens the dialog if a change that was just made has stopped steps of flags. It takes the preview of that change. */
 export function offerStoppedSteps({ effects = [], impact }: Pick<DryRun, 'effects' | 'impact'>): void {
-  const keys = stopsOf(impact?.warnings ?? []).total > 0 ? resumableKeys(effects) : [];
+  const keys = stopsOf(warningsOf(impact)).total > 0 ? resumableKeys(effects) : [];
   const project = effects.find(({ kind }) => kind === 'config')?.name.split('/')[0];
   if (!project || keys.length === 0) return;
   void openLazily(async () => {

@@ -2,12 +2,9 @@
 import { skipToken, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import type { ApiRequest } from '../api/request';
-import { dryRun, type DryRun } from '../review/dryRun';
+import { dryRun } from '../review/dryRun';
 import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
-
-export const lacksApprovers = ({ warnings = [] }: DryRun): boolean =>
-  warnings.some((warning) => typeof warning === 'string' && warning.includes('demands more approvals'));
 
 /**
  * The server's own warning counts the author among the approvers, so `stricter` asks it about one approval more. It is
@@ -19,7 +16,7 @@ export function NoSpare({ approvals, stricter }: { approvals: number; stricter?:
     queryFn: stricter ? () => dryRun(stricter) : skipToken,
     gcTime: 0,
   });
-  if (stricter && !(dryRunQuery.data && lacksApprovers(dryRunQuery.data.result))) return null;
+  if (stricter && !dryRunQuery.data?.result.lacks_approvers) return null;
   return (
     <Notice tone="warn">
       Only {counted(approvals, 'user')} may approve here, and nobody approves their own request. Until there are more, a

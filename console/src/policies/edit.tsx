@@ -13,7 +13,7 @@ import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
 import { Notice } from '../ui/states';
 import { ExceptionFields, exceptionLines, matchText, type Exception } from './exceptions';
-import { NoSpare, lacksApprovers } from './NoSpare';
+import { NoSpare } from './NoSpare';
 import { POLICY, PROTECTION, PROTECTION_TEXT, protectionOf } from './protection';
 import { WeeklyFields, weeklyOf, weeklyText } from './weekly';
 
@@ -214,7 +214,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         message: policy ? undefined : `Protect ${environment}`,
         diff: diffOf(policy, body, (id) => values.text(`name of ${id}`) || (typed[others.indexOf(id)] ?? id)),
         describe: (result) => ({
-          note: body.approvals > 0 && !lacksApprovers(result) && (
+          note: body.approvals > 0 && !result.lacks_approvers && (
             <NoSpare
               approvals={body.approvals}
               stricter={body.approvals === approvers.length ? undefined : put(body.approvals + 1)}

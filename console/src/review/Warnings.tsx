@@ -23,7 +23,7 @@ function Stopped({ stops, total, remedy }: StoppedProps): ReactElement {
     <Notice tone="warn">
       <strong>This stops {counted(total, 'scheduled step')}</strong>
       <ul className="remedies">
-        {stops.map(({ id, time, isConditional }) => (
+        {stops.map(({ id, not_before: time, unless_aborted }) => (
           <li key={id}>
             {project ? <Link href={changeHref(project, id)}>Request #{id}</Link> : `Request #${id}`}
             {time && (
@@ -31,7 +31,7 @@ function Stopped({ stops, total, remedy }: StoppedProps): ReactElement {
                 , planned for <At time={time} />
               </>
             )}
-            {isConditional && ', unless the rollout is aborted'}
+            {unless_aborted && ', unless the rollout is aborted'}
           </li>
         ))}
         {total > stops.length && <li>and {total - stops.length} more</li>}
@@ -50,14 +50,14 @@ interface Props extends Pick<StoppedProps, 'remedy'> {
 /** Warnings with the same code share a notice. */
 export function Warnings({ of, except = [], remedy }: Props): ReactElement {
   const all = warningsOf(of).filter(({ code }) => !except.includes(code));
-  const codes = new Map(all.map(({ message, code }) => [message, code]));
-  const { stops, total, others } = stopsOf([...codes.keys()]);
+  const { stops, total, others } = stopsOf(all);
+  const codes = new Map(others.map(({ message, code }) => [message, code]));
   return (
     <>
       {total > 0 && <Stopped stops={stops} total={total} remedy={remedy} />}
-      {[...new Set(others.map((message) => codes.get(message)))].map((code) => (
+      {[...new Set(codes.values())].map((code) => (
         <Notice key={code} tone="warn">
-          {others
+          {[...codes.keys()]
             .filter((message) => codes.get(message) === code)
             .map((message) => (
               <p key={message}>

@@ -7,6 +7,7 @@ export type DryRun = Partial<
   Omit<Schemas['UpdatedSchemaResult'], 'warnings'> & {
     /** Those of a policy are sentences. */
     warnings: ({ pointer: string; message: string } | string)[];
+    lacks_approvers: boolean;
     unchanged: boolean;
     impact: Schemas['Impact'];
     secrets: string[];

@@ -37,20 +37,11 @@ test('changes to schemas and modes are told in words', () => {
 });
 
 test('the warnings about scheduled requests become one list, and others stay', () => {
-  const time = '2026-12-31T16:20:00.000Z';
-  expect(
-    stopsOf([
-      `with this change, change request 7, which is scheduled for ${time}, can no longer be applied`,
-      'with this change, change request 8, which is scheduled, can no longer be applied, unless the rollout is aborted',
-      'this change stops 9 scheduled requests in all',
-      'something new',
-    ]),
-  ).toEqual({
-    stops: [
-      { id: 7, time, isConditional: false },
-      { id: 8, isConditional: true },
-    ],
-    total: 9,
-    others: ['something new'],
-  });
+  const stops = [
+    { id: 7, not_before: '2026-12-31T16:20:00.000Z', unless_aborted: false },
+    { id: 8, unless_aborted: true },
+  ];
+  const other = { code: 'overtaken', message: 'something new' };
+  const warnings = [...stops.map((stopped) => ({ ...other, stopped })), { ...other, stopped_total: 9 }, other];
+  expect(stopsOf(warnings)).toEqual({ stops, total: 9, others: [other] });
 });

@@ -11,17 +11,17 @@ use utoipa::{PartialSchema, ToSchema};
 pub type Components = Vec<(String, RefOr<Schema>)>;
 
 /// Adds the schemas of a type and of its members, and returns a reference to it.
-pub type Register = fn(&mut Components) -> Ref;
+pub type RegisterSchemas = fn(&mut Components) -> Ref;
 
 /// The types of the bodies of an operation.
 #[derive(Debug)]
 pub struct BodySchemas {
-    pub request: Option<Register>,
-    pub response: Register,
+    pub request: Option<RegisterSchemas>,
+    pub response: RegisterSchemas,
 }
 
 impl BodySchemas {
-    pub(crate) const fn of<Response: ToSchema>(request: &[Register]) -> Self {
+    pub(crate) const fn of<Response: ToSchema>(request: &[RegisterSchemas]) -> Self {
         Self { request: request.first().copied(), response: register::<Response> }
     }
 }

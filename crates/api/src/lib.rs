@@ -211,7 +211,7 @@ pub use user::{
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
     UserIdBody,
 };
-pub use warning::WarningBody;
+pub use warning::{StoppedRequestBody, WarningBody};
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
 pub use watch_state::{
     HEARTBEAT_HEADER, HeartbeatBody, REPORT_WITHIN_MS_MAX, RETRY_HEADER, StateBody, StateCandidate,

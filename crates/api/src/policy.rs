@@ -128,6 +128,9 @@ pub struct PolicyBody {
     /// The exceptions that never apply, and a lack of approvers. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Whether it demands more approvals than there are users who may give them. Absent in lists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_approvers: bool,
 }
 
 /// What a change reaches, and what the policies there demand.

@@ -160,6 +160,11 @@ pub struct ProblemBody {
     /// The hazard of the change, which the parameter `allow` accepts (`unsafe_change`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allow: Option<String>,
+    /// Which case of the code this is, where a program may act on that: `token_expired` or `trust_rule_not_met`
+    /// (`unauthenticated`), `cannot_unseal` (`invalid_secret`), `exception_hidden` (`invalid_body`), or `sealable` if
+    /// `seal=true` removes the hazard (`unsafe_change`). Later releases may add cases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub case: Option<String>,
     /// Members that this version does not know.
     #[serde(flatten)]
     #[cfg_attr(feature = "openapi", schema(ignore))]

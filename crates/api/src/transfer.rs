@@ -241,4 +241,10 @@ pub struct RefusedLine {
     /// The limit in bytes that was exceeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit_bytes: Option<u64>,
+    /// The hazard of the line, as in a problem.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow: Option<String>,
+    /// The case of the code, as in a problem.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub case: Option<String>,
 }

@@ -69,7 +69,7 @@ pub use api_keys::{Access, CreateApiKey, CreatedApiKey, KeyLeftover, KeyLeftover
 pub use backups::{BackupCheck, BackupSchemas};
 pub use cluster::{AddedMember, Cluster, UpdateMember};
 pub use cohorts::{RolloutPhase, RolloutProgress};
-pub use commit::{ChangeResult, ChangeWarning, CommitMode, Effect, WarningCode};
+pub use commit::{ChangeResult, ChangeWarning, CommitMode, Effect, StoppedRequests, WarningCode};
 pub use configs::{
     CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, FileMark,
     PATCH_OPERATIONS_MAX, Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
@@ -82,8 +82,8 @@ pub use documents::{
 pub use domain::{EffectAction, KeyFilter, ResourceKind};
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
-    FAILURES_LISTED_MAX, Hazard, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal,
-    StepFailure, UnsafeChange,
+    FAILURES_LISTED_MAX, ForeignTokenFault, Hazard, PromotionConflict, PromotionConflicts, SecretError,
+    SegmentRefusal, StepFailure, UnsafeChange,
 };
 pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Purges};
 pub use last_use::{ConfigUses, LastUse, ReportedUses, UnknownUse, UseState};

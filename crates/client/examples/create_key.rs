@@ -1,14 +1,12 @@
 //! Creates an API key: `cargo run --example create_key -- http://127.0.0.1:8080 API_KEY`.
 
-use guardian_client::api::{Code, CreatedApiKeyBody, NewApiKeyBody};
-use guardian_client::{Client, Error, Method};
+use guardian_client::api::{ApiKeyRequestBody, Code, CreatedApiKeyBody, operations};
+use guardian_client::{Client, Error};
 
 pub async fn create_key(client: &Client) -> Result<String, Error> {
-    let request = NewApiKeyBody {
-        key_prefixes: Some(vec!["checkout.".to_owned()]),
-        ..NewApiKeyBody::new("checkout service", ["config:document:read".to_owned()])
-    };
-    let call = client.call(Method::POST, &["projects", "demo", "api-keys"]).body(&request);
+    let mut request = ApiKeyRequestBody::new("checkout service", ["config:document:read".to_owned()]);
+    request.key_prefixes = Some(vec!["checkout.".to_owned()]);
+    let call = client.project("demo").request(operations::create_api_key(&request));
     match call.json().await {
         Ok(CreatedApiKeyBody { key, .. }) => Ok(key.expose().to_owned()),
         Err(error) => match error.code() {

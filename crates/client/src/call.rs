@@ -10,7 +10,7 @@ use crate::request::{JSON, Request};
 use crate::secrets::{REVEAL, unquoted};
 use crate::transport::Transport;
 use futures_util::Stream;
-use guardian_api::operation::{self, AnyBody, Holds};
+use guardian_api::operation::{AnyBody, ApiRequest, Holds};
 use guardian_api::{ChangeRequestBody, Code, List, Secret};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Body, Method};
@@ -49,7 +49,7 @@ impl<Response> Call<Response> {
     pub(crate) fn declared<Scope>(
         transport: &Arc<Transport>,
         scope: &[&str],
-        request: operation::Request<Scope, Response>,
+        request: ApiRequest<Scope, Response>,
     ) -> Self {
         Self {
             transport: transport.clone(),

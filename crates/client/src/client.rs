@@ -7,7 +7,7 @@ use crate::environment::EnvironmentClient;
 use crate::operation;
 use crate::project::ProjectClient;
 use crate::transport::Transport;
-use guardian_api::operation::{InCluster, Request};
+use guardian_api::operation::{ApiRequest, InCluster};
 use reqwest::Method;
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ impl Client {
     }
 
     /// Builds the call of an operation that needs no project, such as `operations::list_projects()`.
-    pub fn request<Response>(&self, request: Request<InCluster, Response>) -> Call<Response> {
+    pub fn request<Response>(&self, request: ApiRequest<InCluster, Response>) -> Call<Response> {
         Call::declared(&self.0, &[], request)
     }
 

@@ -12,7 +12,7 @@ use crate::secrets::{SecretReading, mismatch};
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
 use crate::watch::{Selection, Watch, WatchCalls};
-use guardian_api::operation::{InEnvironment, Request};
+use guardian_api::operation::{ApiRequest, InEnvironment};
 use guardian_api::{
     ConfigBody, ConfigItem, Document, HistoryItem, INSTANCE_HEADER, JsonPatch, NoBody, RollbackBody,
     operations,
@@ -59,7 +59,7 @@ impl EnvironmentClient {
     }
 
     /// Builds the call of an operation in the environment, such as `operations::list_configs()`.
-    pub fn request<Response>(&self, request: Request<InEnvironment, Response>) -> Call<Response> {
+    pub fn request<Response>(&self, request: ApiRequest<InEnvironment, Response>) -> Call<Response> {
         Call::declared(&self.transport, &[&self.project, &self.name], request)
     }
 
@@ -237,7 +237,11 @@ impl EnvironmentClient {
         }
     }
 
-    fn selecting<Response>(&self, request: Request<InEnvironment, Response>, selection: &Selection) -> Call {
+    fn selecting<Response>(
+        &self,
+        request: ApiRequest<InEnvironment, Response>,
+        selection: &Selection,
+    ) -> Call {
         let call = self.request(request).untyped();
         let call = selection.keys.iter().fold(call, |call, key| call.query("key", key));
         selection.prefixes.iter().fold(call, |call, prefix| call.query("prefix", prefix))

@@ -5,7 +5,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::operation;
 use crate::transport::Transport;
-use guardian_api::operation::{InProject, Request};
+use guardian_api::operation::{ApiRequest, InProject};
 use guardian_api::{ChangeRequestBody, NewChangeRequestBody, TransactionAnswer, TransactionBody, operations};
 use reqwest::Method;
 use std::sync::Arc;
@@ -32,7 +32,7 @@ impl ProjectClient {
     }
 
     /// Builds the call of an operation in the project, such as `operations::get_schema("web")`.
-    pub fn request<Response>(&self, request: Request<InProject, Response>) -> Call<Response> {
+    pub fn request<Response>(&self, request: ApiRequest<InProject, Response>) -> Call<Response> {
         Call::declared(&self.transport, &[&self.name], request)
     }
 

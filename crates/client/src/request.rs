@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::operation;
-use guardian_api::operation::{self as declared, Operation};
+use guardian_api::operation::{ApiOperation, ApiRequest};
 use reqwest::header::{CONTENT_TYPE, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 use std::fmt;
@@ -38,11 +38,11 @@ impl Request {
     }
 
     /// `scope` has the first parameters of the path.
-    pub(crate) fn declared<Scope, Body>(scope: &[&str], request: declared::Request<Scope, Body>) -> Self {
+    pub(crate) fn declared<Scope, Body>(scope: &[&str], request: ApiRequest<Scope, Body>) -> Self {
         Self::of(request.operation, scope, &request.arguments, request.body)
     }
 
-    fn of(declared: &Operation, scope: &[&str], arguments: &[String], body: Option<Vec<u8>>) -> Self {
+    fn of(declared: &ApiOperation, scope: &[&str], arguments: &[String], body: Option<Vec<u8>>) -> Self {
         let method = declared.method.as_str().parse().expect("a declared method is one of HTTP");
         let values = scope.iter().copied().chain(arguments.iter().map(String::as_str));
         let path = operation::filled(declared.path, values);

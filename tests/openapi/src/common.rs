@@ -4,7 +4,7 @@ use crate::parts::{RETRY_ADVICE, header};
 use crate::route;
 use guardian_api::Code;
 use guardian_api::body_schemas::Components;
-use guardian_api::operation::{Method, Operation};
+use guardian_api::operation::{ApiOperation, Method};
 use utoipa::openapi::content::ContentBuilder;
 use utoipa::openapi::response::ResponseBuilder;
 use utoipa::openapi::schema::{AllOfBuilder, Schema, Type};
@@ -17,7 +17,7 @@ const WARNINGS: (&str, [&str; 3]) =
     ("SchemaWarningsBody", ["ContractBody", "SchemaVersionBody", "UpdatedSchemaBody"]);
 
 /// Adds the common responses and headers to the entry of an operation.
-pub(crate) fn complete(entry: &mut path::Operation, declared: &Operation, components: &mut Components) {
+pub(crate) fn complete(entry: &mut path::Operation, declared: &ApiOperation, components: &mut Components) {
     if declared.change.is_some() {
         let responses = &mut entry.responses.responses;
         components.extend(responses.values_mut().filter_map(or_dry_run));
@@ -35,7 +35,7 @@ pub(crate) fn complete(entry: &mut path::Operation, declared: &Operation, compon
     }
 }
 
-fn add_headers(response: &mut Response, status: &str, declared: &Operation) {
+fn add_headers(response: &mut Response, status: &str, declared: &ApiOperation) {
     let api = declared.path.starts_with("/api/");
     // Users are not part of the replicated state: their operations have no revision.
     let replicated = api && !["auth", "users", "audit"].contains(&declared.tag);

@@ -3,9 +3,9 @@
 use crate::path_parameters;
 use crate::refusals::problems;
 use guardian_api::body_schemas::Components;
-use guardian_api::operation::Operation;
+use guardian_api::operation::ApiOperation;
 use guardian_api::operation::parameter::{Parameter, Place, ValueType};
-use guardian_api::operation::response::{BodySchema, Content, Response, ResponseHeader};
+use guardian_api::operation::response::{BodyForm, BodySchema, Response, ResponseHeader};
 use guardian_api::operations::refusals::COMMON;
 use serde_json::Value;
 use utoipa::openapi::content::ContentBuilder;
@@ -20,7 +20,7 @@ use utoipa::openapi::security::SecurityRequirement;
 use utoipa::openapi::{self, Ref, RefOr, Required};
 
 /// Adds the schemas of the operation's bodies to `components`.
-pub(crate) fn entry(declared: &Operation, components: &mut Components) -> openapi::path::Operation {
+pub(crate) fn entry(declared: &ApiOperation, components: &mut Components) -> openapi::path::Operation {
     let documentation = text(declared.documentation);
     let (summary, description) = documentation.split_once("\n\n").unwrap_or((&documentation, ""));
     let scheme = |name| SecurityRequirement::new::<&str, [String; 0], String>(name, []);
@@ -70,9 +70,7 @@ fn parameter(declared: &Parameter) -> openapi::path::Parameter {
         .name(declared.name)
         .parameter_in(if declared.place == Place::Query { ParameterIn::Query } else { ParameterIn::Header })
         .required(if declared.is_required { Required::True } else { Required::False })
-        .description(
-            (!declared.may_repeat || declared.pattern.is_none()).then(|| text(declared.documentation)),
-        );
+        .description(Some(text(declared.documentation)));
     if declared.may_repeat {
         let values = ArrayBuilder::new().items(value.examples(example)).max_items(declared.max_items);
         parameter.schema(Some(values)).build()
@@ -94,7 +92,7 @@ pub(crate) fn value_schema(value_type: ValueType) -> ObjectBuilder {
     }
 }
 
-fn request_body(declared: &Operation, components: &mut Components) -> Option<RequestBody> {
+fn request_body(declared: &ApiOperation, components: &mut Components) -> Option<RequestBody> {
     let mut body = RequestBodyBuilder::new().required(Some(Required::True));
     if let Some(register) = declared.schemas.request {
         let json = ContentBuilder::new().schema(Some(register(components))).build();
@@ -108,7 +106,7 @@ fn request_body(declared: &Operation, components: &mut Components) -> Option<Req
     Some(body.description(other.description).build())
 }
 
-fn response(success: &Response, declared: &Operation, components: &mut Components) -> openapi::Response {
+fn response(success: &Response, declared: &ApiOperation, components: &mut Components) -> openapi::Response {
     let mut response = ResponseBuilder::new().description(success.description);
     for form in success.content {
         response = response.content(form.media_type, content(form, declared, components));
@@ -127,7 +125,7 @@ fn header(declared: &ResponseHeader) -> openapi::Header {
     HeaderBuilder::new().schema(Some(schema)).description(Some(declared.description)).build()
 }
 
-fn content(form: &Content, declared: &Operation, components: &mut Components) -> openapi::Content {
+fn content(form: &BodyForm, declared: &ApiOperation, components: &mut Components) -> openapi::Content {
     let schema: RefOr<Schema> = match form.schema {
         BodySchema::Declared => (declared.schemas.response)(components).into(),
         BodySchema::Named(name) => Ref::from_schema_name(name).into(),

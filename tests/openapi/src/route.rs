@@ -3,7 +3,7 @@
 use super::parts;
 use super::refusals::problems;
 use guardian_api::Code;
-use guardian_api::operation::{self, Change};
+use guardian_api::operation::{ApiOperation, StateChange};
 use utoipa::openapi::content::ContentBuilder;
 use utoipa::openapi::path::Operation;
 use utoipa::openapi::response::ResponseBuilder;
@@ -25,11 +25,11 @@ const REFUSALS: &[Code] = &[
 ];
 
 /// Adds the common parts to the entry, if its operation has them.
-pub(super) fn complete(entry: &mut Operation, declared: &operation::Operation) {
+pub(super) fn complete(entry: &mut Operation, declared: &ApiOperation) {
     match declared.change {
-        Some(Change::Reviewable) => add_responses(entry),
-        Some(Change::OfRequest(_)) => describe_for_requests(entry),
-        Some(Change::Direct) | None => {}
+        Some(StateChange::Reviewable) => add_responses(entry),
+        Some(StateChange::OfRequest(_)) => describe_for_requests(entry),
+        Some(StateChange::Direct) | None => {}
     }
 }
 

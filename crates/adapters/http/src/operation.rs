@@ -1,6 +1,6 @@
 //! What the HTTP middleware (the edge) needs to know of an operation, prepared from its declaration.
 
-use guardian_api::operation::Operation;
+use guardian_api::operation::ApiOperation;
 use guardian_api::operation::parameter::{Parameter, Place};
 use http::Method;
 use std::collections::{BTreeSet, HashMap};
@@ -23,7 +23,7 @@ pub(crate) struct OperationInfo {
 }
 
 impl OperationInfo {
-    fn of(declared: &Operation) -> Self {
+    fn of(declared: &ApiOperation) -> Self {
         let may_be_empty = declared.responses.iter().any(|response| response.status == 204);
         let forms = declared.responses.iter().flat_map(|response| response.content);
         let produces: BTreeSet<_> = forms.filter(|_| !may_be_empty).map(|form| form.media_type).collect();

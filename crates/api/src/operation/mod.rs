@@ -4,7 +4,7 @@ pub mod parameter;
 mod request;
 pub mod response;
 
-pub use request::{AnyBody, Holds, InCluster, InEnvironment, InProject, Request};
+pub use request::{AnyBody, ApiRequest, Holds, InCluster, InEnvironment, InProject};
 
 use crate::Code;
 use crate::operations::parameters::{DRY_RUN_QUERY, IDEMPOTENCY_KEY, MESSAGE_QUERY, ROUTE_QUERY};
@@ -79,7 +79,7 @@ impl Handling {
 
 /// How a change of the replicated state meets the policies. Every such change has a dry run.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Change {
+pub enum StateChange {
     /// A policy may refuse it, but it cannot ask for approval.
     Direct,
     /// It can become a change request, and then responds with 202.
@@ -90,7 +90,7 @@ pub enum Change {
 
 /// An operation of the API.
 #[derive(Debug)]
-pub struct Operation {
+pub struct ApiOperation {
     /// The `operationId`, which is the name of its function.
     pub id: &'static str,
     pub method: Method,
@@ -105,7 +105,7 @@ pub struct Operation {
     pub handling: Handling,
     /// Set if it changes the replicated state. Changes of users and of the cluster's members leave it unset, and so do
     /// reports, alarms and deliveries.
-    pub change: Option<Change>,
+    pub change: Option<StateChange>,
     /// Its query parameters and headers, without those that follow from `change`.
     pub parameters: &'static [&'static [Parameter]],
     /// A request body that is not the JSON of one type.
@@ -118,7 +118,7 @@ pub struct Operation {
     pub schemas: crate::body_schemas::BodySchemas,
 }
 
-impl Operation {
+impl ApiOperation {
     /// The values of the fields that a declaration leaves out.
     pub(crate) const DEFAULT: Self = Self {
         id: "",
@@ -149,9 +149,9 @@ impl Operation {
             Some(_) => &[DRY_RUN_QUERY],
         };
         let of_route = ROUTE_QUERY.iter().filter(|parameter| match self.change {
-            Some(Change::Reviewable) => true,
-            Some(Change::OfRequest(names)) => names.contains(&parameter.name),
-            Some(Change::Direct) | None => false,
+            Some(StateChange::Reviewable) => true,
+            Some(StateChange::OfRequest(names)) => names.contains(&parameter.name),
+            Some(StateChange::Direct) | None => false,
         });
         self.parameters.iter().chain(of_change).copied().flatten().chain(of_route)
     }
@@ -165,7 +165,7 @@ impl Operation {
 }
 
 /// Declares operations. `InProject` and `InEnvironment` say which client supplies the first parameters of the path, and
-/// the arguments are the others. The braces hold fields of [`Operation`].
+/// the arguments are the others. The braces hold fields of [`ApiOperation`].
 macro_rules! operations {
     (
         tag $tag:literal;
@@ -177,23 +177,23 @@ macro_rules! operations {
             }
         )*
     ) => {
-        pub(super) const DECLARED: &[&crate::operation::Operation] = &[$(&$name::OPERATION),*];
+        pub(super) const DECLARED: &[&crate::operation::ApiOperation] = &[$(&$name::OPERATION),*];
 
         $(
             $(#[doc = $line])+
             // Inlining leaves the serializer of the body to the programs that send it.
             #[inline]
-            pub fn $name($($argument: $kind,)* $(body: &$body)?) -> crate::operation::Request<$scope, $response> {
-                crate::operation::Request::new(&$name::OPERATION, vec![$($argument.to_string()),*])
+            pub fn $name($($argument: $kind,)* $(body: &$body)?) -> crate::operation::ApiRequest<$scope, $response> {
+                crate::operation::ApiRequest::new(&$name::OPERATION, vec![$($argument.to_string()),*])
                     $(.with_body::<$body>(body))?
             }
 
             #[doc(hidden)]
             pub mod $name {
                 use super::*;
-                use crate::operation::{Method, Operation};
+                use crate::operation::{Method, ApiOperation};
 
-                const HEAD: Operation = Operation {
+                const HEAD: ApiOperation = ApiOperation {
                     id: stringify!($name),
                     method: Method::$method,
                     path: $path,
@@ -203,9 +203,9 @@ macro_rules! operations {
                     schemas: crate::body_schemas::BodySchemas::of::<$response>(
                         &[$(crate::body_schemas::register::<$body>)?],
                     ),
-                    ..Operation::DEFAULT
+                    ..ApiOperation::DEFAULT
                 };
-                pub const OPERATION: Operation = Operation { $($field: $value,)* ..HEAD };
+                pub const OPERATION: ApiOperation = ApiOperation { $($field: $value,)* ..HEAD };
 
                 const _: () = assert!(
                     $scope::has_parameters($path, concat!($("{", stringify!($argument), "}"),*)),

@@ -1,6 +1,6 @@
 //! The request of an operation, as a client gets it from a function of [`crate::operations`].
 
-use super::Operation;
+use super::ApiOperation;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::marker::PhantomData;
@@ -75,8 +75,8 @@ const fn has_parameters(path: &str, prefix: &str, arguments: &str) -> bool {
 
 /// A request for the client of `Scope`. Its response has the body `Body`.
 #[must_use = "a client sends the request"]
-pub struct Request<Scope, Body> {
-    pub operation: &'static Operation,
+pub struct ApiRequest<Scope, Body> {
+    pub operation: &'static ApiOperation,
     /// The parameters of the path that the client does not supply.
     pub arguments: Vec<String>,
     /// The JSON of the request body.
@@ -84,8 +84,8 @@ pub struct Request<Scope, Body> {
     types: PhantomData<fn() -> (Scope, Body)>,
 }
 
-impl<Scope, Body> Request<Scope, Body> {
-    pub(crate) fn new(operation: &'static Operation, arguments: Vec<String>) -> Self {
+impl<Scope, Body> ApiRequest<Scope, Body> {
+    pub(crate) fn new(operation: &'static ApiOperation, arguments: Vec<String>) -> Self {
         Self { operation, arguments, body: None, types: PhantomData }
     }
 
@@ -96,7 +96,7 @@ impl<Scope, Body> Request<Scope, Body> {
 }
 
 /// Leaves out the body, which may have secret values.
-impl<Scope, Body> std::fmt::Debug for Request<Scope, Body> {
+impl<Scope, Body> std::fmt::Debug for ApiRequest<Scope, Body> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}{:?}", self.operation.id, self.arguments)
     }

@@ -8,7 +8,7 @@ pub struct Response {
     pub status: u16,
     pub description: &'static str,
     /// The forms of its body.
-    pub content: &'static [Content],
+    pub content: &'static [BodyForm],
     /// Its headers, without those that all responses of its kind have.
     pub headers: &'static [ResponseHeader],
 }
@@ -20,7 +20,7 @@ pub(crate) const fn status(status: u16, description: &'static str) -> Response {
 }
 
 impl Response {
-    pub(crate) const fn content(self, content: &'static [Content]) -> Self {
+    pub(crate) const fn content(self, content: &'static [BodyForm]) -> Self {
         Self { content, ..self }
     }
 
@@ -33,12 +33,12 @@ impl Response {
 #[derive(Clone, Copy, Debug)]
 pub struct OtherBody {
     pub description: Option<&'static str>,
-    pub content: &'static [Content],
+    pub content: &'static [BodyForm],
 }
 
 /// One form of a body.
 #[derive(Clone, Copy, Debug)]
-pub struct Content {
+pub struct BodyForm {
     pub media_type: &'static str,
     pub schema: BodySchema,
     /// The text itself for [`BodySchema::Text`], and JSON otherwise.
@@ -56,11 +56,11 @@ pub enum BodySchema {
     Text,
 }
 
-const JSON: &[Content] = &[Content::new("application/json", BodySchema::Declared)];
+const JSON: &[BodyForm] = &[BodyForm::new("application/json", BodySchema::Declared)];
 /// Server-sent events, each with the declared body as its data.
-pub(crate) const EVENTS: &[Content] = &[Content::new("text/event-stream", BodySchema::Declared)];
+pub(crate) const EVENTS: &[BodyForm] = &[BodyForm::new("text/event-stream", BodySchema::Declared)];
 
-impl Content {
+impl BodyForm {
     pub(crate) const fn new(media_type: &'static str, schema: BodySchema) -> Self {
         Self { media_type, schema, example: None }
     }

@@ -3,7 +3,7 @@
 use super::parameters::{CREATED_BY_QUERY, OVERLAP_QUERY, PAGE_QUERY, READ_QUERY};
 use super::refusals::{BODY, CHANGE, IN_PROJECT, LIST, READ};
 use crate::operation::response::{LOCATION, status};
-use crate::operation::{Change, InCluster, InProject, operations};
+use crate::operation::{InCluster, InProject, StateChange, operations};
 use crate::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, Code, CreatedApiKeyBody, KeyLeftoversBody, List, NoBody,
 };
@@ -28,7 +28,7 @@ operations! {
     /// Only this response contains the secret, as `key`.
     POST "/api/v1/projects/{project}/api-keys"
     create_api_key(InProject) takes ApiKeyRequestBody -> CreatedApiKeyBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The API key with its secret").headers(&[LOCATION])],
         refusals: &[
             CHANGE, BODY, IN_PROJECT,
@@ -58,7 +58,7 @@ operations! {
     /// `withheld`.
     POST "/api/v1/projects/{project}/api-keys/{api_key}/rotate"
     rotate_api_key(InProject, api_key: &str) -> CreatedApiKeyBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         parameters: &[OVERLAP_QUERY],
         responses: &[status(200, "The API key with its secret")],
         refusals: &[
@@ -72,7 +72,7 @@ operations! {
     /// will have, in the key's whole scope.
     POST "/api/v1/projects/{project}/api-keys/{api_key}/permissions"
     add_api_key_permissions(InProject, api_key: &str) takes ApiKeyGrantBody -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "The API key has the permissions")],
         refusals: &[CHANGE, BODY, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn]],
     }
@@ -83,7 +83,7 @@ operations! {
     /// webhooks stay valid, and the response lists them. An assistant's key can be revoked by its creator.
     DELETE "/api/v1/projects/{project}/api-keys/{api_key}"
     revoke_api_key(InProject, api_key: &str) -> KeyLeftoversBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[
             status(204, "Revoked"),
             status(200, "Revoked, and what it has created stays valid. Or the effects of a dry run"),
@@ -107,7 +107,7 @@ operations! {
     /// `key_prefixes` is refused. Only this response contains the secret, as `key`.
     POST "/api/v1/api-keys"
     create_platform_api_key(InCluster) takes ApiKeyRequestBody -> CreatedApiKeyBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The API key with its secret").headers(&[LOCATION])],
         refusals: &[
             CHANGE, BODY,
@@ -133,7 +133,7 @@ operations! {
     /// As for the API key of a project. After a leak, set `overlap_seconds` to 0.
     POST "/api/v1/api-keys/{platform_key}/rotate"
     rotate_platform_api_key(InCluster, platform_key: &str) -> CreatedApiKeyBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         parameters: &[OVERLAP_QUERY],
         responses: &[status(200, "The API key with its secret")],
         refusals: &[CHANGE, OF_KEY, &[Code::GrantExceedsOwn, Code::SecretShownOnce]],
@@ -144,7 +144,7 @@ operations! {
     /// The caller must have all permissions that the key will have.
     POST "/api/v1/api-keys/{platform_key}/permissions"
     add_platform_api_key_permissions(InCluster, platform_key: &str) takes ApiKeyGrantBody -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "The API key has the permissions")],
         refusals: &[CHANGE, BODY, OF_KEY, &[Code::GrantExceedsOwn]],
     }
@@ -154,7 +154,7 @@ operations! {
     /// Cannot be undone. The last key that has every permission and no limit can only be rotated.
     DELETE "/api/v1/api-keys/{platform_key}"
     revoke_platform_api_key(InCluster, platform_key: &str) -> KeyLeftoversBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[
             status(204, "Revoked"),
             status(200, "Revoked, and what it has created stays valid. Or the effects of a dry run"),

@@ -2,17 +2,17 @@
 
 use super::parameters::{AUDIT_SEARCH, AUDIT_START, PAGE_QUERY};
 use super::refusals::{IDENTITY, IN_PROJECT, LIST};
-use crate::operation::response::{BodySchema, Content, status};
+use crate::operation::response::{BodyForm, BodySchema, status};
 use crate::operation::{InCluster, InProject, operations};
 use crate::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody, Code, List};
 
 /// The refusals of the filter `actor`.
 const ACTOR: &[Code] = &[Code::InvalidBody, Code::UserNotFound];
 
-const RECORDS: &[Content] = &[
-    Content::new("application/json", BodySchema::Declared),
-    Content::new("application/x-ndjson", BodySchema::Named("AuditRecordBody")),
-    Content::new("text/csv", BodySchema::Text),
+const RECORDS: &[BodyForm] = &[
+    BodyForm::new("application/json", BodySchema::Declared),
+    BodyForm::new("application/x-ndjson", BodySchema::Named("AuditRecordBody")),
+    BodyForm::new("text/csv", BodySchema::Text),
 ];
 
 operations! {

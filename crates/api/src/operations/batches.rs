@@ -5,7 +5,7 @@ use super::parameters::{
 };
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, LAYERS, LIST, READ};
 use crate::operation::response::status;
-use crate::operation::{Change, InEnvironment, InProject, operations};
+use crate::operation::{InEnvironment, InProject, StateChange, operations};
 use crate::{
     Code, CopyBody, DifferenceList, EnvironmentRollbackBody, FileMarkBody, FolderChangeBody, List, PlanBody,
     PlanCheckBody, PromotionBody, TransactionAnswer, TransactionBody,
@@ -21,7 +21,7 @@ operations! {
     /// the body 10 MiB.
     POST "/api/v1/projects/{project}/transactions"
     transact(InProject) takes TransactionBody -> TransactionAnswer {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[PRUNE_QUERY],
         responses: &[status(200, "The result of each operation")],
         refusals: &[
@@ -41,7 +41,7 @@ operations! {
     /// effects first, and `expected_revision` to make exactly those changes.
     POST "/api/v1/projects/{project}/environments/{environment}/rollback"
     rollback_environment(InEnvironment) takes EnvironmentRollbackBody -> TransactionAnswer {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[BATCH_QUERY, ROLLBACK_QUERY],
         responses: &[status(200, "The result of each operation")],
         refusals: &[
@@ -73,7 +73,7 @@ operations! {
     /// see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.
     POST "/api/v1/projects/{project}/promotions"
     promote(InProject) takes PromotionBody -> TransactionAnswer {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[BATCH_QUERY],
         responses: &[status(200, "The result of each operation")],
         refusals: &[
@@ -92,7 +92,7 @@ operations! {
     /// in every environment, and to change each layer. Secret values are sealed again, which requires `config:secret:read`.
     POST "/api/v1/projects/{project}/copies"
     copy_config(InProject) takes CopyBody -> TransactionAnswer {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(200, "The written and the deleted layers")],
         refusals: &[
             CHANGE, BODY, IN_ENVIRONMENT, LAYERS,
@@ -111,7 +111,7 @@ operations! {
     /// up to 16 MiB.
     POST "/api/v1/projects/{project}/plan-checks"
     check_plan(InProject) takes PlanBody -> PlanCheckBody {
-        change: Some(Change::OfRequest(&["propose", "allow", "seal"])),
+        change: Some(StateChange::OfRequest(&["propose", "allow", "seal"])),
         parameters: &[PRUNE_QUERY],
         responses: &[status(200, "Every step would be accepted")],
         refusals: &[
@@ -131,7 +131,7 @@ operations! {
     /// `delete` of a key that a program uses is refused.
     POST "/api/v1/projects/{project}/folder"
     apply_folder(InProject) takes FolderChangeBody -> TransactionAnswer {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(200, "The result of each operation")],
         refusals: &[
             CHANGE, BODY, IN_ENVIRONMENT, LAYERS,

@@ -6,7 +6,7 @@ use super::parameters::{
 };
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, OF_CHANGE, READ};
 use crate::operation::response::{ETAG, LOCATION, status};
-use crate::operation::{Change, InCluster, InEnvironment, InProject, operations};
+use crate::operation::{InCluster, InEnvironment, InProject, StateChange, operations};
 use crate::{
     AlertBody, ChangeRequestBody, Code, List, NewApprovalBody, NewChangeRequestBody, NewCommentBody, NoBody,
     PolicyBody, PolicyPut,
@@ -42,7 +42,7 @@ operations! {
     /// `propose=true`.
     POST "/api/v1/projects/{project}/changes"
     submit_change(InProject) takes NewChangeRequestBody -> ChangeRequestBody {
-        change: Some(Change::OfRequest(&["apply", "for_seconds", "allow", "seal"])),
+        change: Some(StateChange::OfRequest(&["apply", "for_seconds", "allow", "seal"])),
         responses: &[status(201, "The request").headers(&[LOCATION])],
         refusals: &[
             CHANGE, BODY, IN_ENVIRONMENT, LAYERS, OF_CHANGE,
@@ -68,7 +68,7 @@ operations! {
     /// Only a user can, and not the author. If the author is an API key, nor can a user who created or rotated it.
     POST "/api/v1/projects/{project}/changes/{change}/approvals"
     approve_change(InProject, change: u64) takes NewApprovalBody -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[
             CHANGE, BODY, OF_CHANGE,
@@ -82,7 +82,7 @@ operations! {
     /// Comment on a change request
     POST "/api/v1/projects/{project}/changes/{change}/comments"
     comment_change(InProject, change: u64) takes NewCommentBody -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, BODY, OF_CHANGE, &[Code::QuotaExceeded]],
     }
@@ -94,7 +94,7 @@ operations! {
     /// refused: it starts by itself in its turn, once it is ready.
     POST "/api/v1/projects/{project}/changes/{change}/apply"
     apply_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::OfRequest(&["apply"])),
+        change: Some(StateChange::OfRequest(&["apply"])),
         responses: &[status(200, "The request")],
         refusals: &[
             CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS,
@@ -113,7 +113,7 @@ operations! {
     /// For those who may approve it. `message` is the reason.
     POST "/api/v1/projects/{project}/changes/{change}/reject"
     reject_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed]],
     }
@@ -123,7 +123,7 @@ operations! {
     /// For its author. `message` is the reason.
     POST "/api/v1/projects/{project}/changes/{change}/withdraw"
     withdraw_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed]],
     }
@@ -154,7 +154,7 @@ operations! {
     /// A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
     PUT "/api/v1/projects/{project}/environments/{environment}/policy"
     put_policy(InEnvironment) takes PolicyPut -> PolicyBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[IF_POLICY_MATCHES_OR_ABSENT],
         responses: &[status(200, "The policy").headers(&[ETAG])],
         refusals: &[CHANGE, BODY, IN_ENVIRONMENT, &[Code::VersionConflict, Code::IdentityUnavailable]],
@@ -165,7 +165,7 @@ operations! {
     /// The policy protects itself, so the deletion must be proposed, or be an emergency change. One with `by_name` is simply deleted.
     DELETE "/api/v1/projects/{project}/environments/{environment}/policy"
     delete_policy(InEnvironment) -> NoBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[IF_POLICY_MATCHES],
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, IN_ENVIRONMENT, &[Code::VersionConflict, Code::PolicyNotFound]],
@@ -186,7 +186,7 @@ operations! {
     /// Only a user can, and for an emergency change only one who did not make it. An alert that is not open stays as it is.
     POST "/api/v1/projects/{project}/alerts/{alert}/acknowledge"
     acknowledge_alert(InProject, alert: u64) -> AlertBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The alert")],
         refusals: &[
             CHANGE, IN_PROJECT, &[Code::AlertNotFound, Code::SelfApproval, Code::NotApprover, Code::Behind],

@@ -2,7 +2,7 @@
 
 use super::parameters::READ_QUERY;
 use super::refusals::{BODY, CHANGE, IDENTITY, READ};
-use crate::operation::response::{BodySchema, Content, LOCATION, status};
+use crate::operation::response::{BodyForm, BodySchema, LOCATION, status};
 use crate::operation::{AnyBody, InCluster, operations};
 use crate::{
     ActiveVersionBody, AuditRetentionBody, AuditRetentionChange, ClusterBody, Code, DiagnosticsBody,
@@ -14,7 +14,7 @@ use crate::{
 const KEYS: &[Code] =
     &[Code::SeedChangeRefused, Code::SecretsNotConfigured, Code::SecretKeyUnavailable, Code::Unavailable];
 
-const BACKUP: &[Content] = &[Content::new("application/octet-stream", BodySchema::Text)];
+const BACKUP: &[BodyForm] = &[BodyForm::new("application/octet-stream", BodySchema::Text)];
 
 operations! {
     tag "cluster";

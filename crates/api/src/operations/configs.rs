@@ -9,22 +9,22 @@ use super::parameters::{
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, LAYERS, LIST, PRECONDITION, READ, REVEAL};
 use crate::operation::parameter::ValueType;
 use crate::operation::response::{
-    BodySchema, Content, ETAG, EVENTS, LOCATION, OtherBody, ResponseHeader, status,
+    BodyForm, BodySchema, ETAG, EVENTS, LOCATION, OtherBody, ResponseHeader, status,
 };
-use crate::operation::{AnyBody, Change, Handling, InEnvironment, operations};
+use crate::operation::{AnyBody, Handling, InEnvironment, StateChange, operations};
 use crate::{
     Code, ConfigBody, ConfigItem, ConfigPut, DiffBody, HistoryItem, HistoryVersion, List, NoBody,
     RollbackBody, WatchEvent,
 };
 
-const DOCUMENT: &[Content] =
-    &[Content::new("application/json", BodySchema::AnyJson).example(r#"{"max_items": 20}"#)];
+const DOCUMENT: &[BodyForm] =
+    &[BodyForm::new("application/json", BodySchema::AnyJson).example(r#"{"max_items": 20}"#)];
 const PATCH: OtherBody = OtherBody {
     description: None,
     content: &[
-        Content::new("application/merge-patch+json", BodySchema::AnyJson)
+        BodyForm::new("application/merge-patch+json", BodySchema::AnyJson)
             .example(r#"{"max_items": 30, "burst": null}"#),
-        Content::new("application/json-patch+json", BodySchema::Named("JsonPatch")).example(
+        BodyForm::new("application/json-patch+json", BodySchema::Named("JsonPatch")).example(
             r#"[{"op": "test", "path": "/max_items", "value": 20},
                 {"op": "replace", "path": "/max_items", "value": 30}]"#,
         ),
@@ -108,7 +108,7 @@ operations! {
     /// `"unchanged": true`.
     PUT "/api/v1/projects/{project}/environments/{environment}/configs/{key}"
     put_config(InEnvironment, key: &str) takes ConfigPut -> ConfigBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[SETS_QUERY, OVERWRITE_QUERY, IF_CONFIG_MATCHES, IF_CONFIG_ABSENT],
         responses: &[
             status(200, "The config after the change").headers(&[ETAG]),
@@ -125,7 +125,7 @@ operations! {
     /// Its history stays. If the key is created again, its version numbers continue.
     DELETE "/api/v1/projects/{project}/environments/{environment}/configs/{key}"
     delete_config(InEnvironment, key: &str) -> NoBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[CONFIG_MUST_MATCH],
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound]],
@@ -159,7 +159,7 @@ operations! {
     /// result must satisfy the limits and the schema, as for a write. `If-Match: *` patches any version.
     PATCH "/api/v1/projects/{project}/environments/{environment}/configs/{key}"
     patch_config(InEnvironment, key: &str) -> ConfigBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[SEAL_QUERY, CONFIG_MUST_MATCH],
         other_body: Some(PATCH),
         responses: &[status(200, "The config after the change").headers(&[ETAG])],
@@ -210,7 +210,7 @@ operations! {
     /// schema.
     POST "/api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback"
     rollback_config(InEnvironment, key: &str) takes RollbackBody -> ConfigBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[ROLLBACK_QUERY, IF_CONFIG_MATCHES, IF_CONFIG_DELETED],
         responses: &[
             status(201, "The restored config").headers(&[ETAG, LOCATION]),

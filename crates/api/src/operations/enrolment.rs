@@ -3,7 +3,7 @@
 use super::parameters::{DEREGISTER_QUERY, PAGE_QUERY, READ_QUERY};
 use super::refusals::{ANONYMOUS, BODY, CHANGE, IN_PROJECT, LIST, READ};
 use crate::operation::response::{LOCATION, status};
-use crate::operation::{Change, Handling, InCluster, InProject, operations};
+use crate::operation::{Handling, InCluster, InProject, StateChange, operations};
 use crate::{
     Code, CreatedJoinTokenBody, EnrolBody, EnrolledInstanceBody, InstanceAssertionBody,
     InstanceCertificateBody, JoinTokenBody, List, NewJoinTokenBody, NewTrustRuleBody, NoBody,
@@ -34,7 +34,7 @@ operations! {
     /// A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`.
     POST "/api/v1/projects/{project}/join-tokens"
     create_join_token(InProject) takes NewJoinTokenBody -> CreatedJoinTokenBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The join token with its text").headers(&[LOCATION])],
         refusals: &[CHANGE, BODY, IN_PROJECT, ENROLMENT, CREATION, &[Code::SecretShownOnce]],
     }
@@ -54,7 +54,7 @@ operations! {
     /// No further instance can enrol with it. Those that have enrolled stay, unless `deregister` is set.
     DELETE "/api/v1/projects/{project}/join-tokens/{join_token}"
     delete_join_token(InProject, join_token: &str) -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         parameters: &[DEREGISTER_QUERY],
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, IN_PROJECT, ENROLMENT, &[Code::JoinTokenNotFound]],
@@ -76,7 +76,7 @@ operations! {
     /// contacted before the first exchange.
     POST "/api/v1/projects/{project}/trust-rules"
     create_trust_rule(InProject) takes NewTrustRuleBody -> TrustRuleBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The trust rule").headers(&[LOCATION])],
         refusals: &[CHANGE, BODY, IN_PROJECT, ENROLMENT, CREATION, &[Code::TrustRuleExists]],
     }
@@ -96,7 +96,7 @@ operations! {
     /// The tokens that it has issued end immediately, and so do their watches.
     DELETE "/api/v1/projects/{project}/trust-rules/{trust_rule}"
     delete_trust_rule(InProject, trust_rule: &str) -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, IN_PROJECT, ENROLMENT, &[Code::TrustRuleNotFound]],
     }
@@ -116,7 +116,7 @@ operations! {
     /// Its tokens, certificates and watches end immediately. The id can then be enrolled again.
     DELETE "/api/v1/projects/{project}/enrolled-instances/{instance}"
     deregister_instance(InProject, instance: &str) -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "Deregistered")],
         refusals: &[CHANGE, IN_PROJECT, ENROLMENT, &[Code::InstanceNotFound]],
     }

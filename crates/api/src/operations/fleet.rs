@@ -4,7 +4,7 @@ use super::parameters::{CONTRACT_LIST_QUERY, GOODBYE_QUERY, INSTANCE_LIST_QUERY,
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, LIST, READ, SECRETS};
 use crate::operation::parameter::ValueType;
 use crate::operation::response::{ResponseHeader, status};
-use crate::operation::{Change, InEnvironment, operations};
+use crate::operation::{InEnvironment, StateChange, operations};
 use crate::{
     Code, ContractBody, ContractPut, InstanceBody, InstanceListBody, InstanceReportBody, List, NoBody,
 };
@@ -116,7 +116,7 @@ operations! {
     /// `warnings`.
     PUT "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}"
     put_contract(InEnvironment, key: &str, consumer: &str) takes ContractPut -> ContractBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The contract")],
         refusals: &[
             SECRETS, CHANGE, BODY, IN_ENVIRONMENT,
@@ -130,7 +130,7 @@ operations! {
     /// Delete a contract
     DELETE "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}"
     delete_contract(InEnvironment, key: &str, consumer: &str) -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound]],
     }

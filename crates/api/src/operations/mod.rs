@@ -48,10 +48,10 @@ pub use transfer::*;
 pub use users::*;
 pub use webhooks::*;
 
-use crate::operation::Operation;
+use crate::operation::ApiOperation;
 
 /// All operations.
-pub fn all() -> impl Iterator<Item = &'static Operation> {
+pub fn all() -> impl Iterator<Item = &'static ApiOperation> {
     let topics = [
         account::DECLARED,
         api_keys::DECLARED,

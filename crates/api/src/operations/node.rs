@@ -1,16 +1,16 @@
 //! The operations on one node that need no authentication: probes, metrics and the documentation.
 
 use super::parameters::READY_QUERY;
-use crate::operation::response::{BodySchema, Content, status};
+use crate::operation::response::{BodyForm, BodySchema, status};
 use crate::operation::{AnyBody, Handling, InCluster, operations};
 use crate::{Code, Health};
 
-const YAML: &[Content] = &[Content::new("application/yaml", BodySchema::AnyJson)];
-const PAGE: &[Content] = &[Content::new("text/html", BodySchema::Text)];
-const METRICS: &[Content] = &[
-    Content::new("application/openmetrics-text", BodySchema::Text)
+const YAML: &[BodyForm] = &[BodyForm::new("application/yaml", BodySchema::AnyJson)];
+const PAGE: &[BodyForm] = &[BodyForm::new("text/html", BodySchema::Text)];
+const METRICS: &[BodyForm] = &[
+    BodyForm::new("application/openmetrics-text", BodySchema::Text)
         .example("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n# EOF\n"),
-    Content::new("text/plain", BodySchema::Text)
+    BodyForm::new("text/plain", BodySchema::Text)
         .example("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n"),
 ];
 

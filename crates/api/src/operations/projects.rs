@@ -3,7 +3,7 @@
 use super::parameters::{ENVIRONMENT_MUST_MATCH, INHERITED_QUERY, KEEP_OF_PROJECT, PAGE_QUERY, READ_QUERY};
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, IN_PROJECT, LIST, PRECONDITION, READ};
 use crate::operation::response::{ETAG, LOCATION, status};
-use crate::operation::{Change, InCluster, InEnvironment, InProject, operations};
+use crate::operation::{InCluster, InEnvironment, InProject, StateChange, operations};
 use crate::{
     Code, EnvironmentBody, EnvironmentChange, List, NewEnvironment, NewProject, NoBody, ProjectBody,
     ProjectChange, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody, SecretPolicyBody,
@@ -41,7 +41,7 @@ operations! {
     /// It has the environment `default`.
     POST "/api/v1/projects"
     create_project(InCluster) takes NewProject -> ProjectBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The project").headers(&[LOCATION])],
         refusals: &[CHANGE, BODY, &[Code::InvalidName, Code::ProjectExists, Code::QuotaExceeded]],
     }
@@ -60,7 +60,7 @@ operations! {
     /// response is reduced: see `withheld`.
     PATCH "/api/v1/projects/{project}"
     update_project(InProject) takes ProjectChange -> ProjectBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[KEEP_OF_PROJECT],
         responses: &[status(200, "The project")],
         refusals: &[CHANGE, BODY, IN_PROJECT],
@@ -71,7 +71,7 @@ operations! {
     /// It must not contain configs. Also deletes its environments, schemas and API keys.
     DELETE "/api/v1/projects/{project}"
     delete_project(InProject) -> NoBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(204, "Deleted")],
         refusals: &[CHANGE, IN_PROJECT, &[Code::ProjectNotEmpty]],
     }
@@ -82,7 +82,7 @@ operations! {
     /// Needs `platform:quota:write` on the platform, and the permission to read the project.
     PUT "/api/v1/projects/{project}/suspension"
     suspend_project(InProject) takes SuspensionPut -> ProjectBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The project")],
         refusals: &[CHANGE, BODY, IN_PROJECT],
     }
@@ -93,7 +93,7 @@ operations! {
     /// permissions as the suspension.
     DELETE "/api/v1/projects/{project}/suspension"
     resume_project(InProject) -> ProjectBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The project")],
         refusals: &[CHANGE, IN_PROJECT],
     }
@@ -114,7 +114,7 @@ operations! {
     /// they were written here. An environment with the name of production gets an automatic policy, unless it is `unprotected`.
     POST "/api/v1/projects/{project}/environments"
     create_environment(InProject) takes NewEnvironment -> EnvironmentBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(201, "The environment").headers(&[ETAG, LOCATION])],
         refusals: &[CHANGE, BODY, IN_PROJECT, LINK, &[Code::EnvironmentExists, Code::QuotaExceeded]],
     }
@@ -134,7 +134,7 @@ operations! {
     /// again with a snapshot. `If-Match` is the `ETag` of the environment.
     PATCH "/api/v1/projects/{project}/environments/{environment}"
     update_environment(InEnvironment) takes EnvironmentChange -> EnvironmentBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[ENVIRONMENT_MUST_MATCH],
         responses: &[status(200, "The environment after the change").headers(&[ETAG])],
         refusals: &[CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LINK, &[Code::QuotaExceeded]],
@@ -146,7 +146,7 @@ operations! {
     /// with `inherited=true`.
     DELETE "/api/v1/projects/{project}/environments/{environment}"
     delete_environment(InEnvironment) -> NoBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[INHERITED_QUERY],
         responses: &[status(204, "Deleted")],
         refusals: &[
@@ -161,7 +161,7 @@ operations! {
     /// there start above the purged versions.
     POST "/api/v1/projects/{project}/purge"
     purge_deleted(InProject) takes PurgeBody -> PurgeReportBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(200, "The result")],
         refusals: &[CHANGE, READ, BODY, IN_ENVIRONMENT],
     }
@@ -179,7 +179,7 @@ operations! {
     /// Configs that were deleted longer ago than the policy allows are purged within a minute.
     PUT "/api/v1/projects/{project}/purge-policy"
     put_purge_policy(InProject) takes PurgePolicyChange -> PurgePolicyBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(200, "The policy")],
         refusals: &[CHANGE, BODY, IN_PROJECT],
     }
@@ -199,7 +199,7 @@ operations! {
     /// A secret value past the maximum age opens an alert, and stays valid.
     PUT "/api/v1/projects/{project}/secret-policy"
     put_secret_policy(InProject) takes SecretPolicyChange -> SecretPolicyBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The policy")],
         refusals: &[CHANGE, BODY, IN_PROJECT],
     }

@@ -3,7 +3,7 @@
 use super::parameters::{ABORT_QUERY, RETRY_QUERY};
 use super::refusals::{CHANGE, IN_ENVIRONMENT, LAYERS, OF_CHANGE};
 use crate::operation::response::{LOCATION, status};
-use crate::operation::{Change, InEnvironment, InProject, operations};
+use crate::operation::{InEnvironment, InProject, StateChange, operations};
 use crate::{AlarmsBody, ChangeRequestBody, Code, NoBody};
 
 /// Refusals of operations that write the configs of an ended request again.
@@ -37,7 +37,7 @@ operations! {
     /// It stays in its stage. A failure still aborts it.
     POST "/api/v1/projects/{project}/changes/{change}/pause"
     pause_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState]],
     }
@@ -47,7 +47,7 @@ operations! {
     /// A paused rollout goes on. If the request needs approvals, only an approver may end another's pause.
     POST "/api/v1/projects/{project}/changes/{change}/resume"
     resume_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState, Code::NotApprover]],
     }
@@ -58,7 +58,7 @@ operations! {
     /// approver may do this.
     POST "/api/v1/projects/{project}/changes/{change}/advance"
     advance_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState, Code::NotApprover]],
     }
@@ -68,7 +68,7 @@ operations! {
     /// Every instance gets the stable configs again. Works in a freeze and on a read-only cluster. `message` is the reason.
     POST "/api/v1/projects/{project}/changes/{change}/abort"
     abort_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         parameters: &[ABORT_QUERY],
         responses: &[status(200, "The request")],
         refusals: &[CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState]],
@@ -81,7 +81,7 @@ operations! {
     /// also in a freeze. At other times it is an ordinary change.
     POST "/api/v1/projects/{project}/changes/{change}/undo"
     undo_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(200, "The request that was undone")],
         refusals: &[CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, OF_REWRITE, &[Code::HistoryPruned]],
     }
@@ -95,7 +95,7 @@ operations! {
     /// repeated, and add to the measures and routes that the plan ignores. With such a plan, no approval carries over.
     POST "/api/v1/projects/{project}/changes/{change}/retry"
     retry_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::OfRequest(&["apply"])),
+        change: Some(StateChange::OfRequest(&["apply"])),
         parameters: &[RETRY_QUERY],
         responses: &[
             status(201, "The new request. Without `apply`, it has not started").headers(&[LOCATION]),
@@ -113,7 +113,7 @@ operations! {
     /// the assistant's key can approve it.
     POST "/api/v1/projects/{project}/changes/{change}/confirm"
     confirm_change(InProject, change: u64) -> ChangeRequestBody {
-        change: Some(Change::OfRequest(&["apply"])),
+        change: Some(StateChange::OfRequest(&["apply"])),
         responses: &[
             status(201, "The new request. Without `apply`, it has not started").headers(&[LOCATION]),
         ],

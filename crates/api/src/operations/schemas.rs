@@ -2,14 +2,14 @@
 
 use super::parameters::{BATCH_QUERY, IF_CHANGED, IF_SCHEMA_MATCHES, PAGE_QUERY, READ_QUERY};
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, READ, SECRETS};
-use crate::operation::response::{BodySchema, Content, ETAG, LOCATION, status};
-use crate::operation::{Change, InEnvironment, InProject, operations};
+use crate::operation::response::{BodyForm, BodySchema, ETAG, LOCATION, status};
+use crate::operation::{InEnvironment, InProject, StateChange, operations};
 use crate::{
     BindingsBody, BoundConfigBody, Code, FailureListBody, List, NewSchema, NoBody, SchemaChange, SchemaItem,
     SchemaVersionBody, TransactionAnswer, UpdatedSchemaBody,
 };
 
-const FAILURES: &[Content] = &[Content::new("application/json", BodySchema::Declared).example(
+const FAILURES: &[BodyForm] = &[BodyForm::new("application/json", BodySchema::Declared).example(
     r#"{"items": [{"environment": "default", "key": "checkout.limits", "version": 3, "errors": [{"pointer": "",
         "schema_pointer": "/required", "keyword": "required", "message": "\"max_items\" is a required property"}]}],
         "next_page_token": "", "hidden": 0, "version": 2}"#,
@@ -33,7 +33,7 @@ operations! {
     /// Keywords that check nothing, such as misspelt ones, are accepted and listed in `warnings`.
     POST "/api/v1/projects/{project}/schemas"
     create_schema(InProject) takes NewSchema -> SchemaVersionBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         responses: &[status(201, "The schema").headers(&[ETAG, LOCATION])],
         refusals: &[
             SECRETS, CHANGE, BODY, IN_PROJECT,
@@ -94,7 +94,7 @@ operations! {
     /// schema can change from `ratchet` to `strict` when no document fails.
     PUT "/api/v1/projects/{project}/schemas/{schema}"
     update_schema(InProject, schema: &str) takes SchemaChange -> UpdatedSchemaBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[IF_SCHEMA_MATCHES],
         responses: &[status(200, "The schema").headers(&[ETAG])],
         refusals: &[
@@ -123,7 +123,7 @@ operations! {
     /// No document may be bound to it, and no version of another schema may refer to it.
     DELETE "/api/v1/projects/{project}/schemas/{schema}"
     delete_schema(InProject, schema: &str) -> NoBody {
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[IF_SCHEMA_MATCHES],
         responses: &[status(204, "Deleted")],
         refusals: &[
@@ -144,7 +144,7 @@ operations! {
     POST "/api/v1/projects/{project}/environments/{environment}/bindings"
     bind_configs(InEnvironment) takes BindingsBody -> TransactionAnswer {
         tag: "configs",
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[BATCH_QUERY],
         responses: &[status(200, "The result of each operation")],
         refusals: &[

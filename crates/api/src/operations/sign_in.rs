@@ -2,14 +2,14 @@
 
 use super::parameters::{CALLBACK_QUERY, MODE_QUERY, REDIRECT_QUERY};
 use super::refusals::{ANONYMOUS, BODY, IDENTITY};
-use crate::operation::response::{BodySchema, Content, status};
+use crate::operation::response::{BodyForm, BodySchema, status};
 use crate::operation::{AnyBody, Handling, InCluster, operations};
 use crate::{
     BootstrapBody, Code, CodeLoginBody, List, LoginBody, NoBody, ProviderBody, ProviderRedirectBody,
     RefreshBody, RegisterBody, SecondFactorBody, SignInBody, SignInCodeBody, SignInResultBody, UserBody,
 };
 
-const KEY_SET: &[Content] = &[Content::new("application/json", BodySchema::AnyJson).example(
+const KEY_SET: &[BodyForm] = &[BodyForm::new("application/json", BodySchema::AnyJson).example(
     r#"{"keys": [{"kty": "OKP", "crv": "Ed25519", "use": "sig", "alg": "EdDSA", "kid": "kPrK_qmxVWaY",
         "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#,
 )];

@@ -2,19 +2,19 @@
 
 use super::parameters::{IMPORT_QUERY, MESSAGE_QUERY, OWN_LAYER_QUERY, READ_QUERY, REVEAL_QUERY};
 use super::refusals::{IN_ENVIRONMENT, IN_PROJECT, READ, REVEAL, SECRETS};
-use crate::operation::response::{BodySchema, Content, OtherBody, status};
-use crate::operation::{Change, Handling, InEnvironment, InProject, operations};
+use crate::operation::response::{BodyForm, BodySchema, OtherBody, status};
+use crate::operation::{Handling, InEnvironment, InProject, StateChange, operations};
 use crate::{Code, ExportLineBody, ImportReportBody};
 
-const EXPORT: &[Content] = &[
-    Content::new("application/octet-stream", BodySchema::Text),
-    Content::new("application/x-ndjson", BodySchema::Declared),
+const EXPORT: &[BodyForm] = &[
+    BodyForm::new("application/octet-stream", BodySchema::Text),
+    BodyForm::new("application/x-ndjson", BodySchema::Declared),
 ];
 const IMPORT: OtherBody = OtherBody {
     description: Some("An export: the `export` line first, then the other lines"),
     content: &[
-        Content::new("application/octet-stream", BodySchema::Text),
-        Content::new("application/x-ndjson", BodySchema::Text).example(EXPORT_EXAMPLE),
+        BodyForm::new("application/octet-stream", BodySchema::Text),
+        BodyForm::new("application/x-ndjson", BodySchema::Text).example(EXPORT_EXAMPLE),
     ],
 };
 const EXPORT_EXAMPLE: &str = r#"{"export":{"format":1,"project":"demo","revision":1042}}
@@ -67,7 +67,7 @@ operations! {
     POST "/api/v1/projects/{project}/import"
     import_project(InProject) -> ImportReportBody {
         handling: Handling::Import,
-        change: Some(Change::Reviewable),
+        change: Some(StateChange::Reviewable),
         parameters: &[IMPORT_QUERY, MESSAGE_QUERY],
         other_body: Some(IMPORT),
         responses: &[status(200, "What the import did")],

@@ -3,7 +3,7 @@
 use super::parameters::{OVERLAP_QUERY, PAGE_QUERY, READ_QUERY};
 use super::refusals::{BODY, CHANGE, IN_ENVIRONMENT, IN_PROJECT, LIST, READ};
 use crate::operation::response::{LOCATION, status};
-use crate::operation::{Change, InProject, operations};
+use crate::operation::{InProject, StateChange, operations};
 use crate::{
     Code, List, NewWebhookBody, NoBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody,
 };
@@ -32,7 +32,7 @@ operations! {
     /// allowed to read all that it covers. Only this response contains the `secret`.
     POST "/api/v1/projects/{project}/webhooks"
     create_webhook(InProject) takes NewWebhookBody -> WebhookBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(201, "The webhook with its secret").headers(&[LOCATION])],
         refusals: &[
             ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, SEALING, &[Code::AddressNotAllowed, Code::QuotaExceeded],
@@ -54,7 +54,7 @@ operations! {
     /// Any change ends the pause before the next retry.
     PATCH "/api/v1/projects/{project}/webhooks/{webhook}"
     update_webhook(InProject, webhook: u64) takes WebhookChangeBody -> WebhookBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The webhook")],
         refusals: &[ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, SEALING, &[Code::AddressNotAllowed]],
     }
@@ -64,7 +64,7 @@ operations! {
     /// Events that were not delivered yet are never sent.
     DELETE "/api/v1/projects/{project}/webhooks/{webhook}"
     delete_webhook(InProject, webhook: u64) -> NoBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(204, "Deleted")],
         refusals: &[ANY, CHANGE, ONE],
     }
@@ -74,7 +74,7 @@ operations! {
     /// For `overlap_seconds`, messages are signed with both secrets. Only this response contains the new `secret`.
     POST "/api/v1/projects/{project}/webhooks/{webhook}/rotate"
     rotate_webhook(InProject, webhook: u64) -> WebhookBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         parameters: &[OVERLAP_QUERY],
         responses: &[status(200, "The webhook with its secret")],
         refusals: &[ANY, CHANGE, ONE, SEALING],
@@ -114,7 +114,7 @@ operations! {
     /// version 4.
     POST "/api/v1/projects/{project}/webhooks/{webhook}/skip"
     skip_webhook_event(InProject, webhook: u64) takes RedeliveryBody -> WebhookBody {
-        change: Some(Change::Direct),
+        change: Some(StateChange::Direct),
         responses: &[status(200, "The webhook")],
         refusals: &[ANY, CHANGE, BODY, ONE, &[Code::EventNotFound]],
     }

@@ -21,4 +21,4 @@ pub(crate) use preview::{ChangePreview, apply_to_copy};
 pub(crate) use scheduled_view::{ScheduledView, require_first_step};
 pub(crate) use stopped::{WatchedSchedule, stop_warning};
 pub(crate) use warning::add_warnings;
-pub use warning::{ChangeWarning, WarningCode};
+pub use warning::{ChangeWarning, StoppedRequests, WarningCode};

@@ -1,5 +1,6 @@
 //! Finds the scheduled requests that a command stops, so that its caller can be warned.
 
+use super::warning::StoppedRequests;
 use super::warning::{ChangeWarning, WarningCode};
 use crate::request::{ChangeRoute, RequestContext};
 use domain::{
@@ -53,21 +54,23 @@ impl WatchedSchedule {
     /// The warnings for the state after the command.
     pub(crate) fn warnings(&self, ctx: &RequestContext, after: &State, now: Timestamp) -> Vec<ChangeWarning> {
         let warning = |request: &ChangeRequest| {
-            let condition = match &request.end {
-                Some(end) if end.ending == Ending::Withdrawn => "",
-                None if after.is_stale(request) => "",
-                None if is_overtaken(after, request) => ", unless the rollout is aborted",
+            let unless_aborted = match &request.end {
+                Some(end) if end.ending == Ending::Withdrawn => false,
+                None if after.is_stale(request) => false,
+                None if is_overtaken(after, request) => true,
                 _ => return None,
             };
-            let mut warning = stop_warning(ctx, after, request, now);
-            warning.message.push_str(condition);
-            Some(warning)
+            Some(stop_warning(ctx, after, request, now, unless_aborted))
         };
 
         let mut warnings: Vec<_> = self.0.iter().filter_map(|id| warning(after.change(id)?)).collect();
         if warnings.len() > NAMED_MAX {
             let all = format!("this change stops {} scheduled requests in all", warnings.len());
-            warnings.splice(NAMED_MAX.., [ChangeWarning::new(WarningCode::Overtaken, all)]);
+            let stopped = Some(StoppedRequests::Total(warnings.len() as u64));
+            warnings.splice(
+                NAMED_MAX..,
+                [ChangeWarning { stopped, ..ChangeWarning::new(WarningCode::Overtaken, all) }],
+            );
         }
         warnings
     }
@@ -78,14 +81,17 @@ pub(crate) fn stop_warning(
     state: &State,
     request: &ChangeRequest,
     now: Timestamp,
+    unless_aborted: bool,
 ) -> ChangeWarning {
     let start = request.window.not_before.filter(|_| state.may_read_change(ctx.principal(), request, now));
     let time = start.map_or_default(|start| format!(" for {start}"));
     let number = request.id.number;
+    let condition = if unless_aborted { ", unless the rollout is aborted" } else { "" };
     let message = format!(
-        "with this change, change request {number}, which is scheduled{time}, can no longer be applied"
+        "with this change, change request {number}, which is scheduled{time}, can no longer be applied{condition}"
     );
-    ChangeWarning::new(WarningCode::Overtaken, message)
+    let stopped = Some(StoppedRequests::One { number, not_before: start, unless_aborted });
+    ChangeWarning { stopped, ..ChangeWarning::new(WarningCode::Overtaken, message) }
 }
 
 /// Whether a scheduled request may concern a key of the command. Writes to other keys skip the costlier checks.

@@ -1,7 +1,7 @@
 //! What the author of a change may not have meant. A warning never refuses a change. Whatever would be a wrong
 //! result, a loss or a leak is no warning, but a [`Hazard`](crate::Hazard).
 
-use domain::{ConfigId, ConfigKey, EnvironmentName};
+use domain::{ConfigId, ConfigKey, EnvironmentName, Timestamp};
 use std::collections::BTreeSet;
 
 /// Maximum number of warnings about one change.
@@ -15,6 +15,17 @@ pub struct ChangeWarning {
     pub key: Option<ConfigKey>,
     /// One line of printable ASCII that is understood without the other fields.
     pub message: String,
+    /// The facts of a warning about scheduled requests.
+    pub stopped: Option<StoppedRequests>,
+}
+
+/// The scheduled change requests that a change stops.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum StoppedRequests {
+    /// `not_before` is absent if the reader may not read the request.
+    One { number: u64, not_before: Option<Timestamp>, unless_aborted: bool },
+    /// The number of all of them, after the warnings about the first ones.
+    Total(u64),
 }
 
 /// The kinds of warnings, the most important first.
@@ -49,7 +60,7 @@ impl ChangeWarning {
                 _ => escaped.extend(character.escape_default()),
             }
         }
-        Self { code, environment: None, key: None, message: escaped }
+        Self { code, environment: None, key: None, message: escaped, stopped: None }
     }
 
     /// Names the config that the warning is about.

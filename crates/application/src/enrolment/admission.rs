@@ -169,7 +169,7 @@ impl Enrolments {
             ForeignFault::Unavailable(_) => Error::ProviderUnavailable(Box::new(fault)),
         })?;
         let now = self.replica.now();
-        check_foreign(&claims, &terms, now).map_err(Error::Unauthenticated)?;
+        check_foreign(&claims, &terms, now).map_err(Error::ForeignToken)?;
         check_access(&key, address, now)?;
         Ok(self.issue(&Pass {
             key: key.key,

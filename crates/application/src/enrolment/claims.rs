@@ -1,5 +1,6 @@
 //! The rules for the claims of signed statements: those of instances, and those of other systems (RFC 7519).
 
+use crate::error::ForeignTokenFault;
 use domain::{Timestamp, TrustTerms};
 use serde_json::Value;
 
@@ -24,22 +25,32 @@ pub(super) fn check_assertion(claims: &Value, now: Timestamp) -> Result<(), Stri
 }
 
 /// Checks the verified claims of another system's token. The reason never quotes what the rule demands.
-pub(super) fn check_foreign(claims: &Value, terms: &TrustTerms, now: Timestamp) -> Result<(), String> {
+pub(super) fn check_foreign(
+    claims: &Value,
+    terms: &TrustTerms,
+    now: Timestamp,
+) -> Result<(), ForeignTokenFault> {
     let now = now.0 / 1000;
     if claims["iss"] != *terms.issuer {
-        return Err("the token is from another issuer than that of the trust rule".to_owned());
+        return Err(ForeignTokenFault::RuleNotMet(
+            "the token is from another issuer than that of the trust rule".to_owned(),
+        ));
     }
     if !any_value(&claims["aud"], &|audience| audience == terms.audience) {
-        return Err("the token is not for the audience of the trust rule".to_owned());
+        return Err(ForeignTokenFault::RuleNotMet(
+            "the token is not for the audience of the trust rule".to_owned(),
+        ));
     }
 
-    let expiry = claims["exp"].as_i64().ok_or("the token needs the claim exp, in whole seconds")?;
+    let expiry = claims["exp"]
+        .as_i64()
+        .ok_or(ForeignTokenFault::Invalid("the token needs the claim exp, in whole seconds"))?;
     if expiry.saturating_add(ISSUER_SKEW_SECONDS) <= now {
-        return Err("the token has expired".to_owned());
+        return Err(ForeignTokenFault::Expired);
     }
     let has_begun = |start: &Value| start.as_i64().is_some_and(|start| start <= now + ISSUER_SKEW_SECONDS);
     if !claims.get("nbf").is_none_or(has_begun) {
-        return Err("the token is not valid yet".to_owned());
+        return Err(ForeignTokenFault::Invalid("the token is not valid yet"));
     }
 
     for (name, pattern) in &terms.claims {
@@ -49,9 +60,9 @@ pub(super) fn check_foreign(claims: &Value, terms: &TrustTerms, now: Timestamp) 
         if !value.is_some_and(|value| any_value(value, &fits)) {
             let sent = value.map_or_else(|| "missing".to_owned(), Value::to_string);
             let sent = &sent[..sent.floor_char_boundary(QUOTED_BYTES_MAX)];
-            return Err(format!(
+            return Err(ForeignTokenFault::RuleNotMet(format!(
                 "the claim {name} of the token is {sent}, which does not satisfy the trust rule"
-            ));
+            )));
         }
     }
     Ok(())

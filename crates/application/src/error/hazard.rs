@@ -60,4 +60,6 @@ pub struct UnsafeChange {
     pub config: Option<ConfigId>,
     /// What would happen. It quotes only what the caller may read.
     pub cause: String,
+    /// Whether the parameter `seal` removes the hazard.
+    pub is_sealable: bool,
 }

@@ -39,6 +39,9 @@ pub enum Error {
     /// The request has no valid credential.
     #[error("{0}")]
     Unauthenticated(String),
+    /// The token of another system has a valid signature, but is not accepted.
+    #[error("{0}")]
+    ForeignToken(ForeignTokenFault),
     /// The caller lacks a permission.
     #[error("{0}")]
     Forbidden(Denial),
@@ -363,6 +366,18 @@ pub enum Error {
 #[error("the replicated state returned an unexpected receipt")]
 pub(crate) struct UnexpectedReceipt;
 
+/// Why the claims of another system's token are refused.
+#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
+pub enum ForeignTokenFault {
+    #[error("the token has expired")]
+    Expired,
+    /// The text never quotes what the rule demands.
+    #[error("{0}")]
+    RuleNotMet(String),
+    #[error("{0}")]
+    Invalid(&'static str),
+}
+
 impl Error {
     pub(crate) fn unexpected_receipt() -> Self {
         Self::Internal(Box::new(UnexpectedReceipt))
@@ -370,7 +385,23 @@ impl Error {
 
     /// The refusal of a change that has a hazard. `cause` may quote only what the caller may read.
     pub(crate) fn unsafe_change(hazard: Hazard, config: Option<&ConfigId>, cause: impl Into<String>) -> Self {
-        Self::Unsafe(Box::new(UnsafeChange { hazard, config: config.cloned(), cause: cause.into() }))
+        Self::Unsafe(Box::new(UnsafeChange {
+            hazard,
+            config: config.cloned(),
+            cause: cause.into(),
+            is_sealable: false,
+        }))
+    }
+
+    /// The refusal of plaintext that the parameter `seal` would store as secrets.
+    pub(crate) fn sealable_plaintext(config: &ConfigId, cause: &str) -> Self {
+        let cause = format!("{cause}; seal=true stores such values as secrets");
+        Self::Unsafe(Box::new(UnsafeChange {
+            hazard: Hazard::Plaintext,
+            config: Some(config.clone()),
+            cause,
+            is_sealable: true,
+        }))
     }
 
     /// The error for a config that does not exist.

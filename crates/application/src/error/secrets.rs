@@ -15,6 +15,8 @@ pub enum SecretError {
     /// A write cannot be sealed as it asks.
     #[error("the secret at {pointer:?} {rule}")]
     Invalid { pointer: String, rule: String },
+    #[error("the secret at {pointer:?} cannot be unsealed, because {rule}")]
+    CannotUnseal { pointer: String, rule: &'static str },
     /// A rollback must say whether it keeps or restores a secret.
     #[error("the secret of config {} at {pointers} has changed since, and {cause}; choose whether to keep the present secrets or to restore the earlier ones", .config.key)]
     Newer { config: ConfigId, pointers: String, cause: String },
@@ -35,10 +37,17 @@ pub enum SecretError {
     SeedChangeRefused(String),
 }
 
+fn shown(pointer: &str) -> String {
+    pointer[..pointer.floor_char_boundary(domain::limits::SECRET_POINTER_BYTES_MAX)].to_owned()
+}
+
 impl SecretError {
     pub(crate) fn invalid(pointer: &str, rule: impl Into<String>) -> Self {
-        let shown = &pointer[..pointer.floor_char_boundary(domain::limits::SECRET_POINTER_BYTES_MAX)];
-        Self::Invalid { pointer: shown.to_owned(), rule: rule.into() }
+        Self::Invalid { pointer: shown(pointer), rule: rule.into() }
+    }
+
+    pub(crate) fn cannot_unseal(pointer: &str, rule: &'static str) -> Self {
+        Self::CannotUnseal { pointer: shown(pointer), rule }
     }
 
     /// If the cluster has seeds, other nodes may have the key that this one lacks.

@@ -188,7 +188,7 @@ impl Policies {
                 .any(|known| known.scope == hidden.scope && old.exceptions()[known.number - 1] == *exception)
             {
                 let message = format!("{hidden}; it must come before that one");
-                return Err(Error::Rejected(ReviewRefusal::InvalidException(message).into()));
+                return Err(Error::Rejected(ReviewRefusal::HiddenException(message).into()));
             }
         }
         Ok(())

@@ -76,15 +76,18 @@ impl PlainCredentials {
 /// The refusal of new credentials in a protected config. `is_own` says whether the change has written them there.
 pub(crate) fn credentials_refused(id: &ConfigId, found: &str, is_own: bool) -> Error {
     let ConfigId { environment, key, .. } = id;
-    let (verb, remedy) = if is_own {
-        ("have", "seal=true stores such values as secrets")
-    } else {
-        ("inherit", "seal such values in the layer that has them")
-    };
+    let verb = if is_own { "have" } else { "inherit" };
     let cause = format!(
-        "{environment} is protected, and {key} would {verb} plaintext that every reader sees: {found}; {remedy}"
+        "{environment} is protected, and {key} would {verb} plaintext that every reader sees: {found}"
     );
-    Error::unsafe_change(Hazard::Plaintext, Some(id), cause)
+    if is_own {
+        return Error::sealable_plaintext(id, &cause);
+    }
+    Error::unsafe_change(
+        Hazard::Plaintext,
+        Some(id),
+        format!("{cause}; seal such values in the layer that has them"),
+    )
 }
 
 /// The document, with its suspected values named as secrets.

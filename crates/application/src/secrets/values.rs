@@ -204,7 +204,7 @@ impl WrittenValues {
             } else {
                 continue;
             };
-            return Err(SecretError::invalid(pointer, format!("cannot be unsealed, because {rule}")).into());
+            return Err(SecretError::cannot_unseal(pointer, rule).into());
         }
         Ok(outermost)
     }

@@ -227,7 +227,7 @@ impl Import {
         warnings.extend(freeze_warnings(&self.ctx, &view.state, &self.report.impact, None, now));
         if view.state.scheduled(&self.project).next().is_some() {
             let steps = view.state.steps_on(&view.state.layers_near(&written), None);
-            warnings.extend(steps.iter().map(|step| stop_warning(&self.ctx, &view.state, step, now)));
+            warnings.extend(steps.iter().map(|step| stop_warning(&self.ctx, &view.state, step, now, false)));
         }
         add_warnings(&mut self.report.warnings, warnings);
     }

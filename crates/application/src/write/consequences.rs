@@ -293,7 +293,7 @@ impl Writer {
 
     fn stale_warning(&self, ctx: &RequestContext, state: &State, request: &ChangeRequest) -> ChangeWarning {
         if request.window.not_before.is_some() {
-            return stop_warning(ctx, state, request, self.replica.now());
+            return stop_warning(ctx, state, request, self.replica.now(), false);
         }
         let message = format!(
             "with this change, change request {} is stale, and will not be applied",

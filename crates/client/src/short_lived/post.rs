@@ -6,7 +6,7 @@ use crate::error::Error;
 use crate::nodes::{Extra, Nodes, new_request_id};
 use crate::patience::patient;
 use crate::request::Request;
-use guardian_api::operation::{self, InCluster};
+use guardian_api::operation::{ApiRequest, InCluster};
 use serde::de::DeserializeOwned;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -20,7 +20,7 @@ const ROUND_PAUSE: Duration = Duration::from_millis(500);
 /// Sends the request to one node after another. Gives up at once if no node accepts a connection.
 pub(super) async fn post<T: DeserializeOwned>(
     nodes: &Nodes,
-    request: operation::Request<InCluster, T>,
+    request: ApiRequest<InCluster, T>,
 ) -> Result<T, Error> {
     let request = Request::declared(&[], request);
     if nodes.is_urgent {

@@ -3,7 +3,7 @@
 use crate::change::ReviewArgs;
 use crate::hints::HintOptions;
 use crate::output::{Output, note};
-use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster};
 use guardian_client::{Call, Client, EnvironmentClient, ProjectClient};
 use guardian_toolkit::context::{Options, Target};
 use guardian_toolkit::failure::Result;
@@ -69,7 +69,7 @@ impl Invocation {
     }
 
     /// Builds the call of an operation that needs no project.
-    pub fn request<Response>(&self, request: Request<InCluster, Response>) -> Result<Call<Response>> {
+    pub fn request<Response>(&self, request: ApiRequest<InCluster, Response>) -> Result<Call<Response>> {
         Ok(self.client()?.request(request))
     }
 

@@ -1,7 +1,7 @@
 //! The connection to the cluster, and the check that its credential is the key of an assistant.
 
 use crate::answer::{ToolFailure, ToolResult};
-use guardian_client::api::operation::{InProject, Request};
+use guardian_client::api::operation::{ApiRequest, InProject};
 use guardian_client::api::{CallerBody, operations};
 use guardian_client::{Call, Client, EnvironmentClient};
 use guardian_toolkit::context::{Options, Target};
@@ -66,7 +66,7 @@ impl AssistantSession {
 }
 
 impl AssistantProject<'_> {
-    pub(crate) fn request<Response>(&self, request: Request<InProject, Response>) -> Call<Response> {
+    pub(crate) fn request<Response>(&self, request: ApiRequest<InProject, Response>) -> Call<Response> {
         self.client.project(&self.name).request(request)
     }
 

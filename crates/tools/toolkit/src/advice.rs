@@ -18,11 +18,11 @@ pub fn of(error: &Error) -> Option<String> {
         Error::DecodedSlash { .. } => {
             "make the proxy pass paths unchanged. nginx: end proxy_pass with the host, without a path or a slash (docs/proxies.md)"
         }
-        Error::Refused(problem) if problem.detail == "the token has expired" => {
+        Error::Refused(problem) if problem.case.as_deref() == Some("token_expired") => {
             "the token of the job must last as long as the job: in GitLab, give the job a `timeout`. For a token that \
              is replaced, use GUARDIAN_OIDC_TOKEN_FILE"
         }
-        Error::Refused(problem) if problem.detail.ends_with("trust rule") && problem.status == 401 => {
+        Error::Refused(problem) if problem.case.as_deref() == Some("trust_rule_not_met") => {
             "an administrator can compare the token with the rule: guardian trust-rule list"
         }
         Error::Refused(problem)
@@ -43,9 +43,7 @@ pub fn of(error: &Error) -> Option<String> {
         Error::Refused(problem) if refuses_line(problem, Code::InvalidSecret) => {
             "ciphertext is valid only where it was sealed; to move secrets, write the file with `guardian export --reveal`"
         }
-        Error::Refused(problem)
-            if error.code() == Some(Code::InvalidSecret) && problem.detail.contains("cannot be unsealed") =>
-        {
+        Error::Refused(problem) if problem.case.as_deref() == Some("cannot_unseal") => {
             "unseal a whole secret, in the environment that stores it (`guardian blame KEY`), once no schema marks it \
              with x-secret. To only read it: guardian get KEY --reveal"
         }
@@ -66,11 +64,10 @@ pub fn of(error: &Error) -> Option<String> {
 
 /// The hazard for which a change, or the first such line of an import, is refused.
 fn hazard_of(problem: &ProblemBody) -> Option<&str> {
-    problem.allow.as_deref().or_else(|| {
-        let mut lines = problem.refused.iter().flatten();
-        let line = lines.find(|line| line.code == ProblemCode::Known(Code::UnsafeChange))?;
-        Some(line.detail.rsplit_once("allow=")?.1)
-    })
+    problem
+        .allow
+        .as_deref()
+        .or_else(|| problem.refused.iter().flatten().find_map(|line| line.allow.as_deref()))
 }
 
 /// Names the option that allows a hazard.

@@ -95,6 +95,7 @@ pub(crate) fn policy_body(policy: &Policy, policies: &application::Policies) -> 
         by_name: policy.is_by_name,
         next_weekly_freeze: policies.next_weekly_freeze(policy).as_ref().map(freeze_body),
         warnings: Vec::new(),
+        lacks_approvers: false,
         updated_at: policy.updated_at.to_string(),
         updated_by: policy.updated_by.to_string(),
         names: BTreeMap::new(),

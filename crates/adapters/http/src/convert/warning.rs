@@ -1,7 +1,8 @@
 //! The warnings about a change, in bodies and in headers.
 
-use application::{ChangeWarning, WarningCode};
-use guardian_api::{ImpactBody, WarningBody};
+use crate::times::rfc3339;
+use application::{ChangeWarning, StoppedRequests, WarningCode};
+use guardian_api::{ImpactBody, StoppedRequestBody, WarningBody};
 
 /// Proxies limit the size of the headers of a response, some to 4 KiB.
 const HEADERS_MAX: usize = 10;
@@ -13,6 +14,17 @@ pub(crate) fn warning_bodies(warnings: &[ChangeWarning]) -> Vec<WarningBody> {
         message: warning.message.clone(),
         environment: warning.environment.as_ref().map(ToString::to_string),
         key: warning.key.as_ref().map(ToString::to_string),
+        stopped: match warning.stopped {
+            Some(StoppedRequests::One { number, not_before, unless_aborted }) => {
+                Some(StoppedRequestBody { id: number, not_before: not_before.map(rfc3339), unless_aborted })
+            }
+            _ => None,
+        },
+        stopped_total: if let Some(StoppedRequests::Total(total)) = warning.stopped {
+            Some(total)
+        } else {
+            None
+        },
     };
     warnings.iter().map(body).collect()
 }

@@ -5,7 +5,9 @@ use super::{Code, Problem};
 use crate::times::rfc3339;
 use application::identity::AuditStop;
 use application::ports::{MemberFault, MemberRefusal};
-use application::{DocumentFault, Error, PATCH_OPERATIONS_MAX, ResourceKind, SegmentRefusal};
+use application::{
+    DocumentFault, Error, ForeignTokenFault, PATCH_OPERATIONS_MAX, ResourceKind, SegmentRefusal,
+};
 use domain::limits::{DOCUMENT_BYTES_MAX, MEMBERS_MAX, NESTING_MAX};
 use domain::{ConfigId, EnvironmentName, NameError, Rejection, SchemaName, TextError};
 use guardian_api::ViolationBody;
@@ -25,6 +27,14 @@ impl From<Error> for Problem {
         let detail = error.to_string();
         match error {
             Error::Unauthenticated(_) => Self::new(Code::Unauthenticated, detail),
+            Error::ForeignToken(fault) => {
+                let problem = Self::new(Code::Unauthenticated, detail);
+                match fault {
+                    ForeignTokenFault::Expired => problem.with("case", "token_expired"),
+                    ForeignTokenFault::RuleNotMet(_) => problem.with("case", "trust_rule_not_met"),
+                    ForeignTokenFault::Invalid(_) => problem,
+                }
+            }
             Error::Forbidden(_) => Self::new(Code::Forbidden, detail),
             Error::NetworkNotAllowed(_) => Self::new(Code::NetworkNotAllowed, detail),
             Error::NotFound { what, .. } => Self::new(not_found(what), detail),
@@ -59,6 +69,7 @@ impl From<Error> for Problem {
             Error::Secret(error) => super::secret::refused(&error),
             Error::Unsafe(change) => {
                 let problem = Self::new(Code::UnsafeChange, detail).with("allow", change.hazard.as_str());
+                let problem = if change.is_sealable { problem.with("case", "sealable") } else { problem };
                 match &change.config {
                     Some(id) => problem.with_config(id),
                     None => problem,

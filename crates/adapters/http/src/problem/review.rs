@@ -63,6 +63,9 @@ impl From<ReviewRefusal> for Problem {
             }
             R::InvalidPlan(_) | R::NotOfDocuments => problem(Code::InvalidBody).with("field", "plan"),
             R::InvalidException(_) => problem(Code::InvalidBody).with("field", "exceptions"),
+            R::HiddenException(_) => {
+                problem(Code::InvalidBody).with("field", "exceptions").with("case", "exception_hidden")
+            }
             R::RolloutInProgress(number) | R::Queued(number) | R::RollbackOfCandidate(number) => {
                 problem(Code::RolloutInProgress).with("change_request", *number)
             }

@@ -13,6 +13,9 @@ pub(super) fn refused(error: &SecretError) -> Problem {
         SecretError::Invalid { pointer, .. } => {
             problem(Code::InvalidSecret).with("pointer", pointer.as_str())
         }
+        SecretError::CannotUnseal { pointer, .. } => {
+            problem(Code::InvalidSecret).with("pointer", pointer.as_str()).with("case", "cannot_unseal")
+        }
         SecretError::Newer { config, .. } => problem(Code::NewerSecret).with_config(config),
         SecretError::Omitted { config, pointer } => {
             problem(Code::SecretOmitted).with_config(config).with("pointer", pointer.as_deref())

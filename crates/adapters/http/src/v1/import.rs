@@ -24,7 +24,8 @@ use serde_json::Value;
 const REFUSED_LISTED_MAX: usize = 100;
 
 /// Problem members reported per line, besides code and detail.
-const REFUSED_MEMBERS: &[&str] = &["errors", "failures", "field", "limit_bytes"];
+const REFUSED_MEMBERS: &[&str] = &["errors", "failures", "field", "limit_bytes", "allow", "case"];
+
 pub(super) fn routes() -> Router<Api> {
     routes![import_project]
 }

@@ -28,7 +28,11 @@ pub(super) fn routes() -> Router<Api> {
 
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
     let too_few = optional(api, api.app.policies.approver_warning(ctx, policy)).await.flatten();
-    PolicyBody { warnings: too_few.into_iter().collect(), ..policy_body(policy, &api.app.policies) }
+    PolicyBody {
+        lacks_approvers: too_few.is_some(),
+        warnings: too_few.into_iter().collect(),
+        ..policy_body(policy, &api.app.policies)
+    }
 }
 
 async fn list_policies(

@@ -1,5 +1,8 @@
 //! The requests of the authorisation matrix, one per operation.
 
+use guardian_api::operation::Method;
+use guardian_api::operations;
+
 /// A request that succeeds for an authorised caller.
 #[derive(Clone, Copy, Default)]
 pub struct Case {
@@ -47,12 +50,11 @@ fn guarded(body: &'static str) -> Case {
     Case { body, guarded: true, ..PLAIN }
 }
 
-/// The case of an operation; `None` for an unknown one.
+/// The case of an operation. A read that is not listed needs nothing but its path; any other operation must be listed.
 #[expect(clippy::match_same_arms, reason = "the arms are grouped by topic")]
 pub fn case(operation: &str) -> Option<Case> {
     Some(match operation {
         // Operations without authentication.
-        "docs" | "jwks" | "livez" | "metrics" | "openapi" | "readyz" | "startupz" | "list_providers" => PLAIN,
         "bootstrap" => body(r#"{"token":"t","email":"b@example.com","name":"B","password":"PASSWORD"}"#),
         "login" => body(r#"{"email":"nobody@example.com","password":"PASSWORD"}"#),
         "reset_password" => body(r#"{"token":"t","new_password":"PASSWORD again"}"#),
@@ -65,10 +67,10 @@ pub fn case(operation: &str) -> Option<Case> {
         "verify_security_key" => body(r#"{"challenge":"c","credential":{}}"#),
         "login_with_code" => body(r#"{"code":"c"}"#),
         // Own account.
-        "list_actions" | "list_security_keys" | "create_sign_in_code" => PLAIN,
+        "create_sign_in_code" => PLAIN,
         "begin_security_key" | "remove_security_key" => body(r#"{"password":"PASSWORD"}"#),
         "add_security_key" => body(r#"{"name":"k","credential":{}}"#),
-        "logout" | "me" | "list_own_sessions" | "revoke_own_sessions" => PLAIN,
+        "logout" | "revoke_own_sessions" => PLAIN,
         "revoke_own_session" => Case { own_session: true, ..PLAIN },
         "change_password" => body(r#"{"current_password":"PASSWORD","new_password":"PASSWORD again"}"#),
         "confirm_second_factor" => body(r#"{"code":"000000"}"#),
@@ -76,53 +78,35 @@ pub fn case(operation: &str) -> Option<Case> {
             body(r#"{"password":"PASSWORD"}"#)
         }
         // Administration of users.
-        "list_users" | "get_user" | "deactivate_user" | "list_sessions" | "revoke_sessions"
-        | "revoke_session" => PLAIN,
-        "list_user_api_keys"
-        | "reset_user_password"
-        | "remove_user_second_factor"
-        | "list_invitations"
-        | "revoke_invitation" => PLAIN,
-        "list_locked_users" | "lock_user" | "confirm_user" => PLAIN,
+        "deactivate_user" | "revoke_sessions" | "revoke_session" => PLAIN,
+        "reset_user_password" | "remove_user_second_factor" | "revoke_invitation" => PLAIN,
+        "lock_user" | "confirm_user" => PLAIN,
         "preview_offboarding" | "offboard_user" => body("{}"),
         "get_user_id" => Case { query: "?project=demo&email=nobody@example.com", ..PLAIN },
-        "get_sign_in_delay" | "lift_sign_in_delay" | "list_limited_principals" => PLAIN,
+        "lift_sign_in_delay" => PLAIN,
         "list_access" => Case { query: "?project=demo", ..PLAIN },
-        "export_own_data" | "export_user_data" | "erase_user" => PLAIN,
+        "erase_user" => PLAIN,
         "create_user" => body(r#"{"email":"cNUMBER@example.com","name":"C"}"#),
         "update_user" => body(r#"{"name":"Renamed"}"#),
         "invite" => body(r#"{"email":"jNUMBER@example.com","role":{"role":"viewer","project":"demo"}}"#),
-        "list_roles" | "get_role" | "delete_role" => PLAIN,
+        "delete_role" => PLAIN,
         "put_role" => body(r#"{"permissions":["config:document:read"]}"#),
-        "list_groups"
-        | "delete_group"
-        | "list_group_members"
-        | "add_group_member"
-        | "remove_group_member" => PLAIN,
+        "delete_group" | "add_group_member" | "remove_group_member" => PLAIN,
         "put_group" => body(r#"{"display_name":"G"}"#),
-        "list_organisations" | "delete_organisation" | "list_organisation_projects" => PLAIN,
+        "delete_organisation" => PLAIN,
         "add_organisation_project" | "remove_organisation_project" => PLAIN,
         "put_organisation" => body(r#"{"display_name":"O"}"#),
-        "list_platform_members" | "get_platform_member" | "remove_platform_member" => PLAIN,
+        "remove_platform_member" => PLAIN,
         "put_platform_member" => body(r#"{"role":"platform-admin"}"#),
-        "list_organisation_members" | "get_organisation_member" | "remove_organisation_member" => PLAIN,
-        "list_project_members" | "get_project_member" | "remove_project_member" => PLAIN,
+        "remove_organisation_member" => PLAIN,
+        "remove_project_member" => PLAIN,
         "put_organisation_member" | "put_project_member" => body(r#"{"role":"viewer"}"#),
-        "list_audit_events" | "list_project_audit_events" => PLAIN,
-        "search_audit" | "search_project_audit" | "verify_audit" | "resume_audit" => PLAIN,
+        "resume_audit" => PLAIN,
         // Cluster.
-        "get_cluster"
-        | "backup_cluster"
-        | "list_members"
-        | "remove_member"
-        | "write_snapshot"
-        | "activate_version"
-        | "list_jobs"
-        | "get_audit_retention" => PLAIN,
+        "remove_member" | "write_snapshot" | "activate_version" => PLAIN,
         "get_log_filter" | "get_diagnostics" => Case { unavailable: true, ..PLAIN },
         "set_log_filter" => Case { unavailable: true, ..body(r#"{"filter":"info"}"#) },
         "set_read_only" => body(r#"{"read_only":false}"#),
-        "get_secret_key" | "get_cluster_keys" => PLAIN,
         "rotate_secret_key" => body("{}"),
         "discard_seed" => body(r#"{"project":"demo"}"#),
         "set_audit_retention" => body(r#"{"age_days":30}"#),
@@ -130,17 +114,14 @@ pub fn case(operation: &str) -> Option<Case> {
         "update_member" => body(r#"{"api_url":"http://h9:8080"}"#),
         "add_member" => body(r#"{"id":"8","name":"n8","peer_addr":"h8:9080","api_url":"http://h8:8080"}"#),
         // Projects.
-        "list_projects" | "get_project" | "resume_project" | "delete_project" | "list_environments"
-        | "get_environment" => PLAIN,
-        "delete_environment" | "export_environment" | "export_project" | "list_api_keys" => PLAIN,
-        "get_api_key" | "revoke_api_key" | "rotate_api_key" => PLAIN,
+        "resume_project" | "delete_project" => PLAIN,
+        "delete_environment" => PLAIN,
+        "revoke_api_key" | "rotate_api_key" => PLAIN,
         "add_api_key_permissions" => body(r#"{"permissions":["config:document:read"]}"#),
-        "list_platform_api_keys" | "get_platform_api_key" => PLAIN,
         "revoke_platform_api_key" | "rotate_platform_api_key" => PLAIN,
         "create_platform_api_key" => body(r#"{"name":"k","permissions":["audit:record:read"]}"#),
         "add_platform_api_key_permissions" => body(r#"{"permissions":["audit:record:read"]}"#),
         "create_project" => body(r#"{"name":"fresh"}"#),
-        "get_purge_policy" | "get_secret_policy" => PLAIN,
         "purge_deleted" | "put_purge_policy" | "put_secret_policy" => body("{}"),
         "suspend_project" => body(r#"{"reason":"incident"}"#),
         "update_project" => body(r#"{"display_name":"Demo"}"#),
@@ -156,18 +137,6 @@ pub fn case(operation: &str) -> Option<Case> {
 #[expect(clippy::match_same_arms, reason = "the arms are grouped by topic")]
 fn document_case(operation: &str) -> Option<Case> {
     Some(match operation {
-        "list_configs"
-        | "list_file_marks"
-        | "get_config"
-        | "get_config_content"
-        | "list_config_history"
-        | "get_config_version" => PLAIN,
-        "watch_configs" | "list_schemas" | "get_schema" | "list_schema_failures" | "get_schema_version" => {
-            PLAIN
-        }
-        "get_matrix" | "list_last_uses" | "list_activity" | "blame_config" | "get_segment_uses"
-        | "watch_project" => PLAIN,
-        "list_feed" | "list_all_alerts" => PLAIN,
         "search_configs" | "search_all_projects" => Case { query: "?q=canary", ..PLAIN },
         "compare_environments" => Case { query: "?from=default&to=empty", ..PLAIN },
         "copy_config" => body(r#"{"from":"a","to":"copied"}"#),
@@ -178,7 +147,6 @@ fn document_case(operation: &str) -> Option<Case> {
         "delete_config" => guarded(""),
         "patch_config" => Case { kind: "application/json-patch+json", ..guarded("[]") },
         "rollback_config" => guarded(r#"{"to_version":1}"#),
-        "list_schema_versions" | "list_bound_configs" => PLAIN,
         "bind_configs" => body(r#"{"prefixes":[""],"schema":null}"#),
         "rollback_environment" => body(r#"{"to_revision":4}"#),
         "create_schema" => body(r#"{"name":"fresh","schema":{"type":"number"}}"#),
@@ -193,23 +161,8 @@ fn document_case(operation: &str) -> Option<Case> {
 /// The case of an operation on policies, change requests, alerts or webhooks.
 fn review_case(operation: &str) -> Option<Case> {
     Some(match operation {
-        "list_policies"
-        | "get_policy"
-        | "delete_policy"
-        | "list_alerts"
-        | "acknowledge_alert"
-        | "list_inbox"
-        | "list_changes"
-        | "get_change"
-        | "apply_change"
-        | "reject_change"
-        | "withdraw_change"
-        | "list_webhooks"
-        | "get_webhook"
-        | "delete_webhook"
-        | "rotate_webhook"
-        | "list_webhook_attempts"
-        | "test_webhook" => PLAIN,
+        "delete_policy" | "acknowledge_alert" | "apply_change" | "reject_change" | "withdraw_change"
+        | "delete_webhook" | "rotate_webhook" | "test_webhook" => PLAIN,
         "put_policy" => body(r#"{"approvals":1}"#),
         "submit_change" => body(TRANSACTION),
         "approve_change" => body(r#"{"digest":"DIGEST"}"#),
@@ -223,17 +176,7 @@ fn review_case(operation: &str) -> Option<Case> {
 /// The case of an operation on instances, rollouts, contracts or enrolment.
 fn fleet_case(operation: &str) -> Option<Case> {
     Some(match operation {
-        "list_instances"
-        | "get_instance"
-        | "delete_instance"
-        | "list_join_tokens"
-        | "get_join_token"
-        | "delete_join_token"
-        | "list_trust_rules"
-        | "get_trust_rule"
-        | "delete_trust_rule"
-        | "list_enrolled_instances"
-        | "deregister_instance" => PLAIN,
+        "delete_instance" | "delete_join_token" | "delete_trust_rule" | "deregister_instance" => PLAIN,
         "pause_change" | "resume_change" | "advance_change" | "abort_change" => {
             Case { needs: Some(Obstacle::Rollout), ..PLAIN }
         }
@@ -253,8 +196,13 @@ fn fleet_case(operation: &str) -> Option<Case> {
         "enrol_instance" => body(r#"{"token":"t","instance":"web-2","public_key":"k"}"#),
         "create_instance_token" | "create_instance_certificate" => body(r#"{"assertion":"a"}"#),
         "exchange_token" => body(r#"{"project":"demo","rule":"ci","token":"t"}"#),
+        _ if is_read(operation) => PLAIN,
         _ => return None,
     })
+}
+
+fn is_read(operation: &str) -> bool {
+    operations::all().any(|declared| declared.id == operation && declared.method == Method::GET)
 }
 
 const FOLDER: &str = r#"{"operations":[{"op":"put","environment":"default","key":"b","content":{"v":1},"expected_version":0}],"files":[{"environment":"default","key":"b"}]}"#;

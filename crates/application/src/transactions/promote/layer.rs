@@ -160,10 +160,10 @@ impl PromotedLayer<'_> {
         match listed(plain.iter().map(|pointer| place_text(pointer).to_owned())) {
             Some(pointers) if self.ctx.refuses(Hazard::Plaintext) => {
                 let cause = format!(
-                    "{} has sealed {pointers} of {}, where {} has plaintext; seal=true stores such values as secrets",
+                    "{} has sealed {pointers} of {}, where {} has plaintext",
                     self.from.environment, self.to.key, self.to.environment
                 );
-                Err(Error::unsafe_change(Hazard::Plaintext, Some(&self.to), cause))
+                Err(Error::sealable_plaintext(&self.to, &cause))
             }
             _ => Ok(&seals - &plain),
         }

@@ -92,6 +92,9 @@ pub enum ReviewRefusal {
     PlanFallsShort { environment: EnvironmentId, shortfall: String },
     #[error("{0}")]
     InvalidException(String),
+    /// An earlier exception matches first. This is found before a command is proposed, so no outcome has it.
+    #[error("{0}")]
+    HiddenException(String),
     #[error("the policy demands approvals, so only an approver can advance a stage or end another's pause")]
     ApproverRequired,
     #[error("change request {0} is applied, and its guard watches: `guardian change undo {0}` takes it back")]

@@ -3,7 +3,7 @@
 use super::base_changes::origin;
 use super::history_text::{author, kind, name_approvers_in_projects, review};
 use super::moment::{EarlierState, document};
-use crate::all_projects::{InProject, in_all_projects};
+use crate::all_projects::{WithProject, in_all_projects};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, coloured, config_diff, inert, note};
 use clap::Args;
@@ -39,7 +39,7 @@ pub struct LogArgs {
     limit: Option<usize>,
 }
 
-type LoggedChange = InProject<Authored<ActivityItem>>;
+type LoggedChange = WithProject<Authored<ActivityItem>>;
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {

@@ -1,6 +1,6 @@
 //! `guardian search`: finds text in keys and documents.
 
-use crate::all_projects::{InProject, in_all_projects};
+use crate::all_projects::{WithProject, in_all_projects};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
 use crate::prompt::is_terminal;
@@ -92,7 +92,7 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
     let call = call.query("q", args.text).query_if("prefix", args.prefix).query("page_size", PAGE_SIZE_MAX);
 
     let mut hits = Vec::new();
-    for InProject { project, item } in call.pages().all().await? {
+    for WithProject { project, item } in call.pages().all().await? {
         let SearchItem { key, key_matches, environments, matches, more } = item;
         if more {
             let place = project.as_ref().map_or_default(|name| format!(" in {name}"));

@@ -11,7 +11,7 @@ use crate::readers::revision_of;
 use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use exact_json::{JsonNode, compose, merge, merge_patch, parse};
-use guardian_client::api::operation::{InEnvironment, Request};
+use guardian_client::api::operation::{ApiRequest, InEnvironment};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody, operations};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient};
 use guardian_toolkit::exit;
@@ -207,7 +207,7 @@ impl<'a> ConfigUpdate<'a> {
         self.call(operations::patch_config(&self.config.meta.key))
     }
 
-    fn call(&self, request: Request<InEnvironment, ConfigBody>) -> Call<ConfigBody> {
+    fn call(&self, request: ApiRequest<InEnvironment, ConfigBody>) -> Call<ConfigBody> {
         self.environment.request(request).query_if("schedule_revision", self.schedule_revision)
     }
 }

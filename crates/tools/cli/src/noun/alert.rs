@@ -1,7 +1,7 @@
 //! `guardian alert`.
 
 use super::first;
-use crate::all_projects::InProject;
+use crate::all_projects::WithProject;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert, note};
 use clap::{Args, Subcommand};
@@ -36,7 +36,7 @@ pub struct ListArgs {
     all_projects: bool,
 }
 
-type ListedAlert = InProject<AlertBody>;
+type ListedAlert = WithProject<AlertBody>;
 
 pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
     match command {
@@ -81,7 +81,7 @@ async fn list(invocation: &Invocation, ListArgs { state, limit, all_projects }: 
     }
 
     if invocation.out.is_text() {
-        for InProject { project, item } in &alerts {
+        for WithProject { project, item } in &alerts {
             let Some(text) = harm_text(invocation, item) else { continue };
             // The commands in that text would address the project of the context.
             let elsewhere = |name| {

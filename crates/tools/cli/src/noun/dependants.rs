@@ -4,7 +4,7 @@ use crate::change::ChangeArgs;
 use crate::output::{counted, inert, note, parse_time};
 use guardian_client::ProjectClient;
 use guardian_client::api::List;
-use guardian_client::api::operation::{InProject, Request};
+use guardian_client::api::operation::{ApiRequest, InProject};
 use guardian_client::api::{
     ApiKeyBody, Code, JoinTokenBody, PolicyBody, RoleMemberBody, TrustRuleBody, WebhookBody, operations,
 };
@@ -84,7 +84,7 @@ impl DeletionTarget<'_> {
 
     async fn line<T: DeserializeOwned + Send + 'static>(
         &self,
-        list: Request<InProject, List<T>>,
+        list: ApiRequest<InProject, List<T>>,
         kind: &str,
         describe: impl Fn(T) -> Described,
     ) -> Option<String> {

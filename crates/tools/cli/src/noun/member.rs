@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Call;
-use guardian_client::api::operation::{InCluster, InProject, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster, InProject};
 use guardian_client::api::{MemberPut, RoleMemberBody, operations};
 use guardian_toolkit::failure::Result;
 
@@ -188,9 +188,9 @@ impl ScopeArgs {
     fn request<Response>(
         &self,
         invocation: &Invocation,
-        of_organisation: impl FnOnce(&str) -> Request<InCluster, Response>,
-        of_platform: Request<InCluster, Response>,
-        of_project: Request<InProject, Response>,
+        of_organisation: impl FnOnce(&str) -> ApiRequest<InCluster, Response>,
+        of_platform: ApiRequest<InCluster, Response>,
+        of_project: ApiRequest<InProject, Response>,
     ) -> Result<Call<Response>> {
         match &self.org {
             Some(organisation) => invocation.request(of_organisation(organisation)),

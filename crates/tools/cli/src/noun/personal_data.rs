@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::pretty_json;
 use crate::prompt;
 use clap::Args;
-use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster};
 use guardian_client::api::{PersonalDataBody, UpdatedUserBody, operations};
 use guardian_toolkit::failure::Result;
 
@@ -23,7 +23,7 @@ pub struct EraseArgs {
 }
 
 /// Prints all pages of an export as one document.
-pub async fn export(invocation: &Invocation, request: Request<InCluster, PersonalDataBody>) -> Result {
+pub async fn export(invocation: &Invocation, request: ApiRequest<InCluster, PersonalDataBody>) -> Result {
     let call = whole(invocation.request(request)?);
     let mut all: PersonalDataBody = call.clone().json().await?;
     while !all.next_page_token.is_empty() {

@@ -4,7 +4,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand};
 use guardian_client::Call;
-use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster};
 use guardian_client::api::{List, RevokedSessionsBody, SessionBody, operations};
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -83,8 +83,8 @@ impl UserArgs {
     async fn request<Response>(
         &self,
         invocation: &Invocation,
-        own: Request<InCluster, Response>,
-        of_other: impl FnOnce(&str) -> Request<InCluster, Response>,
+        own: ApiRequest<InCluster, Response>,
+        of_other: impl FnOnce(&str) -> ApiRequest<InCluster, Response>,
     ) -> Result<Call<Response>> {
         match &self.user {
             None => invocation.request(own),

@@ -4,7 +4,8 @@ use guardian_client::api::ViolationBody;
 use serde::de::IgnoredAny;
 
 /// The keywords whose messages quote only names of members, or the schema.
-const WITHOUT_VALUE: &[&str] = &["required", "dependentRequired", "const"];
+const WITHOUT_VALUE: &[&str] =
+    &["required", "dependentRequired", "const", "additionalProperties", "unevaluatedProperties"];
 /// The keywords whose messages begin with the value, and then quote only the schema.
 const VALUE_FIRST: &[&str] = &[
     "type",
@@ -32,7 +33,7 @@ pub fn without_value(violation: &ViolationBody) -> String {
     let ViolationBody { pointer, keyword, message, schema_pointer, .. } = violation;
     let place = if pointer.is_empty() { "the document" } else { pointer };
     let mut values = serde_json::Deserializer::from_str(message).into_iter::<IgnoredAny>();
-    if WITHOUT_VALUE.contains(&keyword.as_str()) || unexpected_member(violation).is_some() {
+    if WITHOUT_VALUE.contains(&keyword.as_str()) {
         format!("{place}: {message}")
     } else if VALUE_FIRST.contains(&keyword.as_str()) && matches!(values.next(), Some(Ok(_))) {
         format!("{place}{}", &message[values.byte_offset()..])

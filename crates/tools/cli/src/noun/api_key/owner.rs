@@ -3,7 +3,7 @@
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::Call;
-use guardian_client::api::operation::{InCluster, InProject, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster, InProject};
 use guardian_toolkit::failure::{Failure, Result};
 
 pub(super) const ALL_PROJECTS: &str =
@@ -22,13 +22,14 @@ impl KeyOwnerArg {
     pub(super) fn request<Response>(
         &self,
         invocation: &Invocation,
-        of_platform: Request<InCluster, Response>,
-        of_project: Request<InProject, Response>,
+        of_platform: ApiRequest<InCluster, Response>,
+        of_project: ApiRequest<InProject, Response>,
     ) -> Result<Call<Response>> {
         if self.platform {
             invocation.request(of_platform)
         } else {
-            Ok(invocation.project()?.request(of_project))
+            let project = invocation.project().map_err(|failure| with_advice(failure, self.other_owner()))?;
+            Ok(project.request(of_project))
         }
     }
 

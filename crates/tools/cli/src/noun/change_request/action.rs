@@ -6,7 +6,7 @@ use crate::invocation::Invocation;
 use crate::staging::WaitLimitArg;
 use clap::Args;
 use guardian_client::api::ChangeRequestBody;
-use guardian_client::api::operation::{InProject, Request};
+use guardian_client::api::operation::{ApiRequest, InProject};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The id of a change request.
@@ -39,7 +39,7 @@ pub struct ActionArgs {
 }
 
 /// An operation that acts on a change request, such as `operations::pause_change`.
-pub type Action = fn(u64) -> Request<InProject, ChangeRequestBody>;
+pub type Action = fn(u64) -> ApiRequest<InProject, ChangeRequestBody>;
 
 impl ActionArgs {
     /// Acts on the request, and returns its new state. `now` is for an abort.

@@ -6,7 +6,7 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::noun::{scope, whole};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::api::operation::{InCluster, Request};
+use guardian_client::api::operation::{ApiRequest, InCluster};
 use guardian_client::api::{
     Code, EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
     operations,
@@ -119,7 +119,7 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
 async fn prove<T: DeserializeOwned>(
     invocation: &Invocation,
     folder: EnrolmentFolderArg,
-    operation: fn(&InstanceAssertionBody) -> Request<InCluster, T>,
+    operation: fn(&InstanceAssertionBody) -> ApiRequest<InCluster, T>,
 ) -> Result<T> {
     let folder = EnrolmentFolder::new(folder.folder);
     let reach = "this gives all the access that this host has";

@@ -115,7 +115,8 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
     };
 
     protected.rewrite(invocation, change, None, edit).await.map_err(|failure| {
-        if failure.problem.as_ref().is_some_and(|problem| problem.detail.contains("never applies")) {
+        if failure.problem.as_ref().is_some_and(|problem| problem.case.as_deref() == Some("exception_hidden"))
+        {
             failure.advise(
                 "--first puts an exception before the others; set the narrower one last, with that option",
             )

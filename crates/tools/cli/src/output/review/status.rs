@@ -117,7 +117,8 @@ fn guard_text(guard: &GuardBody) -> String {
         }
         ("failed", _) => format!(", and its guard could not undo it{reason}"),
         ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),
-        ("passed", _) if reason.starts_with(": ended early") => format!(", and its guard{}", &reason[1..]),
+        // Only a guard that has ended early passes with a reason, which begins with those words.
+        ("passed", _) => format!(", and its guard{}", &reason[1..]),
         _ => format!(", and its guard has ended{reason}"),
     }
 }

@@ -1,1 +1,0 @@
-import{t,y as e}from"./libraries-Dbb_L5dS.js";import{xt as n}from"./states-TnJHj7MY.js";import{p as r}from"./controls-COe_45Fo.js";var i=e();function a({project:e}){return n()&&i.jsxs(t,{className:`project-link`,href:`/projects/${e}`,children:[i.jsx(r,{name:`folder`}),e]})}export{a as t};

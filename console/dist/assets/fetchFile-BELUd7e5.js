@@ -1,0 +1,1 @@
+import{$ as e}from"./states-sU41IoeP.js";var t=18e5,n=`The download was cut off, so no file was saved. Try again.`;async function r(r,i){return(await e({...r,headers:{Accept:i}},AbortSignal.timeout(t))).blob().catch(()=>Promise.reject(Error(n)))}export{r as n,n as t};
