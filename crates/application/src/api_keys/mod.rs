@@ -85,6 +85,10 @@ impl Access {
                 check_networks(key, address)?;
                 return Ok((Actor::ApiKey(key.key.clone()), hash));
             }
+            // A new cluster has a leader a moment before it has its first key. Clients retry after this refusal.
+            if freshness == Freshness::LINEARIZABLE && view.state.header().cluster_id.is_none() {
+                return Err(Error::NoLeader);
+            }
         }
         Err(refused())
     }

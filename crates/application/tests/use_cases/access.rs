@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::Freshness;
-use application::testing::InjectedFault;
+use application::testing::{InjectedFault, SingleNode};
 use application::{
     ChangeProject, ConfigList, CreateApiKey, CreateSchema, DeleteConfig, Error, Moment, Patch, PatchConfig,
     RequestContext, Rollback, UpdateSchema,
@@ -13,6 +13,7 @@ use domain::{
     Rejection, Revision, SchemaMode, Timestamp, Version,
 };
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The use cases available to a project key, by number, with the required permission.
 const USE_CASES: [(u8, Permission); 24] = [
@@ -251,4 +252,14 @@ async fn a_key_revoked_before_the_commit_changes_nothing() {
     let refused = world.test.application.configs.put(&ctx, request).await;
     assert!(matches!(refused, Err(Error::Rejected(Rejection::Denied(Denial::UnknownKey)))), "{refused:?}");
     assert!(world.test.node.state().config(&config("a")).is_none());
+}
+
+#[tokio::test]
+async fn a_cluster_that_is_not_formed_yet_calls_no_key_unknown() {
+    let formed = application::testing::application();
+    let ports = application::Ports { state: Arc::new(SingleNode::new()), ..formed.ports };
+    let unformed = application::Application::new(&ports, formed.optional);
+
+    let refused = unformed.access.identify(&formed.admin_secret, None).await;
+    assert!(matches!(refused, Err(Error::NoLeader)), "{refused:?}");
 }
