@@ -12,7 +12,11 @@ export const abortsRollout = (impact?: Warned): boolean =>
 export type Stop = Schemas['StoppedRequest'];
 
 /** The server names only the first few. `others` are the warnings of any other kind. */
-export function stopsOf(warnings: Schemas['Warning'][]): { stops: Stop[]; total: number; others: Schemas['Warning'][] } {
+export function stopsOf(warnings: Schemas['Warning'][]): {
+  stops: Stop[];
+  total: number;
+  others: Schemas['Warning'][];
+} {
   const byId = new Map(warnings.flatMap(({ stopped }) => (stopped ? [[stopped.id, stopped] as const] : [])));
   const total = Math.max(byId.size, ...warnings.map(({ stopped_total }) => stopped_total ?? 0));
   const others = warnings.filter(({ stopped, stopped_total }) => !stopped && !stopped_total);
