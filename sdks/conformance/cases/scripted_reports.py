@@ -111,6 +111,22 @@ def reports_share_one_kept_connection(t: Testbed) -> None:
 
 
 @case()
+def a_shutdown_is_repeated_if_its_kept_connection_closes(t: Testbed) -> None:
+    def close_at_first_shutdown(request: Request) -> None:
+        if script.shutdowns == [request]:
+            request.drop()
+        else:
+            script.acknowledge(request)
+
+    script = t.script()
+    script.on_report = close_at_first_shutdown
+    app = t.open(script).bind("a")
+    script.hears()
+    app.call("close")
+    equal("the shutdowns", len(script.shutdowns), 2)
+
+
+@case()
 def a_kept_connection_that_was_closed_loses_nothing(t: Testbed) -> None:
     def answer_and_close(request: Request) -> None:
         script.acknowledge(request)

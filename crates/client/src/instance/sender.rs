@@ -225,7 +225,9 @@ impl ReportSender {
     async fn say_goodbye(&mut self, environment: &EnvironmentClient) {
         self.follow_key(environment).await;
         let call = environment.request(operations::delete_instance(self.options.id()));
-        let call = call.query("boot_id", &self.content.fixed.boot_id).timeout(patient(CLOSE_TIMEOUT));
+        let mut call = call.query("boot_id", &self.content.fixed.boot_id).timeout(patient(CLOSE_TIMEOUT));
+        // A node may close a kept connection just now. A second goodbye removes nothing else, because it names the process.
+        call.request.is_repeatable = true;
         let _ = Box::pin(call.send()).await;
     }
 
