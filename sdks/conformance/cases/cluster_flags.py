@@ -1,11 +1,11 @@
-"""The OpenFeature provider, with the server's OFREP endpoint as the oracle. GUARDIAN_FLAGS_SEED chooses other rules."""
+"""The direct call and the provider, with the server's OFREP as the oracle. GUARDIAN_FLAGS_SEED chooses other rules."""
 import os
 import threading
 
-from flags.answers import Answer, Question, ask_provider, ask_server, failed, flag, write_flags
+from flags.answers import Answer, Question, ask_directly, ask_provider, ask_server, failed, flag, write_flags
 from flags.comparison import Comparison
-from flags.rules import Generator
-from flags.samples import forms, rules
+from flags.rules import VARIANTS, Generator
+from flags.samples import forms, rules, targeted
 from harness.checks import equal, eventually
 from harness.driver import Client
 from harness.live import NodeWithDatabase
@@ -32,7 +32,12 @@ def comparison_for(t: Testbed, seed: int) -> Comparison:
 
 
 def evaluate(app: Client, key: str, kind: str = "boolean") -> Answer:
-    return ask_provider(app, [Question(key, kind, {"targetingKey": "ann", "staff": True})])[0]
+    """The provider's answer. The direct call must agree, unless the flag has changed between the two."""
+    questions = [Question(key, kind, {"targetingKey": "ann", "staff": True})]
+    [before], [direct], [after] = (ask(app, questions) for ask in (ask_provider, ask_directly, ask_provider))
+    if before == after:
+        equal(f"the direct call for {key} as {kind}", direct, after.value)
+    return after
 
 
 @case()
@@ -42,6 +47,23 @@ def random_rules_give_the_answers_of_the_server(t: Testbed) -> None:
     equal("the server's reasons", set(reasons), {"STATIC", "DEFAULT", "TARGETING_MATCH", "DISABLED", "ERROR"})
     equal("most rules choose a variant", reasons.count("TARGETING_MATCH") > len(reasons) / 2, True)
     comparison.check(t.open(comparison.project))
+
+
+@case()
+def long_and_foreign_keys_keep_their_buckets(t: Testbed) -> None:
+    """The lengths are those around which CBOR's header and the last word of the hash change."""
+    project = t.project()
+    split = targeted("split", {"fractional": [[name, 1] for name in VARIANTS]}).definition
+    types = {"k" * length: "integer" for length in (1, 2, 3, 4, 23, 24, 200)}
+    write_flags(project, dict.fromkeys(types, split))
+    app = t.open(project)
+    lengths = (1, 2, 3, 4, 5, 6, 8, 12, 23, 24, 64, 86, 255, 256, 3000)
+    users = [letter * length for letter in "aü日😀" for length in lengths]
+    for user in [*users, "ann-é", "é-ann", "ann😀bob"]:
+        context = {"targetingKey": user}
+        questions = [Question(key, kind, context) for key, kind in types.items()]
+        equal(f"the buckets of {user:.30}, of length {len(user)}", ask_directly(app, questions),
+              [answer.value for answer in ask_server(project, types, context)])
 
 
 @case()

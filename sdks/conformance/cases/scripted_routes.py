@@ -243,9 +243,9 @@ def a_variant_of_a_changed_flag_has_its_own_run(t: Testbed) -> None:
 
     script.offer({7: {"cart": ON_FOR_ANN}})
     script.hears(applied=[7])
-    for _ in range(3):
-        server.get_all("/flag/cart?user=ann")
-        server.get_all("/flag/cart?user=bob")
+    for call in ("&direct=1", "", "&direct=1"):
+        server.get_all(f"/flag/cart?user=ann{call}")
+        server.get_all(f"/flag/cart?user=bob{call}")
     # The variant has no past, so it takes that of its route, also under `*`.
     hears_routes(script, off.item(successes=3), on.item("3 failure", successes=10),
                  Route("*", "cart", "on").item("3 failure", successes=10))

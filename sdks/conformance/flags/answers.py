@@ -51,6 +51,10 @@ def ask_provider(app: Client, questions: Sequence[Question]) -> list[Answer]:
     return [Answer(it["value"], it.get("variant") or "", it["reason"], it.get("error") or "") for it in results]
 
 
+def ask_directly(app: Client, questions: Sequence[Question]) -> list[Any]:
+    return list(app.call("direct_flags", evaluations=[question._asdict() for question in questions]))
+
+
 def ask_server(project: Project, types: Mapping[str, str], context: Context) -> list[Answer]:
     """What an application gets through OFREP for each key of `types`, in that order."""
     def answer(result: Any, kind: str) -> Answer:

@@ -1,4 +1,4 @@
-"""Compares a provider with the server on many flags and contexts, and describes the smallest differences."""
+"""Compares an SDK with the server on many flags and contexts, and describes the smallest differences."""
 import collections
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -7,7 +7,7 @@ from harness.checks import Failure
 from harness.driver import Client
 from harness.live import Project
 
-from .answers import Context, Question, ask_provider, ask_server, compact, write_flags
+from .answers import Context, Question, ask_directly, ask_provider, ask_server, compact, write_flags
 
 EXAMPLES_PER_GROUP = 3
 # A busy node cannot validate all flags within the time limit of one request.
@@ -39,14 +39,16 @@ class Comparison:
         differences: dict[str, list[str]] = collections.defaultdict(list)
         for context, expected in zip(self.contexts, self.expected, strict=True):
             questions = [Question(key, it.type, relevant(context, it)) for key, it in self.samples.items()]
-            for question, wanted, seen in zip(questions, expected, ask_provider(app, questions), strict=True):
-                if seen != wanted:
+            results = zip(questions, expected, ask_provider(app, questions), ask_directly(app, questions), strict=True)
+            for question, wanted, seen, direct in results:
+                if seen != wanted or direct != wanted.value:
                     definition = self.samples[question.key].definition
                     # A failure that comes with a value or a variant differs in what its short form leaves out.
                     shown = repr(seen) if str(seen) == str(wanted) else str(seen)
                     differences[question.key].append(
                         f"{question.key} {compact(definition.get('targeting') or definition):.300}\n"
-                        f"          for {compact(question.context):.300}: server {wanted}, provider {shown}")
+                        f"          for {compact(question.context):.300}: server {wanted}, provider {shown}, "
+                        f"direct call {compact(direct)}")
         if differences:
             raise Failure(self._describe(differences))
 

@@ -50,5 +50,11 @@ def rules(generator: Generator) -> Iterator[Sample]:
     yield targeted("$flagd", bucket_of({"cat": [{"var": "$flagd.flagKey"}, {"var": "email"}]}))
     # The server and the provider read the clock at different times, so only its unit is compared.
     yield targeted("$flagd", {"<": [10**9, {"var": "$flagd.timestamp"}, 10**10]})
+    # A list of strings may become a set, but a number still finds its numeral, and a range its numbers.
+    filler = [f"user-{number}" for number in range(40)]
+    for items in (["007", "30", "1.0", "zoë", "😀x"], ["", "true", "0.5"], ["a", 30, "b"], [[1, 18], "30"]):
+        for path in ("age", "name", "beta", "groups", "device"):
+            yield targeted("long list", {"if": [{"in": [{"var": path}, [*items, *filler]]}, "a", "b"]})
+    yield targeted("long list", {"if": [{"in": [{"var": "age"}, [str(number) for number in range(1, 40)]]}, "a", "b"]})
     for operator in OPERATORS:
         yield targeted("nested", generator.rule(operator, 2))
