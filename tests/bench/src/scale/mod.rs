@@ -114,7 +114,7 @@ async fn grow(settings: &Settings, report: &mut Report) -> Result<()> {
     Ok(())
 }
 
-/// Creates the missing configs up to `size`. The first call also fills the baseline node.
+/// Creates the missing configs up to `size`, and measures the folder. The first call also fills the baseline node.
 async fn fill<N: Node>(settings: &Settings, pair: &mut Pair<N>, size: usize) -> Result<Growth> {
     if pair.configs == 0 {
         create(settings, &pair.base, 0, pair.base_configs).await?;
@@ -123,7 +123,10 @@ async fn fill<N: Node>(settings: &Settings, pair: &mut Pair<N>, size: usize) -> 
     let created = size - pair.configs;
     pair.configs = size;
     pair.grown.server().settle(SETTLES_WITHIN).await?;
-    Growth::new(N::SYSTEM, size, created, seconds)
+    let mut growth = Growth::new(N::SYSTEM, size, created, seconds)?;
+    // The timed puts come later, because a faster machine makes more of them, and each adds to the history.
+    growth.disk_bytes = pair.grown.disk_bytes()?;
+    Ok(growth)
 }
 
 /// Creates the configs from `first` up to, but not including, `end`. Returns the duration in seconds.
@@ -177,7 +180,6 @@ async fn restart<N: Node>(settings: &Settings, pair: &mut Pair<N>, growth: &mut 
     let last = pair.configs - 1;
     pair.grown.server().settle(SETTLES_WITHIN).await?;
     growth.running = Some(pair.grown.server().memory()?);
-    growth.disk_bytes = pair.grown.disk_bytes()?;
     for _ in 0..settings.restarts {
         growth.stopped.push(pair.grown.restart(End::Stop, last).await?);
         pair.grown.server().settle(SETTLES_WITHIN).await?;

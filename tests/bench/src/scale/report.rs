@@ -26,6 +26,7 @@ pub struct Growth {
     pub running: Option<Memory>,
     /// Memory after a restart.
     pub restarted: Option<Memory>,
+    /// Size of the node's folder after filling, before the puts of this size.
     pub disk_bytes: u64,
     /// Restarts after a stop.
     pub stopped: Vec<Restart>,
@@ -191,7 +192,8 @@ impl Report {
         println!(
             "until it has answered a linearizable read. B each: growth of `anon` after a restart, in bytes"
         );
-        println!("per config added since the previous size");
+        println!("per config added since the previous size. disk: after the fill, before the puts of this");
+        println!("size; it includes the puts of smaller sizes, so only the first size has none");
         println!(
             "{:<9} {:>9} | {:>8} {:>8} | {:>8} {:>8} {:>7} | {:>7} | {:>8} {:>8} | {:>8} {:>8}",
             "system",
