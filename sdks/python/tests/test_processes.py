@@ -115,6 +115,26 @@ class Processes(unittest.TestCase):
             with self.running(f"async def check(): pass\nstart(health=lambda: {result})\nsys.stdin.read()"):
                 eventually(lambda words=words: words in str(self.reported("health")), True)
 
+    def test_a_forked_child_counts_only_its_own_evaluations_and_names_their_flag(self) -> None:
+        with self.running("""
+            # With a maximum age, no thread reports between these steps.
+            guardian = open_guardian(servers=sys.argv[1], project="p", token="t", timeout=120, cache_dir=sys.argv[2],
+                                     max_age=600)
+            flags, signals, used = guardian.flags(), guardian._source.signals, guardian._engine.used_keys
+            used._clock = lambda: 0
+            flags.value("k")
+            used.mark_named(used.due())
+            flags.value("k")
+            if (child := os.fork()) == 0:
+                before = used.due().first_keys
+                flags.value("k")
+                seen = before, used.due().first_keys, signals.counts()
+                os._exit(seen != ([], ["k"], {"flags": {"total": 1, "bad": 0}}))
+            assert os.waitpid(child, 0)[1] == 0
+            assert signals.counts() == {"flags": {"total": 2, "bad": 0}}
+        """):
+            pass
+
     def test_a_child_of_multiprocessing_follows_and_is_no_instance(self):
         with self.running("""
             guardian, k = start()

@@ -13,7 +13,7 @@ from typing import Any
 
 from guardian_config import ASGIMiddleware, Binding, FakeGuardian, Guardian, open_guardian
 
-FLAG_DEFAULTS = {"boolean": False, "string": "", "integer": 0, "float": 0.0, "object": {}}
+FLAG_DEFAULTS: dict[str, Any] = {"boolean": False, "string": "", "integer": 0, "float": 0.0, "object": {}}
 output = threading.Lock()
 
 
@@ -134,6 +134,15 @@ class Client:
             results.append({"value": got.value, "variant": got.variant, "reason": got.reason, "error": error})
         return results
 
+    def direct_flags(self, evaluations: list[dict[str, Any]]) -> object:
+        flags = self._guardian.flags()
+        return [
+            flags.is_on(item["key"], item.get("context"))
+            if item["type"] == "boolean"
+            else flags.value(item["key"], item.get("context"), FLAG_DEFAULTS[item["type"]])
+            for item in evaluations
+        ]
+
     def flags_status(self) -> object:
         self._register_provider()
         return self._flags.get_provider_status().value
@@ -157,7 +166,10 @@ class Client:
     def close(self) -> None:
         self._guardian.close()
 
-    def _is_on(self, key: str, user: str | None) -> bool:
+    def _is_on(self, key: str, user: str | None, is_direct: bool) -> bool:
+        if is_direct:
+            return self._guardian.flags().is_on(key, {"targetingKey": user})
+
         from openfeature.evaluation_context import EvaluationContext
 
         self._register_provider()

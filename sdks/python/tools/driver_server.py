@@ -12,7 +12,7 @@ from guardian_config import ASGIMiddleware
 
 
 async def application(
-    released: threading.Event, is_on: Callable[[str, str | None], bool], scope: Any, receive: Any, send: Any
+    released: threading.Event, is_on: Callable[[str, str | None, bool], bool], scope: Any, receive: Any, send: Any
 ) -> None:
     path = scope["path"]
     if path == "/throw":
@@ -27,8 +27,8 @@ async def application(
     if path.startswith("/status/") and path.removeprefix("/status/").isdecimal():
         status = int(path.removeprefix("/status/"))
     elif path.startswith("/flag/"):
-        user = dict(parse_qsl(scope["query_string"].decode())).get("user")
-        status = 500 if is_on(path.removeprefix("/flag/"), user) else 200
+        query = dict(parse_qsl(scope["query_string"].decode()))
+        status = 500 if is_on(path.removeprefix("/flag/"), query.get("user"), query.get("direct") == "1") else 200
 
     await send({"type": "http.response.start", "status": status})
     if path == "/cut":

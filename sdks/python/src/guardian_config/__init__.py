@@ -10,6 +10,7 @@ from ._middleware import ASGIMiddleware, WSGIMiddleware
 from ._open import open_guardian
 from ._parsers import contract
 from ._settings import VERSION
+lazy from ._flags.direct import Flags
 
 __version__ = VERSION
 __all__ = [
@@ -17,6 +18,7 @@ __all__ = [
     "Binding",
     "ConfigError",
     "FakeGuardian",
+    "Flags",
     "Guardian",
     "GuardianError",
     "JobTimer",

@@ -14,6 +14,8 @@ from ._job import JobTimer
 from ._parsers import contract, parser_for
 from ._source import Source
 from ._state import Document, SourceName, State
+lazy from ._flags.direct import Flags
+lazy from ._flags.evaluator import FlagEvaluator
 
 T = TypeVar("T")
 
@@ -112,6 +114,7 @@ class Guardian:
     def __init__(self, source: Source) -> None:
         self._source = source
         self._engine = source.engine
+        self._flags: Flags | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -164,6 +167,20 @@ class Guardian:
         bound = BoundKey(key, parser_for(model), default)
         with self._binding(key):
             return self._engine.at_start(bound, model)
+
+    def flags(self) -> Flags:
+        """Return the object that evaluates flags, as in `flags.is_on("new-cart", {"targetingKey": "user-7"})`.
+
+        The flags must be among the client's keys or prefixes. They stay current while the application refuses another
+        config. Call it at the start, and before a fork: the first call loads the evaluator.
+        """
+        if self._flags is None:
+            # Naming them imports them, which must not happen under the lock.
+            new_flags, new_evaluator = Flags, FlagEvaluator
+            with self._engine.ledger.lock:
+                self._flags = self._flags or new_flags(new_evaluator(self._source))
+            self._source.reconsider()
+        return self._flags
 
     def job(self, name: str = "") -> JobTimer:
         """Count a job, as `with guardian.job():`, or as `@guardian.job()` on a plain or an async function.

@@ -40,7 +40,7 @@ class Refusal:
 class Engine:
     def __init__(self, *, has_check: bool = False) -> None:
         self.running = RunningConfigs()
-        #: What flag providers evaluate: the running documents, with the newest flags even during a refusal.
+        #: What flags are evaluated from: the running documents, with the newest flags even during a refusal.
         self.flags: Documents = {}
         self.state = State()
         #: That of the state that was tried last. It changes together with `running`.

@@ -127,7 +127,7 @@ class LiveSource(ClusterSource):
 
     def forked_parent(self, forker: str) -> None:
         """Take a process that supervises workers out of the fleet: without work, it would pass any candidate."""
-        if self.engine.usage.has_provider and forker not in (*WORKER_FORKERS, "subprocess"):
+        if self.engine.usage.evaluates_flags and forker not in (*WORKER_FORKERS, "subprocess"):
             # The child may evaluate flags and end without a report.
             self.engine.used_keys.note_unknown_reads()
         is_server = self.work.is_used or forker in WORKER_FORKERS

@@ -1,5 +1,6 @@
 """Counts the good and bad events of the application."""
 
+import itertools
 import threading
 from collections.abc import Mapping
 
@@ -9,6 +10,7 @@ from ._settings import LABEL_NAME
 SIGNALS_MAX = 8
 #: These are accepted beside `SIGNALS_MAX` others.
 EXTRA_SIGNALS = ("job", "flags")
+FLAGS = "flags"
 LOGS = "logs"
 
 
@@ -22,6 +24,10 @@ class Signals:
         """Begin the counts of a process."""
         self.lock = threading.RLock()
         self._counts: dict[str, tuple[int, int]] = {}
+        #: Each evaluation of a flag calls `next` on one of them. That is atomic without a lock, also in a
+        #: free-threaded build and in a signal handler, and needs no state for each thread or greenlet.
+        self.good_flags = itertools.count()
+        self.bad_flags = itertools.count()
         self._has_warned = False
         self._logged_errors = 0
         #: A handler may log while a holder of the other lock waits for that handler.
@@ -43,7 +49,12 @@ class Signals:
             self._logged_errors += 1
 
     def counts(self) -> dict[str, dict[str, int]]:
-        return {name: {"total": total, "bad": bad} for name, (total, bad) in self._counts.copy().items()}
+        counts = self._counts.copy()
+        good_flags, bad_flags = _position(self.good_flags), _position(self.bad_flags)
+        if good_flags or bad_flags:
+            total, bad = counts.get(FLAGS, (0, 0))
+            counts[FLAGS] = total + good_flags + bad_flags, bad + bad_flags
+        return {name: {"total": total, "bad": bad} for name, (total, bad) in counts.items()}
 
     def report(self, good_log_events: int) -> dict[str, dict[str, int]]:
         """Return the counts, with the signal `logs` if a node has room for it."""
@@ -58,6 +69,11 @@ class Signals:
 
     def _owns(self, name: str) -> bool:
         return self.counts_logs and name == LOGS
+
+
+def _position(counter: itertools.count[int]) -> int:
+    """Only its text shows where a counter stands without advancing it."""
+    return int(repr(counter).removeprefix("count(").removesuffix(")"))
 
 
 def _has_room(counts: Mapping[str, object]) -> bool:

@@ -19,7 +19,8 @@ EVALUATED_MAX = 10_000
 
 class KeyUsage:
     def __init__(self) -> None:
-        self.has_provider = False
+        #: Whether the application has asked for the flags, directly or through a provider.
+        self.evaluates_flags = False
         self.evaluated: set[str] = set()
         self.read_at_start: set[tuple[str, Document | None]] = set()
         self._start_keys: set[str] = set()
@@ -41,7 +42,7 @@ class KeyUsage:
     def report(self, stable: Documents, candidate_keys: set[str], bindings: Collection[BoundKey]) -> dict[str, Any]:
         bound_keys = {bound.key for bound in bindings}
         live_keys = {bound.key for bound in bindings if bound.is_live}
-        provided = self._outdated_flags - bound_keys if self.has_provider else set()
+        provided = self._outdated_flags - bound_keys if self.evaluates_flags else set()
         held_back = sorted(self._outdated - provided)
         changed = {key for key, document in self.read_at_start.copy() if stable.get(key) != document}
         report: dict[str, Any] = {

@@ -44,22 +44,24 @@ class UsedKeys:
         self._stable_keys = stable_keys
         self._clock = clock
         self._day = 0
-        #: The uses since the last report. None stands for keys that cannot be named.
-        self._recent: set[str | None] = set()
+        #: The uses since the last report. None stands for keys that cannot be named. The set is never replaced,
+        #: so a frequent reader may keep it, and skip `note_read` for a key that it has.
+        self.recent: set[str | None] = set()
         #: The uses of this day, and earlier ones that were never named.
         self._today: set[str | None] = set()
         self._named: set[str | None] = set()
 
     def note_read(self, key: str) -> None:
-        self._recent.add(key)
+        self.recent.add(key)
 
     def note_unknown_reads(self) -> None:
-        self._recent.add(None)
+        self.recent.add(None)
 
     def forked(self) -> None:
         """Leave the reads before a fork to the parent, unless it has not named them: it may never report again."""
-        self._today = (self._today | self._recent) - self._named - {None}
-        self._recent, self._named = set(), set()
+        self._today = (self._today | self.recent) - self._named - {None}
+        self.recent.clear()
+        self._named = set()
 
     def due(self) -> DueKeys:
         stable = self._stable_keys()
@@ -68,9 +70,9 @@ class UsedKeys:
             self._today = {key for key in self._today - self._named if key is None or key in stable}
             self._day, self._named = day, set()
 
-        # The set is never replaced here, because another thread may be about to add to it.
-        recent = self._recent.copy()
-        self._recent.difference_update(recent)
+        # Another thread may add a key meanwhile, which `clear` would lose.
+        recent = self.recent.copy()
+        self.recent.difference_update(recent)
         self._today |= recent
         due = (self._today | self._held_keys()) - self._named
         return DueKeys([key for key in due if key is not None and key in stable], None in due)
