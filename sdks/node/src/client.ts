@@ -5,11 +5,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Bindings, Callback, Cell } from './bindings.js';
 import { timeJob } from './call.js';
 import { Connection, USED_AFTER_CLOSE } from './connection.js';
+import { DirectFlags } from './flags/direct.js';
 import { type GrpcInterceptor, intercept } from './grpc.js';
 import type {
   Binding,
   BindOptions,
   DefaultOption,
+  Flags,
   Guardian,
   GuardianClient,
   JobOptions,
@@ -49,6 +51,7 @@ export class Client implements GuardianClient {
   readonly #bound: Binding<unknown>[] = [];
   readonly #onClose: (() => void) | undefined;
   #stopCountingAll: (() => void) | undefined;
+  #flags: Flags | undefined;
   #isClosed = false;
 
   constructor(instance: Instance, origin: Origin, onClose?: () => void) {
@@ -81,6 +84,11 @@ export class Client implements GuardianClient {
     this.#checkRead(key, schema);
     await this.refresh();
     return (await keepAlive(this.#instance.atStart(key, schema, defaultOf(options)))) as Frozen<T>;
+  }
+
+  flags(): Flags {
+    this.#instance.hasDirectFlags = true;
+    return (this.#flags ??= new DirectFlags(this.#instance));
   }
 
   snapshot(): Snapshot {

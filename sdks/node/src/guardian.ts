@@ -65,6 +65,9 @@ export interface GuardianClient extends Guardian {
    */
   atStart<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Frozen<T>>;
 
+  /** The flags among the client's configs. It always returns the same object. */
+  flags(): Flags;
+
   /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
   job<T>(run: () => T | PromiseLike<T>, options?: JobOptions): Promise<T>;
 
@@ -76,6 +79,37 @@ export interface GuardianClient extends Guardian {
    * framework has no place for that, as under `next start`. It does not call `refresh`.
    */
   countAllRequests(options?: MiddlewareOptions): void;
+}
+
+/**
+ * Evaluates flags from the configs that the client runs. A call does no I/O and never throws. If it fails, it returns the
+ * default in the code, counts as bad in the signal `flags`, and logs one warning for each key and cause.
+ */
+export interface Flags {
+  /** The value of a boolean flag, whose default in the code is `false`. */
+  readonly isOn: (key: string, context?: FlagContext | null) => boolean;
+
+  /**
+   * The value of a flag, if it has the type of the fallback. The fields of an object are not checked, and it is frozen.
+   * A config that is no flag has its document as its value.
+   */
+  readonly value: {
+    (key: string, context: FlagContext | null | undefined, fallback: boolean): boolean;
+    (key: string, context: FlagContext | null | undefined, fallback: number): number;
+    (key: string, context: FlagContext | null | undefined, fallback: string): string;
+    <T extends object>(key: string, context: FlagContext | null | undefined, fallback: T): Frozen<T>;
+  };
+}
+
+/**
+ * The user for whom a flag is evaluated. Its own properties are the attributes, which rules see as JSON. The second form
+ * admits interfaces and classes, which have no index signature.
+ */
+export type FlagContext = (TargetingKey & Readonly<Record<string, unknown>>) | (TargetingKey & object);
+
+interface TargetingKey {
+  /** Identifies the user for percentages and segments. */
+  readonly targetingKey?: string | null | undefined;
 }
 
 export interface JobOptions {

@@ -49,7 +49,7 @@ export class Instance {
   readonly signals: Signals;
   readonly work: WorkMeter;
   readonly routes = new RouteTable();
-  readonly scope = new VariantScope(this.routes.history, () => this.bindings.observers.size > 0);
+  readonly scope = new VariantScope(this.routes.history, () => this.#evaluatesFlags());
   readonly usage = new KeyUsage();
   /** A value for the start has a cell too. */
   readonly usedKeys = new UsedKeys(
@@ -69,6 +69,8 @@ export class Instance {
   lastChange: { readonly keys: readonly string[]; reason?: string } = { keys: [] };
   /** Whether `lastChange` is still on trial. */
   isTryingStable = false;
+  /** Whether the application has asked for the direct call. */
+  hasDirectFlags = false;
 
   #state = EMPTY_STATE;
   #accepted: Configs = EMPTY_STATE.stable;
@@ -91,6 +93,11 @@ export class Instance {
   /** The revision of the stable configs that the application runs. */
   get acceptedRevision(): number {
     return this.#acceptedRevision;
+  }
+
+  /** The configs from which `configToEvaluate` takes every key. During a refusal, there are no such configs. */
+  get flagConfigs(): Configs | undefined {
+    return this.#refused ? undefined : this.bindings.configs;
   }
 
   /** Resolves when this state or a newer one has been tried. */
@@ -164,7 +171,7 @@ export class Instance {
     return value;
   }
 
-  /** The config for a flag provider. Flags move on during a refusal, so that a kill switch arrives. */
+  /** The config for an evaluation. Flags move on during a refusal, so that a kill switch arrives. */
   configToEvaluate(key: string): Config | undefined {
     const configs = this.#refused && this.#isStableFlag(key) ? this.#refused.stable : this.bindings.configs;
     const config = configs.get(key);
@@ -210,8 +217,7 @@ export class Instance {
   heldBackKeys(): string[] {
     if (!this.#refused) return [];
     const { stable, reasons } = this.#refused;
-    const hasProvider = this.bindings.observers.size > 0;
-    const delivered = hasProvider ? this.#newerFlags() : undefined;
+    const delivered = this.#evaluatesFlags() ? this.#newerFlags() : undefined;
     return changedKeys(this.#accepted, stable).filter(
       (key) => !reasons.has(key) && !delivered?.has(key) && this.#candidateOf(key) === undefined,
     );
@@ -230,6 +236,10 @@ export class Instance {
   close(): void {
     this.#isClosed = true;
     this.freshness.stopTimer();
+  }
+
+  #evaluatesFlags(): boolean {
+    return this.hasDirectFlags || this.bindings.observers.size > 0;
   }
 
   /** The application needs the key even if its bind fails. */
@@ -467,6 +477,7 @@ export class Instance {
   }
 
   #candidateOf(key: string): number | undefined {
-    return [...this.running].find(([, { changes }]) => changes.has(key))?.[0];
+    for (const [id, { changes }] of this.running) if (changes.has(key)) return id;
+    return undefined;
   }
 }

@@ -5,8 +5,9 @@ import { loggedErrors } from './logged-errors.js';
 import { LABEL_NAME } from './settings.js';
 
 const SIGNALS_MAX = 8;
-/** The signals of the job timer and the flag provider, which do not count towards the limit. */
-const EXTRA_SIGNALS = ['job', 'flags'];
+export const FLAGS = 'flags';
+/** The signals of the job timer and of flags, which do not count towards the limit. */
+const EXTRA_SIGNALS = ['job', FLAGS];
 export const LOGS = 'logs';
 
 export type SignalCounts = Record<string, { total: number; bad: number }>;
@@ -14,11 +15,13 @@ export type SignalCounts = Record<string, { total: number; bad: number }>;
 export class Signals {
   readonly #counts = new Map<string, SignalCounts[string]>();
   readonly #errorsAtStart = loggedErrors() ?? 0;
+  /** The entry of `FLAGS`, whose lookup would take a large share of an evaluation. */
+  #flags: SignalCounts[string] | undefined;
 
   constructor(private readonly log: Log) {}
 
   observe(name: string, ok: boolean): void {
-    const count = this.#counts.get(name);
+    const count = name === FLAGS ? (this.#flags ??= this.#counts.get(name)) : this.#counts.get(name);
     if (name === LOGS && loggedErrors() !== undefined) {
       this.log.warnOnce('signal', `the signal "${name}" is dropped: the client counts it`);
     } else if (count) {

@@ -5,7 +5,7 @@ import type { Configs } from './state.js';
 
 /** The names of missing flags can come from an application's callers, so they are remembered only up to here. */
 const EVALUATED_KEYS_MAX = 10_000;
-const KEY_BYTES_MAX = 255;
+export const KEY_BYTES_MAX = 255;
 const KEY_SEGMENT = /^[A-Za-z0-9]([\w.:@+~-]*[A-Za-z0-9])?$/;
 
 export class KeyUsage {

@@ -12,6 +12,8 @@ export interface DueKeys {
 }
 
 export class UsedKeys {
+  /** Counts the reports. Within one round, a second `noteRead` of a key changes nothing. */
+  round = 0;
   #day = 0;
   /** The reads since the last report. */
   readonly #recent = new Set<string>();
@@ -39,6 +41,7 @@ export class UsedKeys {
     }
     for (const key of this.#recent) this.#today.add(key);
     this.#recent.clear();
+    this.round++;
 
     const due = this.#unnamed(new Set([...this.#today, ...this.heldKeys()])).sort();
     const keys = due.slice(0, USED_MAX);

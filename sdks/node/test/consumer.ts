@@ -10,6 +10,7 @@ import {
   contract,
   fakeGuardian,
   fastifyHook,
+  type Flags,
   type Guardian,
   type GuardianClient,
 } from 'guardian-config-sdk';
@@ -34,6 +35,22 @@ export async function defaults(guardian: GuardianClient): Promise<Binding<{ max:
   return guardian.bind('a', Limits, { default: { max: 1, tags: [] } });
 }
 
+interface User {
+  plan: string;
+}
+
+export function flagTypes({ isOn, value }: Flags, user: User): [boolean, boolean, string, number] {
+  // @ts-expect-error: a targeting key is a string
+  isOn('a', { targetingKey: 7 });
+  // @ts-expect-error: a context is an object
+  isOn('a', 'ann');
+  // @ts-expect-error: an object variant is frozen
+  value('a', user, { tags: ['old'] }).tags.push('new');
+  // @ts-expect-error: the result is not always the fallback
+  value('a', user, 'red') satisfies 'red';
+  return [isOn('a'), isOn('a', { targetingKey: 'ann', age: 7 }), value('a', null, 'red'), value('a', user, 1)];
+}
+
 async function main() {
   const guardian = await fakeGuardian({ a: { max: 1 }, flag: true });
   const bindings = [
@@ -48,7 +65,7 @@ async function main() {
   createServer(guardian.wrap((request, response) => response.end(request.url)));
   new Server({ interceptors: [guardian.grpcInterceptor()] });
   await OpenFeature.setProviderAndWait(new GuardianProvider(guardian));
-  const flag = await OpenFeature.getClient().getBooleanValue('flag', false);
+  const flag = guardian.flags().isOn('flag') && (await OpenFeature.getClient().getBooleanValue('flag', false));
   console.log([...typed.map((binding) => binding.get().max), contract(Limits).type, flag].join());
 }
 

@@ -35,16 +35,7 @@ for (const [name, commands] of Object.entries(installs)) {
       'guardian-config-sdk\nzod\n',
     );
 
-    const others = [
-      '@grpc/grpc-js',
-      '@openfeature/server-sdk',
-      '@openfeature/flagd-core',
-      '@types/node',
-      'express',
-      'fastify',
-      'valibot',
-      'zod',
-    ];
+    const others = ['@grpc/grpc-js', '@openfeature/server-sdk', '@types/node', 'express', 'fastify', 'valibot', 'zod'];
     shell(`npm install @types/express@5 ${others.map((other) => `${other}@${devDependencies[other]}`).join(' ')}`, cwd);
     for (const file of ['consumer.mts', 'consumer.cts']) cpSync(join(source, 'test/consumer.ts'), join(cwd, file));
     const printed = shell(`${TSC} consumer.mts consumer.cts >&2; node consumer.mjs; node consumer.cjs`, cwd);
@@ -81,6 +72,13 @@ test('the README leads to a live value and a rejection', async (t) => {
   assert.throws(() => shell(`exec >&2; ${block('--stages')}`), { status: 13, stderr: /max_items: Too small/ });
   await until(() => /^20$/m.test(printed));
   assert.doesNotMatch(printed, /^0$/m);
+});
+
+test("the README's direct calls give the values of their flags", () => {
+  shell(`guardian flag set checkout.new --split on=100 --on; guardian set checkout.page-size 50`);
+  const opening = block('setInterval').split('const limits')[0];
+  writeFileSync(join(application, 'flags.mjs'), `${opening}${block('flags.isOn')}console.log(isNew, pageSize);`);
+  assert.equal(shell('node flags.mjs'), 'true 50\n');
 });
 
 test('a generated type keeps the bounds of its schema, and the server enforces its contract', () => {

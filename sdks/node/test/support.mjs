@@ -69,9 +69,16 @@ export function optionsFor(url) {
   };
 }
 
+export const instanceOf = (guardian) => guardian[Symbol.for('guardian-config-sdk.instance')]();
+
+/** A boolean flag with this rule, whose default variant is `off`. */
+export function flagWith(targeting) {
+  return { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting };
+}
+
 /** The results of each route and variant of a client, such as `{ 'GET /a': '2 success, 1 failure' }`. */
 export function resultsOf(guardian) {
-  const { routes, variants } = guardian[Symbol.for('guardian-config-sdk.instance')]().routes.save();
+  const { routes, variants } = instanceOf(guardian).routes.save();
   const inWords = (tally) => Object.entries(tally).flatMap(([kind, count]) => (count ? [`${count} ${kind}`] : []));
   return Object.fromEntries([...routes, ...variants].map(([key, { newer }]) => [key, inWords(newer).join(', ')]));
 }
@@ -81,10 +88,9 @@ export async function withChangedFlag(t) {
   const { OpenFeature } = await import('@openfeature/server-sdk');
   const { fakeGuardian } = await import('guardian-config-sdk');
   const { GuardianProvider } = await import('guardian-config-sdk/openfeature');
-  const off = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off' };
-  const guardian = await fakeGuardian({ new: off, old: off });
+  const guardian = await fakeGuardian({ new: flagWith(), old: flagWith() });
   await OpenFeature.setProviderAndWait(t.name, new GuardianProvider(guardian));
-  await guardian.set('new', { ...off, targeting: { if: [{ '==': [{ var: 'targetingKey' }, 'ann'] }, 'on', 'off'] } });
+  await guardian.set('new', flagWith({ if: [{ '==': [{ var: 'targetingKey' }, 'ann'] }, 'on', 'off'] }));
 
   const isOn = (key, targetingKey) => OpenFeature.getClient(t.name).getBooleanValue(key, false, { targetingKey });
   const failIfNew = async (user) => assert.ok(!(await isOn('old', user)) && !(await isOn('new', user)));

@@ -153,28 +153,3 @@ test('a callback that has overrun its time gets the default back', async (t) => 
   released.open();
   assert.equal(await restored, 1);
 });
-
-class UserId {
-  #text = 'ann';
-
-  toString() {
-    return this.#text;
-  }
-}
-
-const CONTEXT_VALUES = {
-  Date: [new Date(0), { '==': [{ var: 'it' }, '1970-01-01T00:00:00.000Z'] }],
-  bigint: [7n, { '===': [{ var: 'it' }, 7] }],
-  Set: [new Set([7n]), { in: [7, { var: 'it' }] }],
-  Map: [new Map([['plan', 'pro']]), { '==': [{ var: 'it.plan' }, 'pro'] }],
-  'class with only a text': [new UserId(), { '==': [{ var: 'it' }, 'ann'] }],
-};
-
-for (const [name, [it, condition]] of Object.entries(CONTEXT_VALUES)) {
-  test(`a ${name} in a context matches a rule`, async () => {
-    const targeting = { if: [condition, 'on', 'off'] };
-    const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting };
-    const provider = new GuardianProvider(await fakeGuardian({ flag }));
-    assert.equal((await provider.resolveBooleanEvaluation('flag', false, { it })).variant, 'on');
-  });
-}

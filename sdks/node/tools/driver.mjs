@@ -140,6 +140,14 @@ class Application {
     return Promise.all(results);
   }
 
+  async direct_flags({ evaluations }) {
+    await this.#guardian.refresh();
+    const flags = this.#guardian.flags();
+    return evaluations.map(({ key, type, context }) =>
+      type === 'boolean' ? flags.isOn(key, context) : flags.value(key, context, FLAG_TYPES[type].fallback),
+    );
+  }
+
   async flags_status(_, client) {
     const flags = await (this.#flags ??= this.#openFlags(String(client)));
     return flags.providerStatus;
@@ -170,9 +178,14 @@ class Application {
     if (path === '/cut' || path === '/throw') throw new Error('thrown');
 
     if (flag) {
-      const context = { targetingKey: new URLSearchParams(query).get('user') ?? undefined };
-      const [{ value }] = await this.flags({ evaluations: [{ key: flag, type: 'boolean', context }] }, client);
-      response.statusCode = value ? 500 : 200;
+      const parameters = new URLSearchParams(query);
+      const evaluations = [
+        { key: flag, type: 'boolean', context: { targetingKey: parameters.get('user') ?? undefined } },
+      ];
+      const isOn = parameters.has('direct', '1')
+        ? (await this.direct_flags({ evaluations }))[0]
+        : (await this.flags({ evaluations }, client))[0].value;
+      response.statusCode = isOn ? 500 : 200;
     } else if (path === '/hang') {
       await this.#hang();
     } else {

@@ -1,8 +1,9 @@
-/** The OpenFeature provider. Only this entry point needs `@openfeature/server-sdk` and `@openfeature/flagd-core`. */
+/** The OpenFeature provider. Only this entry point needs `@openfeature/server-sdk`. */
 
 import {
   ErrorCode,
   type EvaluationContext,
+  type FlagMetadata,
   type JsonValue,
   OpenFeatureEventEmitter,
   type Provider,
@@ -10,12 +11,9 @@ import {
   type ResolutionDetails,
 } from '@openfeature/server-sdk';
 import { Client } from '../client.js';
+import { FlagEvaluator } from '../flags/evaluator.js';
 import type { Guardian } from '../guardian.js';
 import type { Instance } from '../instance.js';
-import { isObject } from '../json.js';
-import { messageOf } from '../log.js';
-import type { Config } from '../state.js';
-import { compile, type Evaluator } from './flag.js';
 
 /**
  * Evaluates flags locally from the configs that a client runs, so they survive an outage and take part in rollouts. A
@@ -28,7 +26,7 @@ export class GuardianProvider implements Provider {
   readonly events = new OpenFeatureEventEmitter();
   readonly #guardian: Guardian;
   readonly #instance: Instance;
-  readonly #evaluators = new WeakMap<Config, Evaluator>();
+  readonly #evaluator: FlagEvaluator;
   readonly #announce = (flagsChanged: string[]) =>
     this.events.emit(ProviderEvents.ConfigurationChanged, { flagsChanged });
   readonly #announceStatus = () =>
@@ -37,6 +35,7 @@ export class GuardianProvider implements Provider {
   constructor(guardian: Guardian) {
     this.#guardian = guardian;
     this.#instance = Client.instanceOf(guardian);
+    this.#evaluator = new FlagEvaluator(this.#instance);
   }
 
   initialize(): Promise<void> {
@@ -74,37 +73,13 @@ export class GuardianProvider implements Provider {
 
   async #resolve<T>(type: string, key: string, fallback: T, context: EvaluationContext): Promise<ResolutionDetails<T>> {
     await this.#guardian.refresh();
-    const details = this.#evaluate(type, key, fallback, context);
-    this.#instance.signals.observe('flags', details.errorCode === undefined);
-    // The client may be of an earlier copy of this package.
-    if (details.variant) (this.#instance as Partial<Instance>).scope?.noteEvaluation(key, details.variant);
+    const { value, variant, reason, metadata, failure } = this.#evaluator.evaluate(key, type, context);
+    if (failure) {
+      return { value: fallback, reason, errorCode: ErrorCode[failure.code], errorMessage: `${key}: ${failure.cause}` };
+    }
+    const details: ResolutionDetails<T> = { value: (value ?? fallback) as T, reason };
+    if (variant !== undefined) details.variant = variant;
+    if (metadata) details.flagMetadata = metadata as FlagMetadata;
     return details;
-  }
-
-  #evaluate<T>(type: string, key: string, fallback: T, context: EvaluationContext): ResolutionDetails<T> {
-    const failure = (errorCode: ErrorCode, cause: string) => ({
-      value: fallback,
-      reason: 'ERROR',
-      errorCode,
-      errorMessage: `${key}: ${cause}`,
-    });
-    const config = this.#instance.configToEvaluate(key);
-    if (!config) {
-      const cause = this.#instance.rejectedKeys().get(key);
-      return cause ? failure(ErrorCode.GENERAL, cause) : failure(ErrorCode.FLAG_NOT_FOUND, 'there is no such flag');
-    }
-    if (typeof (context.targetingKey ?? '') !== 'string') {
-      return failure(ErrorCode.INVALID_CONTEXT, 'targetingKey must be a string');
-    }
-    try {
-      const evaluate = this.#evaluators.get(config) ?? compile(key, config);
-      this.#evaluators.set(config, evaluate);
-      const { value, ...details } = evaluate(context);
-      if (value === undefined) return { ...details, value: fallback };
-      if (type === 'object' ? isObject(value) : typeof value === type) return { ...details, value: value as T };
-      return failure(ErrorCode.TYPE_MISMATCH, `expected the type ${type}, but the value has ${typeof value}`);
-    } catch (error) {
-      return failure(ErrorCode.GENERAL, config.secrets.length > 0 ? 'the evaluation failed' : messageOf(error));
-    }
   }
 }

@@ -19,6 +19,7 @@ export class ChangeHistory {
   readonly candidates = new Map<number, TakenCandidate>();
   /** When each flag has last changed. */
   readonly #flags = new Map<string, number>();
+  #candidateFlags = new Set<string>();
   #watchEndsAt = -Infinity;
 
   /** It is cheap, because each request asks. */
@@ -26,9 +27,13 @@ export class ChangeHistory {
     return now < this.#watchEndsAt;
   }
 
+  /** It needs no clock, because each evaluation asks. It may still hold when `watches` no longer does. */
+  mayWatch(flag: string): boolean {
+    return this.#flags.has(flag) || this.#candidateFlags.has(flag);
+  }
+
   watches(flag: string, now: number): boolean {
-    if (now - (this.#flags.get(flag) ?? -Infinity) < WATCH_MS) return true;
-    return [...this.candidates.values()].some(({ flags }) => flags.includes(flag));
+    return now - (this.#flags.get(flag) ?? -Infinity) < WATCH_MS || this.#candidateFlags.has(flag);
   }
 
   noteChange(flags: readonly string[], now: number): void {
@@ -61,8 +66,8 @@ export class ChangeHistory {
   }
 
   #updateWatch(): void {
-    const hasCandidate = [...this.candidates.values()].some(({ flags }) => flags.length > 0);
+    this.#candidateFlags = new Set([...this.candidates.values()].flatMap(({ flags }) => flags));
     const lastChangeAt = [...this.#flags.values()].reduce((a, b) => Math.max(a, b), -Infinity);
-    this.#watchEndsAt = hasCandidate ? Infinity : lastChangeAt + WATCH_MS;
+    this.#watchEndsAt = this.#candidateFlags.size > 0 ? Infinity : lastChangeAt + WATCH_MS;
   }
 }

@@ -9,15 +9,19 @@ const FLAGS_MAX = 4;
 
 export class VariantScope {
   readonly #storage = new AsyncLocalStorage<Variants>();
+  /** Until then, an evaluation need not look for its call. */
+  #wasOpened = false;
 
   constructor(
     private readonly history: ChangeHistory,
-    private readonly hasProvider: () => boolean,
+    private readonly evaluatesFlags: () => boolean,
   ) {}
 
   /** The record for a call that begins now, or nothing while no flag is watched. */
   open(now: number): Variants | undefined {
-    return this.history.watchesAny(now) && this.hasProvider() ? new Map() : undefined;
+    if (!this.history.watchesAny(now) || !this.evaluatesFlags()) return undefined;
+    this.#wasOpened = true;
+    return new Map();
   }
 
   run<T>(variants: Variants | undefined, action: () => T): T {
@@ -30,6 +34,7 @@ export class VariantScope {
   }
 
   noteEvaluation(flag: string, variant: string): void {
+    if (!this.#wasOpened || !this.history.mayWatch(flag)) return;
     const variants = this.#storage.getStore();
     if (!variants || variants.size >= FLAGS_MAX || variants.has(flag)) return;
     if (this.history.watches(flag, performance.now())) variants.set(flag, variantName(variant));

@@ -1,0 +1,2 @@
+/** Why a flag cannot be prepared, or a rule fails. The message is fixed, so that it quotes no secret and no user. */
+export class RuleError extends Error {}
