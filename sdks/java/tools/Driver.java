@@ -99,6 +99,8 @@ public final class Driver {
               .put("cache_error", guardian.status().cacheError().orElse(null));
       case "serve" -> serve(duration(command.path("slow_after_ms")));
       case "flags" -> flags().evaluate(command.path("evaluations"));
+      case "direct_flags" ->
+          DriverDirectFlags.evaluate(guardian.flags(), command.path("evaluations"));
       case "flags_status" -> flags().status();
       case "snapshot" -> snapshot();
       case "calls" -> List.copyOf(calls);
@@ -178,7 +180,7 @@ public final class Driver {
 
   private int serve(Duration slow) throws Exception {
     var filter = slow == null ? new GuardianFilter(guardian) : new GuardianFilter(guardian, slow);
-    return DriverServlet.serve(filter, release::get, this::flags);
+    return DriverServlet.serve(filter, release::get, this::flags, guardian);
   }
 
   private void job(String name, String outcome) throws InterruptedException {

@@ -1,3 +1,4 @@
+import guardian.config.Guardian;
 import guardian.config.GuardianFilter;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -5,6 +6,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.apache.catalina.LifecycleException;
@@ -19,15 +21,21 @@ final class DriverServlet extends HttpServlet {
 
   private final transient Supplier<CountDownLatch> release;
   private final transient Supplier<DriverFlags> flags;
+  private final transient Guardian guardian;
 
-  private DriverServlet(Supplier<CountDownLatch> release, Supplier<DriverFlags> flags) {
+  private DriverServlet(
+      Supplier<CountDownLatch> release, Supplier<DriverFlags> flags, Guardian guardian) {
     this.release = release;
     this.flags = flags;
+    this.guardian = guardian;
   }
 
   /** Starts a Tomcat that keeps no process alive, and returns its port. */
   static synchronized int serve(
-      GuardianFilter filter, Supplier<CountDownLatch> release, Supplier<DriverFlags> flags)
+      GuardianFilter filter,
+      Supplier<CountDownLatch> release,
+      Supplier<DriverFlags> flags,
+      Guardian guardian)
       throws IOException, LifecycleException {
     Path folder = Files.createTempDirectory("driver");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> ExpandWar.delete(folder.toFile())));
@@ -42,7 +50,9 @@ final class DriverServlet extends HttpServlet {
         .addContext("", null)
         .addServletContainerInitializer(
             (classes, context) -> {
-              context.addServlet("driver", new DriverServlet(release, flags)).addMapping("/");
+              context
+                  .addServlet("driver", new DriverServlet(release, flags, guardian))
+                  .addMapping("/");
               context.addFilter("guardian", filter).addMappingForUrlPatterns(null, false, "/*");
             },
             null);
@@ -68,13 +78,19 @@ final class DriverServlet extends HttpServlet {
           Thread.currentThread().interrupt();
         }
       }
-      default -> response.setStatus(status(path, request.getParameter("user")));
+      default -> response.setStatus(status(path, request));
     }
   }
 
-  private int status(String path, String user) {
+  private int status(String path, HttpServletRequest request) {
     if (path.startsWith("/flag/")) {
-      return flags.get().isOn(path.substring("/flag/".length()), user) ? 500 : 200;
+      String key = path.substring("/flag/".length());
+      String user = request.getParameter("user");
+      boolean isOn =
+          request.getParameter("direct") == null
+              ? flags.get().isOn(key, user)
+              : guardian.flags().isOn(key, Collections.singletonMap("targetingKey", user));
+      return isOn ? 500 : 200;
     }
     return path.matches("/status/\\d{3}")
         ? Integer.parseInt(path.substring("/status/".length()))

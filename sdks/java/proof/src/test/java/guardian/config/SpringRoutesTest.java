@@ -61,7 +61,7 @@ class SpringRoutesTest {
 
     @GetMapping("/cart")
     String cart() {
-      guardian.evaluated("cart", "on", true);
+      guardian.flags().isOn("cart");
       return "a cart";
     }
 

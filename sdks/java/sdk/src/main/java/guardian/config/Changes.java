@@ -352,9 +352,9 @@ final class Changes {
     flags.update(state.withConfigs(bindings.current().configs).withFlagsOf(newestRunning));
   }
 
-  /** A provider takes flags during a refusal, and a restart in an outage must keep them. */
+  /** An application takes flags during a refusal, and a restart in an outage must keep them. */
   private State stableInUse() {
-    return flags.hasProvider() ? accepted.withFlagsOf(state) : accepted;
+    return flags.isInUse() ? accepted.withFlagsOf(state) : accepted;
   }
 
   private KeyLists keyLists() {

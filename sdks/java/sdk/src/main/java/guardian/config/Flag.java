@@ -1,69 +1,108 @@
 package guardian.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import dev.openfeature.sdk.EvaluationContext;
-import dev.openfeature.sdk.ImmutableMetadata;
-import dev.openfeature.sdk.Reason;
-import java.time.Instant;
+import guardian.config.FlagResult.Reason;
 import java.util.HashMap;
 import java.util.Map;
 
 /** A compiled flag. A config that is no flag has its document as the only variant. */
 final class Flag {
-  /** Without a variant, the default in the application's code applies. */
-  record Choice(String variant, Reason reason) {}
+  private static final FlagResult NO_VARIANT =
+      FlagResult.failure("the flag chose something that is no variant");
 
-  final Map<String, JsonNode> variants = new HashMap<>();
-  final ImmutableMetadata metadata;
+  private final String key;
 
-  private final boolean isDisabled;
-  private final String defaultVariant;
+  /** The result for each variant that the rule may choose. */
+  private final Map<String, FlagResult> matches = new HashMap<>();
 
-  /** It is null for a static flag. */
+  /** The result without a rule, or if the rule returns null. */
+  private final FlagResult otherwise;
+
+  /** It is null if all contexts have the same result. */
   private final Rule rule;
 
-  Flag(State.Config config) {
+  private final boolean readsProperties;
+
+  /** Makes a flag whose every evaluation fails. */
+  Flag(String key, FlagResult failure) {
+    this.key = key;
+    otherwise = failure;
+    rule = null;
+    readsProperties = false;
+  }
+
+  Flag(String key, State.Config config) {
+    this.key = key;
     JsonNode document = config.document().parse();
     JsonNode definition = config.isFlag() ? document : staticFlag(document);
-    for (var variant : definition.path("variants").properties()) {
-      variants.put(variant.getKey(), variant.getValue());
-    }
-    if (variants.values().stream().anyMatch(JsonNode::isFloatingPointNumber)) {
-      variants.replaceAll((name, value) -> DoubleNode.valueOf(value.doubleValue()));
-    }
+    var metadata = new FlagMetadata(definition.path("metadata"));
+    addVariants(definition.path("variants"), metadata);
 
-    metadata = OpenFeatureValues.metadata(definition.path("metadata"));
-    isDisabled = definition.path("state").asText().equals("DISABLED");
-    defaultVariant = definition.path("defaultVariant").textValue();
+    boolean isDisabled = definition.path("state").asText().equals("DISABLED");
     JsonNode targeting = definition.path("targeting");
-    rule = targeting.isEmpty() ? null : Rule.compile(targeting);
+    var compiler = new RuleCompiler(key);
+    rule = isDisabled || targeting.isEmpty() ? null : compiler.compile(targeting, this::resolve);
+    readsProperties = compiler.readsProperties();
+
+    String name = definition.path("defaultVariant").textValue();
+    if (isDisabled || name == null) {
+      Reason reason = isDisabled ? Reason.DISABLED : Reason.DEFAULT;
+      otherwise = new FlagResult(null, null, reason, metadata, null, null);
+    } else if (matches.containsKey(name)) {
+      Reason reason = rule == null ? Reason.STATIC : Reason.DEFAULT;
+      otherwise = new FlagResult(name, matches.get(name).value(), reason, metadata, null, null);
+    } else {
+      otherwise = NO_VARIANT;
+    }
   }
 
-  Choice choose(String key, EvaluationContext user) {
-    if (isDisabled) {
-      return new Choice(null, Reason.DISABLED);
-    }
-    if (rule == null) {
-      return choice(defaultVariant, defaultVariant == null ? Reason.DEFAULT : Reason.STATIC);
-    }
-
-    Map<String, Object> context = OpenFeatureValues.context(user);
-    double now = Instant.now().getEpochSecond();
-    context.put("$flagd", Map.of("flagKey", key, "timestamp", now));
-    Object result = rule.evaluate(context);
-    if (result == null) {
-      return choice(defaultVariant, Reason.DEFAULT);
-    }
-    String name = result instanceof Boolean ? result.toString() : RuleValues.text(result);
-    return choice(name, Reason.TARGETING_MATCH);
+  /** Never throws. */
+  FlagResult choose(Map<String, ?> context) {
+    return rule == null ? otherwise : applyRule(context);
   }
 
-  private Choice choice(String variant, Reason reason) {
-    if (variant != null && !variants.containsKey(variant)) {
-      throw new RuleValues.Failure("the flag chose something that is no variant");
+  private FlagResult applyRule(Map<String, ?> context) {
+    try {
+      Object user = ContextValues.of(context.get(Split.TARGETING_KEY));
+      if (user != null && !(user instanceof String)) {
+        return FlagResult.INVALID_USER;
+      }
+      Object chosen = rule.evaluate(readsProperties ? new FlagdContext(context, key) : context);
+      if (chosen instanceof FlagResult result) {
+        return result;
+      }
+      return chosen == null ? otherwise : resolve(chosen);
+    } catch (RuleValues.Failure e) {
+      return FlagResult.failure(e.getMessage());
+    } catch (RuntimeException e) {
+      // The application's own map has thrown, and the message may quote its values.
+      return FlagResult.failure("the context cannot be read: " + e.getClass().getName());
     }
-    return new Choice(variant, reason);
+  }
+
+  /** Returns the result for what the rule has chosen, or null for null. */
+  private FlagResult resolve(Object chosen) {
+    return switch (chosen) {
+      case null -> null;
+      case String name -> matches.getOrDefault(name, NO_VARIANT);
+      case Boolean name -> resolve(name.toString());
+      case Number name -> resolve(RuleValues.text(name));
+      default -> NO_VARIANT;
+    };
+  }
+
+  /** As on the server, one variant with a fraction makes all of them floats. */
+  private void addVariants(JsonNode variants, FlagMetadata metadata) {
+    boolean areFloats = false;
+    for (JsonNode variant : variants) {
+      areFloats |= variant.isFloatingPointNumber();
+    }
+    for (var variant : variants.properties()) {
+      String name = variant.getKey();
+      JsonNode node = variant.getValue();
+      Object value = areFloats ? node.doubleValue() : RuleValues.of(node);
+      matches.put(name, new FlagResult(name, value, Reason.TARGETING_MATCH, metadata, null, null));
+    }
   }
 
   private static JsonNode staticFlag(JsonNode document) {

@@ -87,7 +87,6 @@ final class FlagEvents {
     List<String> changed = current.keysChangedSince(announced).stream().sorted().toList();
     announced = current;
     if (!changed.isEmpty()) {
-      changed.forEach(provider::forget);
       var details = ProviderEventDetails.builder().flagsChanged(changed);
       provider.emitProviderConfigurationChanged(details.build()).await();
     }

@@ -23,12 +23,16 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   final Changes changes;
   final Signals signals;
   final Link link;
+  final FlagEvaluator evaluator;
+  private final Flags flags;
   volatile Optional<String> startWarning = Optional.empty();
 
   Guardian(Changes changes, Signals signals, Link link) {
     this.changes = changes;
     this.signals = signals;
     this.link = link;
+    evaluator = new FlagEvaluator(changes, signals, link);
+    flags = new Flags(evaluator);
   }
 
   /** Returns a builder. What it is not given comes from the {@code GUARDIAN_*} variables. */
@@ -86,6 +90,15 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   /** Reads a value as {@link #atStart} does, with a default as for {@link #bindOr}. */
   public <T> T atStartOr(String key, Class<T> type, T defaultValue) {
     return startValue(Binding.withDefault(key, type, defaultValue));
+  }
+
+  /**
+   * Returns the flags among the client's keys and prefixes. They take part in rollouts, and stay
+   * current while the application refuses another config. Each call returns the same object.
+   */
+  public Flags flags() {
+    changes.flags.beginUse();
+    return flags;
   }
 
   /** Runs a job, and counts it as work and in the signal {@code job}. An exception is a failure. */
@@ -160,17 +173,6 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   public void close() {
     changes.closed.noteClose();
     link.close();
-  }
-
-  /** Every evaluation of a flag ends here. The variant is null if the code's default has served. */
-  void evaluated(String key, String variant, boolean ok) {
-    changes.flags.noteEvaluation(key);
-    signals.observe("flags", ok);
-    long watchEnd = changes.routes.watchEnd(key);
-    boolean isWatched = watchEnd != Routes.NEVER && System.nanoTime() < watchEnd;
-    if (isWatched && variant != null && !variant.isEmpty()) {
-      Call.noteVariant(changes.routes, key, variant);
-    }
   }
 
   <T> Live<T> live(Binding binding) {

@@ -6,46 +6,38 @@ import dev.openfeature.sdk.ImmutableMetadata;
 import dev.openfeature.sdk.MutableStructure;
 import dev.openfeature.sdk.Structure;
 import dev.openfeature.sdk.Value;
-import dev.openfeature.sdk.exceptions.InvalidContextError;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Converts OpenFeature's contexts for rules, and documents for OpenFeature. */
 final class OpenFeatureValues {
   private OpenFeatureValues() {}
 
-  /** Returns a new map of {@link RuleValues}. */
-  static Map<String, Object> context(EvaluationContext user) {
-    if (user == null) {
-      return new HashMap<>();
-    }
-    Map<String, Object> context = members(user);
-    String targetingKey = user.getTargetingKey();
-    if (targetingKey != null) {
-      context.put(EvaluationContext.TARGETING_KEY, targetingKey);
-    } else if (context.get(EvaluationContext.TARGETING_KEY) != null) {
-      throw new InvalidContextError("targetingKey must be a string");
-    }
-    return context;
+  /** Returns a view that converts only the attributes that a rule reads, or null for null. */
+  static Map<String, ?> context(EvaluationContext user) {
+    return user == null ? null : new Members(user, user.getTargetingKey());
   }
 
   /** Returns a new value, which the application may modify. */
-  static Value value(JsonNode node) {
-    if (node.isArray()) {
-      var items = new ArrayList<Value>();
-      node.forEach(item -> items.add(value(item)));
-      return new Value(items);
-    }
-    if (node.isObject()) {
-      var members = new HashMap<String, Value>();
-      node.properties().forEach(member -> members.put(member.getKey(), value(member.getValue())));
-      return new Value(new MutableStructure(members));
-    }
-    if (isLong(node)) {
-      return node.canConvertToInt() ? new Value(node.intValue()) : new Value(node.longValue());
-    }
-    return Value.objectToValue(RuleValues.of(node));
+  static Value value(Object variant) {
+    return switch (variant) {
+      case List<?> list -> {
+        var items = new ArrayList<Value>();
+        list.forEach(item -> items.add(value(item)));
+        yield new Value(items);
+      }
+      case Map<?, ?> map -> {
+        var members = new HashMap<String, Value>();
+        map.forEach((name, member) -> members.put((String) name, value(member)));
+        yield new Value(new MutableStructure(members));
+      }
+      case Long number -> new Value(number);
+      case null, default -> Value.objectToValue(variant);
+    };
   }
 
   static ImmutableMetadata metadata(JsonNode object) {
@@ -67,29 +59,51 @@ final class OpenFeatureValues {
     return metadata.build();
   }
 
-  static boolean isLong(JsonNode node) {
+  private static boolean isLong(JsonNode node) {
     return node.isIntegralNumber() && node.canConvertToLong();
   }
 
-  private static Map<String, Object> members(Structure structure) {
-    var members = new HashMap<String, Object>();
-    structure.asUnmodifiableMap().forEach((name, value) -> members.put(name, ruleValue(value)));
-    return members;
-  }
-
-  private static Object ruleValue(Value value) {
+  private static Object attribute(Value value) {
     if (value == null) {
       return null;
     }
+    if (value.isString()) {
+      return value.asObject();
+    }
     if (value.isStructure()) {
-      return members(value.asStructure());
+      return new Members(value.asStructure(), null);
     }
-    if (value.isList()) {
-      return value.asList().stream().map(OpenFeatureValues::ruleValue).toList();
+    return value.isList()
+        ? value.asList().stream().map(OpenFeatureValues::attribute).toList()
+        : value.asObject();
+  }
+
+  private static final class Members extends AbstractMap<String, Object> {
+    private final Structure structure;
+
+    /** Unless it is null, it hides the attribute of this name. */
+    private final String targetingKey;
+
+    Members(Structure structure, String targetingKey) {
+      this.structure = structure;
+      this.targetingKey = targetingKey;
     }
-    if (value.isInstant()) {
-      return value.asInstant().toString();
+
+    @Override
+    public Object get(Object name) {
+      return targetingKey != null && Split.TARGETING_KEY.equals(name)
+          ? targetingKey
+          : attribute(structure.getValue((String) name));
     }
-    return value.isNumber() ? value.asDouble() : value.asObject();
+
+    @Override
+    public Set<Entry<String, Object>> entrySet() {
+      var members = new HashMap<String, Object>();
+      structure.keySet().forEach(name -> members.put(name, get(name)));
+      if (targetingKey != null) {
+        members.put(Split.TARGETING_KEY, targetingKey);
+      }
+      return members.entrySet();
+    }
   }
 }

@@ -8,7 +8,16 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the events of the application since its start. */
 final class Signals {
-  private record Counter(LongAdder good, LongAdder bad) {}
+  /** Its size depends on the number of cores, and not on that of the threads. */
+  record Counter(LongAdder good, LongAdder bad) {
+    Counter() {
+      this(new LongAdder(), new LongAdder());
+    }
+
+    void count(boolean ok) {
+      (ok ? good : bad).increment();
+    }
+  }
 
   private static final int SIGNALS_MAX = 8;
   private static final String LOGS = "logs";
@@ -17,8 +26,9 @@ final class Signals {
   private static final Set<String> BUILT_IN = Set.of("job", "flags");
 
   final Work work = new Work();
+  final Counter flags = new Counter();
 
-  private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+  private final Map<String, Counter> counters = new ConcurrentHashMap<>(Map.of("flags", flags));
   private boolean hasWarned;
 
   /** It is null while no logging library is attached. */
@@ -40,7 +50,7 @@ final class Signals {
       counter = register(name);
     }
     if (counter != null) {
-      (ok ? counter.good() : counter.bad()).increment();
+      counter.count(ok);
     }
   }
 
@@ -55,7 +65,10 @@ final class Signals {
     ObjectNode counts = Json.object();
     counters.forEach((name, counter) -> {
       long bad = counter.bad().sum();
-      counts.putObject(name).put("total", counter.good().sum() + bad).put("bad", bad);
+      long total = counter.good().sum() + bad;
+      if (total > 0) {
+        counts.putObject(name).put("total", total).put("bad", bad);
+      }
     });
     if (errorLog != null && hasRoom()) {
       // The seconds give an idle process good events too.
@@ -75,7 +88,7 @@ final class Signals {
     if (!isReserved
         && (hasRoom() || BUILT_IN.contains(name))
         && Settings.LABEL_NAME.matcher(name).matches()) {
-      counters.putIfAbsent(name, new Counter(new LongAdder(), new LongAdder()));
+      counters.putIfAbsent(name, new Counter());
     } else if (!hasWarned && !counters.containsKey(name)) {
       hasWarned = true;
       String rule = isReserved ? "it counts the logged errors" : "at most 8, named like labels";

@@ -37,14 +37,25 @@ final class UsedKeys {
     }
   }
 
+  /** Whether one key was read since the last batch. */
+  static final class Reads {
+    private volatile boolean isRecent;
+
+    /** Makes the key due once. */
+    void note() {
+      if (!isRecent) { // A write for each read would make the cores contend.
+        isRecent = true;
+      }
+    }
+  }
+
   private static final int KEYS_MAX = 200;
 
   private final InstantSource clock;
   private final Predicate<String> hasStable;
   private final Set<String> bound = ConcurrentHashMap.newKeySet();
 
-  /** Whether each key was read since the last batch. */
-  private final Map<String, AtomicBoolean> reads = new ConcurrentHashMap<>();
+  private final Map<String, Reads> reads = new ConcurrentHashMap<>();
 
   /** A key stays here, also beyond its day, until it is named. */
   private final NavigableSet<String> due = new TreeSet<>();
@@ -71,12 +82,14 @@ final class UsedKeys {
 
   /** Makes a key due once. The caller must limit the number of keys that do not exist. */
   void noteRead(String key) {
-    AtomicBoolean isRecent = reads.get(key);
-    if (isRecent == null) {
-      reads.put(key, new AtomicBoolean(true));
-    } else if (!isRecent.get()) { // A write for each read would make the cores contend.
-      isRecent.set(true);
-    }
+    readsOf(key).note();
+  }
+
+  /**
+   * Returns what a caller may keep in order to note reads. It has the limit of {@link #noteRead}.
+   */
+  Reads readsOf(String key) {
+    return reads.computeIfAbsent(key, _ -> new Reads());
   }
 
   /** Makes the next batch repeat the keys, because a node's successor may have the same URL. */
@@ -99,8 +112,9 @@ final class UsedKeys {
     // A config that is deleted and created again is a new one for the server.
     named.removeIf(hasStable.negate());
     bound.forEach(this::add);
-    reads.forEach((key, isRecent) -> {
-      if (isRecent.getAndSet(false)) {
+    reads.forEach((key, ofKey) -> {
+      if (ofKey.isRecent) {
+        ofKey.isRecent = false;
         add(key);
       }
     });

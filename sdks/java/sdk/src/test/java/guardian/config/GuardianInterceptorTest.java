@@ -164,7 +164,7 @@ class GuardianInterceptorTest {
       case THROW -> throw new IllegalStateException("expected by the test");
       case WAIT -> waiting = response;
       case EVALUATE -> {
-        fake.evaluated("cart", "on", true);
+        fake.flags().isOn("cart");
         handle(0, response);
       }
       case 0 -> {

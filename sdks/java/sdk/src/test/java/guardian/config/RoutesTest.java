@@ -228,9 +228,9 @@ class RoutesTest {
     var other = FakeGuardian.of(Map.of("other", RouteLines.FLAG));
     Runnable evaluate =
         () -> {
-          fake.evaluated("cart", "on", true);
-          fake.evaluated("plain", "static", true);
-          other.evaluated("other", "on", true);
+          fake.flags().isOn("cart");
+          fake.flags().isOn("plain");
+          other.flags().isOn("other");
         };
     fake.job(() -> fake.job("inner", evaluate));
     evaluate.run();

@@ -34,6 +34,18 @@ class UsedKeysTest {
   }
 
   @Test
+  void aPreparedFlagIsNamedOnEachDayOfItsUse() {
+    var flags = new FlagSource(new Wakeup(), used);
+    flags.use("flag");
+    assertEquals(List.of("flag"), name(used));
+
+    now = MIDNIGHT;
+    assertEquals(List.of(), name(used));
+    flags.use("flag");
+    assertEquals(List.of("flag"), name(used));
+  }
+
+  @Test
   void anEvaluationOutlastsItsDayUntilItIsNamed() {
     used.noteRead("flag");
     used.dueFor("node");

@@ -1,6 +1,7 @@
 package guardian.config.spring;
 
 import guardian.config.FakeGuardian;
+import guardian.config.Flags;
 import guardian.config.Guardian;
 import guardian.config.GuardianFilter;
 import guardian.config.Status;
@@ -17,19 +18,21 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Adds {@link LiveProperties}, and for a client also a filter, a health indicator and a count of
- * logged errors.
+ * Adds {@link LiveProperties}, and for a client also its {@link Flags}, a filter, a health
+ * indicator and a count of logged errors.
  */
 @AutoConfiguration
 public final class GuardianAutoConfiguration {
@@ -77,6 +80,15 @@ public final class GuardianAutoConfiguration {
   @ConditionalOnMissingBean(Guardian.class)
   static FakeGuardian guardianFake() {
     return FakeGuardian.of(Map.of());
+  }
+
+  /** It is lazy, because a client that gives out flags caches and reports them differently. */
+  @Bean
+  @Lazy
+  @ConditionalOnSingleCandidate(Guardian.class)
+  @ConditionalOnMissingBean
+  Flags guardianFlags(Guardian guardian) {
+    return guardian.flags();
   }
 
   @Bean

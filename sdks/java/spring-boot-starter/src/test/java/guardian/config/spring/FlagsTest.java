@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.openfeature.sdk.OpenFeatureAPI;
 import guardian.config.FakeGuardian;
+import guardian.config.Flags;
 import guardian.config.Guardian;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,6 +88,28 @@ class FlagsTest {
         context.getBean(FakeGuardian.class).set("flags.cart", KILLED.replace('\'', '"'));
         assertEquals(!isAsked, isOn());
       }
+    }
+  }
+
+  @Test
+  void theDirectCallIsABeanThatExistsOnlyOnDemand() throws Exception {
+    try (var node = new ScriptedNode()) {
+      node.set("{'pool':2}");
+      node.setFlag("flags.cart", FLAG.formatted("{}"));
+      var builder = Guardian.builder().project("p").token("t").cacheDir(cache).servers(node.url());
+      builder.timeout(Duration.ofMinutes(1));
+      try (var context = run(builder, IMPORT, "--guardian.prefixes=flags.")) {
+        assertFalse(context.getBeanFactory().containsSingleton("guardianFlags"));
+        assertTrue(context.getBean(Flags.class).isOn("flags.cart"));
+      }
+    }
+  }
+
+  @Test
+  void theBeanOfATestHasTheFlagsOfItsFake() {
+    try (var context = run(Guardian.builder(), IMPORT, "--guardian.enabled=false")) {
+      context.getBean(FakeGuardian.class).set("flags.cart", KILLED.replace('\'', '"'));
+      assertFalse(context.getBean(Flags.class).value("flags.cart", null, true));
     }
   }
 
