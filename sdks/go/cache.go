@@ -242,9 +242,7 @@ func (s configSet) writeTo(w *bufio.Writer) {
 		fmt.Fprintf(w, "%s%s:", separator, name)
 		separator = ","
 
-		head := *c
-		head.Content = ""
-		writeUnclosed(w, head)
+		writeUnclosed(w, &config{Key: c.Key, Secrets: c.Secrets, Schema: c.Schema})
 		w.WriteString(`,"content":`)
 		w.WriteString(string(c.Content))
 		w.WriteString("}")

@@ -37,6 +37,7 @@ type Client struct {
 	meter    *meter
 	routes   *routeCounter
 	usage    usage
+	flags    FlagSource
 
 	ctx           context.Context // ends at Close
 	cancel        context.CancelFunc
@@ -134,6 +135,7 @@ func (c *Client) warnIfClosed() {
 func newClient(options []Option) *Client {
 	c := &Client{settings: newSettings(options), meter: newMeter(), updated: make(chan struct{})}
 	c.routes = newRouteCounter(c.meter)
+	c.flags.client = c
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.snapshot.Store(&Snapshot{client: c, flags: &Snapshot{client: c}})
 	c.faults = map[routine]error{}

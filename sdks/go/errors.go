@@ -14,6 +14,10 @@ var (
 	ErrUnavailable = errors.New("the cluster is unavailable")
 	// ErrNotFound means that the client has no config with a key.
 	ErrNotFound = errors.New("the config is missing")
+	// ErrFlagType means that the variant of a flag does not fit the type of the fallback.
+	ErrFlagType = errors.New("the value has another type")
+	// ErrFlagContext means that the rule of a flag cannot use the description of the user.
+	ErrFlagContext = errors.New("invalid context")
 	// ErrClosed means that the client was closed.
 	ErrClosed = errors.New("guardian: the client is closed")
 

@@ -2,21 +2,28 @@
 
 package guardian
 
-import "context"
+import (
+	"context"
+	"sync"
+)
 
-// A FlagSource gives configs to a flag provider. Applications use the module guardian.example/guardian/flags.
-type FlagSource struct{ client *Client }
+// A FlagSource evaluates feature flags with [FlagSource.IsOn] and [FlagSource.Value]. Its other methods are for
+// adapters, such as the OpenFeature provider in the module guardian.example/guardian/flags.
+type FlagSource struct {
+	client *Client
+	inUse  sync.Once
+}
 
-// Flags returns the source for a flag provider. From now on, the client reports that the application has the newest
-// version of each flag that is not bound.
+// Flags returns the feature flags. From now on, the client reports that the application has the newest version of each
+// flag that is not bound.
 func (c *Client) Flags() *FlagSource {
-	c.update(func() {
-		if !c.usage.hasProvider {
+	c.flags.inUse.Do(func() {
+		c.update(func() {
 			c.usage.hasProvider = true
 			c.reviewUsageLocked()
-		}
+		})
 	})
-	return &FlagSource{client: c}
+	return &c.flags
 }
 
 // Snapshot is like [Client.Snapshot], but has the newest flags also during a refusal. It has no values for [Value.At].
@@ -27,7 +34,7 @@ func (f *FlagSource) Next(ctx context.Context, after *Snapshot) (*Snapshot, erro
 	return f.client.awaitChange(ctx, after, func() *Snapshot { return f.client.snapshot.Load().flags })
 }
 
-// Observe counts an evaluation in the signal "flags".
+// Observe counts an evaluation in the signal "flags". It is for an adapter that has its own evaluator.
 func (f *FlagSource) Observe(ok bool) { f.client.Observe(flagsSignal, ok) }
 
 // changedFlags returns the changes of flags from the accepted configs to the newest stable ones.

@@ -86,7 +86,7 @@ func (t *routeTable) count(call *routeCall, status int, now time.Duration) {
 	}
 
 	// Variants come first, because they may take the past of the call's route from before this result.
-	for _, chosen := range call.variants.list() {
+	for chosen := range call.variants.all {
 		for _, parent := range [...]*tally{route, all} {
 			if entry := t.variantOf(parent, chosen, now); entry != nil {
 				entry.add(result, cmp.Or(route, all))
@@ -175,25 +175,31 @@ func (t *routeTable) newCandidate(now time.Duration) takenCandidate {
 	}
 }
 
-func (t *routeTable) isWatched(flag string, now time.Duration) bool {
-	changedAt, hasChanged := t.flagsChangedAt[flag]
-	return hasChanged && now-changedAt < watchTime || slices.Contains(t.candidateFlags, flag)
+// flagWatches has the times from which flags are no longer watched. It never changes.
+type flagWatches struct {
+	ends    map[string]time.Duration
+	lastEnd time.Duration
 }
 
-// watchEnd returns the time from which no flag is watched.
-func (t *routeTable) watchEnd() (end time.Duration) {
-	if len(t.candidateFlags) > 0 {
-		return forever
+// watches returns nil if no flag is watched.
+func (t *routeTable) watches(now time.Duration) *flagWatches {
+	w := &flagWatches{ends: map[string]time.Duration{}}
+	for flag, changedAt := range t.flagsChangedAt {
+		w.ends[flag], w.lastEnd = changedAt+watchTime, max(w.lastEnd, changedAt+watchTime)
 	}
-	for _, changedAt := range t.flagsChangedAt {
-		end = max(end, changedAt+watchTime)
+	for _, flag := range t.candidateFlags {
+		w.ends[flag], w.lastEnd = forever, forever
 	}
-	return end
+	if w.lastEnd <= now {
+		return nil
+	}
+	return w
 }
 
 func (t *routeTable) forgetFlags(now time.Duration) {
 	maps.DeleteFunc(t.flagsChangedAt, func(_ string, changedAt time.Duration) bool { return now-changedAt >= watchTime })
 	if len(t.inherited) == 0 { // Otherwise a flag may be about to return with its candidate.
-		maps.DeleteFunc(t.variants, func(key tallyKey, _ *tally) bool { return !t.isWatched(key.Flag, now) })
+		watches := t.watches(now)
+		maps.DeleteFunc(t.variants, func(key tallyKey, _ *tally) bool { return watches == nil || watches.ends[key.Flag] <= now })
 	}
 }

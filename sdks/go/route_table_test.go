@@ -89,7 +89,8 @@ func TestAVariantOfAllRequestsTakesThePastOfItsOwnRoute(t *testing.T) {
 	table := newTestTable()
 	table.repeat(5, broken, 500)
 	table.repeat(20, getCall("/well", "/well"), 200)
-	broken.variants = &variantSet{chosen: []flagVariant{{flag: "cart", variant: "on"}}}
+	broken.variants = &variantSet{}
+	broken.variants.add("cart", "on")
 	table.repeat(3, broken, 500)
 	equal(t, table.variants[tallyKey{allRequests, "cart", "on"}].Runs[0].Past.Counts, resultCounts{kindFailure: 5})
 }
@@ -153,9 +154,9 @@ func TestAVariantIsCountedWhileItsFlagIsWatched(t *testing.T) {
 	table.noteSwap(configSwap{promoted: []uint64{7}}, table.now)
 	equal(t, len(table.variants), 0)
 	table.swap(configSwap{changedFlags: []string{"cart"}})
-	equal(t, table.isWatched("cart", table.now+watchTime-1), true)
-	equal(t, table.isWatched("cart", table.now+watchTime), false)
-	equal(t, table.watchEnd(), table.now+watchTime)
+	end := table.now + watchTime
+	equal(t, table.watches(end-1), &flagWatches{ends: map[string]time.Duration{"cart": end}, lastEnd: end})
+	equal(t, table.watches(end), nil)
 }
 
 func TestANewRouteReplacesOnlyAnIdleOne(t *testing.T) {
@@ -185,7 +186,8 @@ func TestManyPathsStayWithinTheBounds(t *testing.T) {
 		segments.repeat(1, grpcRoute(path), 401)
 
 		call := getCall(path, "/{id}")
-		call.variants = &variantSet{chosen: []flagVariant{{flag: "cart", variant: path}}}
+		call.variants = &variantSet{}
+		call.variants.add("cart", path)
 		patterns.repeat(1, call, 200)
 		patterns.repeat(1, getCall("/often", "/often"), 200)
 	}

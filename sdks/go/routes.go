@@ -13,7 +13,8 @@ import (
 type routeCounter struct {
 	startedAt    time.Time     // that of the meter
 	clockAtStart time.Duration // above zero in a process that continues the clock of its predecessor
-	watchEnd     atomic.Int64  // that of the table, so that a request needs no lock to learn that no flag is watched
+	// watches are those of the table, so that neither a request nor an evaluation needs its lock.
+	watches atomic.Pointer[flagWatches]
 
 	mu     sync.Mutex
 	table  *routeTable
@@ -45,19 +46,12 @@ func (r *routeCounter) use(action func(table *routeTable, now time.Duration)) {
 	defer r.mu.Unlock()
 	r.latest = max(r.latest, r.now())
 	action(r.table, r.latest)
-	r.watchEnd.Store(int64(r.table.watchEnd()))
+	r.watches.Store(r.table.watches(r.latest))
 }
 
 func (r *routeCounter) watchesFlags() bool {
-	end := time.Duration(r.watchEnd.Load())
-	return end > 0 && r.now() < end
-}
-
-func (r *routeCounter) isWatched(flag string) bool {
-	now := r.now()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.table.isWatched(flag, now)
+	watches := r.watches.Load()
+	return watches != nil && r.now() < watches.lastEnd
 }
 
 // report returns nil if the client counts no work, and has no counts from a predecessor either.

@@ -21,6 +21,10 @@ const (
 // eighth, are dropped with one warning. The signals "job" and "flags" are not among these eight. After a call of
 // [Client.LogHandler], the name "logs" is dropped too.
 func (c *Client) Observe(name string, ok bool) {
+	if name == flagsSignal {
+		c.signals.flags.count(ok)
+		return
+	}
 	switch counter := c.signals.counter(name); {
 	case counter == nil:
 		if !c.signals.warned.Swap(true) {
@@ -34,9 +38,10 @@ func (c *Client) Observe(name string, ok bool) {
 }
 
 type signals struct {
-	slots      [maxSignals]atomic.Pointer[signalCounter]
-	job, flags signalCounter
-	warned     atomic.Bool
+	slots  [maxSignals]atomic.Pointer[signalCounter]
+	job    signalCounter
+	flags  stripedCounter
+	warned atomic.Bool
 
 	countsLogs   atomic.Bool
 	loggedErrors atomic.Uint64
@@ -57,8 +62,6 @@ func (s *signals) counter(name string) *signalCounter {
 	switch name {
 	case jobSignal:
 		return &s.job
-	case flagsSignal:
-		return &s.flags
 	case logsSignal:
 		if s.countsLogs.Load() {
 			return nil
@@ -90,7 +93,9 @@ func (s *signals) read(reading *measures) (counts map[string]signalCounts, event
 	_, wasLogsObserved := counts[logsSignal]
 	hasRoomForLogs := len(counts) < maxSignals || wasLogsObserved
 	s.job.addTo(counts, jobSignal)
-	s.flags.addTo(counts, flagsSignal)
+	if flags := s.flags.read(); flags.Total > 0 {
+		counts[flagsSignal] = flags
+	}
 	for _, signal := range counts {
 		events += signal.Total
 	}

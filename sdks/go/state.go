@@ -8,6 +8,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync/atomic"
 )
 
 // A document is compact JSON.
@@ -30,6 +31,8 @@ type config struct {
 	Content document  `json:"content,omitzero"`
 	Secrets []string  `json:"secrets,omitempty"` // JSON Pointers
 	Schema  schemaRef `json:"schema,omitzero"`
+
+	prepared atomic.Pointer[preparedFlag] // nil until this version is evaluated
 }
 
 type schemaRef struct {

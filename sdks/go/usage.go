@@ -5,6 +5,7 @@ package guardian
 import (
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -23,24 +24,39 @@ type usage struct {
 }
 
 type keyRead struct {
-	isRecent atomic.Bool // it was evaluated since the last collection
-	isKept   atomic.Bool // an adapter has read it, and may serve that value for as long as the process lives
+	isRecent atomic.Bool   // it was evaluated since the last collection
+	isKept   atomic.Bool   // an adapter has read it, and may serve that value for as long as the process lives
+	warnings atomic.Uint32 // a bit for each failure of an evaluation that was logged
 }
 
 func (u *usage) noteRead(key string, exists, isKept bool) {
+	switch read := u.readOf(key, exists); {
+	case read == nil:
+	case isKept:
+		mark(&read.isKept)
+	default:
+		mark(&read.isRecent)
+	}
+}
+
+// readOf returns nil if there is no room for another missing key.
+func (u *usage) readOf(key string, exists bool) *keyRead {
+	if !exists {
+		key = key[:min(len(key), maxKeyBytes+1)] // A longer one cannot come to exist either.
+	}
 	entry, found := u.read.Load(key)
 	if !found {
-		if !exists && u.missing.Add(1) > maxMissingKeys {
-			return
+		if !exists && (u.missing.Load() >= maxMissingKeys || u.missing.Add(1) > maxMissingKeys) {
+			return nil
 		}
-		entry, _ = u.read.LoadOrStore(key, &keyRead{})
+		entry, _ = u.read.LoadOrStore(strings.Clone(key), &keyRead{})
 	}
-	mark := &entry.(*keyRead).isRecent
-	if isKept {
-		mark = &entry.(*keyRead).isKept
-	}
-	if !mark.Load() { // A write for each read would make the cores contend.
-		mark.Store(true)
+	return entry.(*keyRead)
+}
+
+func mark(flag *atomic.Bool) {
+	if !flag.Load() { // A write for each read would make the cores contend.
+		flag.Store(true)
 	}
 }
 

@@ -4,21 +4,29 @@ package guardian
 
 import (
 	"context"
-	"slices"
-	"sync"
+	"sync/atomic"
 )
 
 const maxFlagsPerCall = 4
 
 // NoteVariant makes the request or job of ctx also count under the variant that it has got, if the flag is a candidate
-// or has changed in the last 15 minutes.
+// or has changed in the last 15 minutes. It is for an adapter that has its own evaluator.
 func (f *FlagSource) NoteVariant(ctx context.Context, flag, variant string) {
-	routes := f.client.routes
-	if !routes.watchesFlags() || ctx == nil || variant == "" {
+	f.client.routes.noteVariant(ctx, flag, variant)
+}
+
+func (r *routeCounter) noteVariant(ctx context.Context, flag, variant string) {
+	watches := r.watches.Load()
+	if watches == nil || ctx == nil || variant == "" {
 		return
 	}
-	if set := routes.variantsIn(ctx); set != nil && routes.isWatched(flag) {
-		for ; set != nil; set = set.outer {
+	end, isListed := watches.ends[flag]
+	if !isListed {
+		return
+	}
+	// The clock is the dearest part, and only the first evaluation of a call needs it.
+	for set := r.variantsIn(ctx); set != nil; set = set.outer {
+		if set.hasRoomFor(flag) && r.now() < end {
 			set.add(flag, variant)
 		}
 	}
@@ -26,12 +34,10 @@ func (f *FlagSource) NoteVariant(ctx context.Context, flag, variant string) {
 
 type flagVariant struct{ flag, variant string }
 
-// A variantSet has a lock, because a handler may give its context to other goroutines.
+// A variantSet is atomic, because a handler may give its context to other goroutines.
 type variantSet struct {
-	outer *variantSet // that of the call within which a job runs
-
-	mu     sync.Mutex
-	chosen []flagVariant // only grows
+	outer  *variantSet                                  // that of the call within which a job runs
+	chosen [maxFlagsPerCall]atomic.Pointer[flagVariant] // fills from the start
 }
 
 // A variantsKey keeps the calls of several clients apart.
@@ -51,20 +57,29 @@ func (r *routeCounter) collectVariants(ctx context.Context) (context.Context, *v
 	return context.WithValue(ctx, variantsKey{r}, set), set
 }
 
+func (s *variantSet) hasRoomFor(flag string) bool {
+	for i := range s.chosen {
+		if chosen := s.chosen[i].Load(); chosen == nil || chosen.flag == flag {
+			return chosen == nil
+		}
+	}
+	return false
+}
+
 func (s *variantSet) add(flag, variant string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	isKnown := slices.ContainsFunc(s.chosen, func(chosen flagVariant) bool { return chosen.flag == flag })
-	if !isKnown && len(s.chosen) < maxFlagsPerCall {
-		s.chosen = append(s.chosen, flagVariant{flag: flag, variant: printable(variant, maxVariantBytes)})
+	chosen := &flagVariant{flag: flag, variant: printable(variant, maxVariantBytes)}
+	for i := range s.chosen {
+		if s.chosen[i].CompareAndSwap(nil, chosen) || s.chosen[i].Load().flag == flag {
+			return
+		}
 	}
 }
 
-func (s *variantSet) list() []flagVariant {
-	if s == nil {
-		return nil
+// all is an iterator. The set may be nil.
+func (s *variantSet) all(yield func(flagVariant) bool) {
+	for i := 0; s != nil && i < len(s.chosen); i++ {
+		if chosen := s.chosen[i].Load(); chosen == nil || !yield(*chosen) {
+			return
+		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.chosen
 }

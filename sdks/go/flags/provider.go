@@ -2,8 +2,9 @@
 //
 //	err := openfeature.SetProviderAndWait(flags.NewProvider(g))
 //
-// It reads the client's snapshot, so flags cost no request, survive an outage and take part in rollouts. The results
-// are those of the server's OFREP endpoint. A config that is no flag is a static flag whose value is its document.
+// It is an adapter over [guardian.Client.Flags], so flags cost no request, survive an outage and take part in rollouts.
+// The results are those of the server's OFREP endpoint. A config that is no flag is a static flag whose value is its
+// document.
 //
 // Flags stay current while the application refuses another config. A failed evaluation is a bad event of the signal "flags".
 //
@@ -13,7 +14,6 @@ package flags
 import (
 	"context"
 	"errors"
-	"maps"
 	"sync"
 
 	of "github.com/open-feature/go-sdk/openfeature"
@@ -26,7 +26,6 @@ const providerName = "guardian"
 // A Provider evaluates the flags of one client. Its shutdown does not close the client.
 type Provider struct {
 	source *guardian.FlagSource
-	parsed sync.Map // a *flag for each key that was evaluated
 	events chan of.Event
 
 	mu       sync.Mutex
@@ -42,7 +41,6 @@ var _ interface {
 
 // NewProvider returns a provider for the flags in the selection of the client.
 func NewProvider(client *guardian.Client) *Provider {
-	registerOperators()
 	return &Provider{source: client.Flags(), events: make(chan of.Event, 1)}
 }
 
@@ -83,79 +81,50 @@ func (p *Provider) Shutdown() {
 
 // BooleanEvaluation evaluates a flag of booleans.
 func (p *Provider) BooleanEvaluation(ctx context.Context, key string, fallback bool, user of.FlattenedContext) of.BoolResolutionDetail {
-	return evaluate(ctx, p, key, fallback, user, as[bool])
+	return p.evaluate(ctx, key, fallback, user)
 }
 
 // StringEvaluation evaluates a flag of strings.
 func (p *Provider) StringEvaluation(ctx context.Context, key, fallback string, user of.FlattenedContext) of.StringResolutionDetail {
-	return evaluate(ctx, p, key, fallback, user, as[string])
+	return p.evaluate(ctx, key, fallback, user)
 }
 
 // IntEvaluation evaluates a flag of whole numbers, without rounding.
 func (p *Provider) IntEvaluation(ctx context.Context, key string, fallback int64, user of.FlattenedContext) of.IntResolutionDetail {
-	return evaluate(ctx, p, key, fallback, user, asInt)
+	return p.evaluate(ctx, key, fallback, user)
 }
 
 // FloatEvaluation evaluates a flag of numbers. An integer that a float64 would round is a type mismatch.
 func (p *Provider) FloatEvaluation(ctx context.Context, key string, fallback float64, user of.FlattenedContext) of.FloatResolutionDetail {
-	return evaluate(ctx, p, key, fallback, user, asFloat)
+	return p.evaluate(ctx, key, fallback, user)
 }
 
 // ObjectEvaluation returns a new map[string]any or []any. A number in it is a float64, or a json.Number if it is an
 // integer that a float64 would round.
 func (p *Provider) ObjectEvaluation(ctx context.Context, key string, fallback any, user of.FlattenedContext) of.InterfaceResolutionDetail {
-	return evaluate(ctx, p, key, fallback, user, asObject)
+	return p.evaluate(ctx, key, fallback, user)
 }
 
-func evaluate[T any](ctx context.Context, p *Provider, key string, fallback T, user of.FlattenedContext, convert func(any) (T, bool)) of.GenericResolutionDetail[T] {
-	result := of.GenericResolutionDetail[T]{Value: fallback}
-	fail := func(cause of.ResolutionError) of.GenericResolutionDetail[T] {
-		p.source.Observe(false)
-		result.Reason, result.ResolutionError = of.ErrorReason, cause
-		return result
+func (p *Provider) evaluate[T any](ctx context.Context, key string, fallback T, user of.FlattenedContext) of.GenericResolutionDetail[T] {
+	details := p.source.Details(ctx, key, user, fallback)
+	result := of.GenericResolutionDetail[T]{Value: details.Value}
+	result.Variant, result.Reason, result.FlagMetadata = details.Variant, of.Reason(details.Reason), details.Metadata
+	if details.Err != nil {
+		result.ResolutionError = resolutionError(details.Err)
 	}
-	f, err := p.flag(key)
-	if errors.Is(err, guardian.ErrNotFound) {
-		return fail(of.NewFlagNotFoundResolutionError(err.Error()))
-	}
-	if err != nil {
-		return fail(of.NewGeneralResolutionError(err.Error()))
-	}
-	result.FlagMetadata = maps.Clone(f.Metadata)
-	variant, reason, err := f.choose(key, user)
-	if errors.Is(err, errContext) {
-		return fail(of.NewInvalidContextResolutionError(err.Error()))
-	}
-	if err != nil {
-		return fail(of.NewGeneralResolutionError(err.Error()))
-	}
-	if variant != nil {
-		value, ok := convert(f.Variants[*variant].value)
-		if !ok {
-			return fail(of.NewTypeMismatchResolutionError("the value of " + key + " has another type"))
-		}
-		result.Value, result.Variant = value, *variant
-		p.source.NoteVariant(ctx, key, *variant)
-	}
-	result.Reason = reason
-	p.source.Observe(true)
 	return result
 }
 
-// flag returns the newest flag. It parses a document only when that has changed.
-func (p *Provider) flag(key string) (*flag, error) {
-	config, err := p.source.Snapshot().Config(key)
-	if err != nil {
-		return nil, err
+func resolutionError(err error) of.ResolutionError {
+	switch {
+	case errors.Is(err, guardian.ErrNotFound):
+		return of.NewFlagNotFoundResolutionError(err.Error())
+	case errors.Is(err, guardian.ErrFlagType):
+		return of.NewTypeMismatchResolutionError(err.Error())
+	case errors.Is(err, guardian.ErrFlagContext):
+		return of.NewInvalidContextResolutionError(err.Error())
 	}
-	if known, ok := p.parsed.Load(key); ok && known.(*flag).source == config {
-		return known.(*flag), nil
-	}
-	f, err := parseFlag(config)
-	if err == nil {
-		p.parsed.Store(key, f)
-	}
-	return f, err
+	return of.NewGeneralResolutionError(err.Error())
 }
 
 func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot) {
@@ -166,9 +135,6 @@ func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot) {
 		}
 		event := of.Event{EventType: of.ProviderConfigChange}
 		event.FlagChanges, seen = next.ChangedKeys(seen), next
-		for _, key := range event.FlagChanges {
-			p.parsed.Delete(key)
-		}
 		p.emit(ctx, event)
 	}
 }

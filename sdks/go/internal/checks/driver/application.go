@@ -109,6 +109,8 @@ func (a *application) execute(c *command) (value any, err error) {
 		}
 	case "flags":
 		value, err = a.evaluate(c)
+	case "direct_flags":
+		value = a.evaluateDirectly(c)
 	case "flags_status":
 		value, err = a.flagsStatus(c)
 	case "source":

@@ -1,9 +1,10 @@
-// The commands "flags" and "flags_status".
+// The commands "flags", "direct_flags" and "flags_status".
 
 package main
 
 import (
 	"context"
+	"net/http"
 
 	"github.com/open-feature/go-sdk/openfeature"
 
@@ -50,6 +51,38 @@ func (a *application) evaluate(c *command) ([]any, error) {
 		}
 	}
 	return results, nil
+}
+
+func (a *application) evaluateDirectly(c *command) []any {
+	ctx, source := context.Background(), a.client.Flags()
+	results := make([]any, len(c.Evaluations))
+	for i, e := range c.Evaluations {
+		switch e.Type {
+		case "boolean":
+			results[i] = source.IsOn(ctx, e.Key, e.Context)
+		case "string":
+			results[i] = source.Value(ctx, e.Key, e.Context, "")
+		case "integer":
+			results[i] = source.Value(ctx, e.Key, e.Context, 0)
+		case "float":
+			results[i] = source.Value(ctx, e.Key, e.Context, 0.0)
+		case "object":
+			results[i] = source.Value(ctx, e.Key, e.Context, map[string]any{})
+		}
+	}
+	return results
+}
+
+// isOn evaluates the flag of a request to /flag/KEY.
+func (a *application) isOn(r *http.Request, domain string) bool {
+	key, query := r.PathValue("key"), r.URL.Query()
+	if query.Get("direct") == "1" {
+		return a.client.Flags().IsOn(r.Context(), key, map[string]any{"targetingKey": query.Get("user")})
+	}
+	if err := a.registerProvider(domain); err != nil {
+		panic(err)
+	}
+	return openfeature.NewClient(domain).Boolean(r.Context(), key, false, openfeature.NewEvaluationContext(query.Get("user"), nil))
 }
 
 func describe[T any](details openfeature.GenericEvaluationDetails[T], err error) any {

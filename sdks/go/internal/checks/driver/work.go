@@ -11,8 +11,6 @@ import (
 	"strconv"
 	"sync"
 	"time"
-
-	"github.com/open-feature/go-sdk/openfeature"
 )
 
 func (a *application) runJobs(c *command) {
@@ -61,11 +59,7 @@ func (a *application) serve(c *command) (port int, err error) {
 	})
 	mux.HandleFunc("/hang", func(http.ResponseWriter, *http.Request) { <-a.nextRelease() })
 	mux.HandleFunc("/flag/{key}", func(w http.ResponseWriter, r *http.Request) {
-		if err := a.registerProvider(c.Client); err != nil {
-			panic(err)
-		}
-		user := openfeature.NewEvaluationContext(r.URL.Query().Get("user"), nil)
-		if openfeature.NewClient(c.Client).Boolean(r.Context(), r.PathValue("key"), false, user) {
+		if a.isOn(r, c.Client) {
 			w.WriteHeader(http.StatusInternalServerError)
 		}
 	})
