@@ -89,7 +89,7 @@ class Proof(ClusterCase):
         self.assertIn("max_items: Input should be greater than 0", output)
         self.assertEqual(self.shell("python fake.py"), "20\n")
         self.shell(readme("contract set"))
-        self.assertIn("checkout-2.4", self.shell("""! guardian set checkout.limits '{"max_items": 0}' 2>&1"""))
+        self.assertIn("checkout-2.4", self.shell("""! guardian set checkout.limits '{"max_items": -1}' 2>&1"""))
 
     def test_generated_type(self):
         schema = {"type": "object", "required": ["max_items"], "properties": {"max_items": {"$ref": "schema:count"}}}
