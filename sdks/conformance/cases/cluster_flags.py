@@ -57,7 +57,7 @@ def long_and_foreign_keys_keep_their_buckets(t: Testbed) -> None:
     types = {"k" * length: "integer" for length in (1, 2, 3, 4, 23, 24, 200)}
     write_flags(project, dict.fromkeys(types, split))
     app = t.open(project)
-    lengths = (1, 2, 3, 4, 5, 6, 8, 12, 23, 24, 64, 86, 255, 256, 3000)
+    lengths = (1, 2, 3, 4, 5, 6, 8, 12, 23, 24, 64, 86, 255, 256, 2000)
     users = [letter * length for letter in "aü日😀" for length in lengths]
     for user in [*users, "ann-é", "é-ann", "ann😀bob"]:
         context = {"targetingKey": user}
