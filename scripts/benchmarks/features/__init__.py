@@ -80,7 +80,10 @@ def sweep(harness: Harness, options: Namespace, programs: Sequence[Path], size: 
     inputs = Inputs(size, options.seed)
     sites = [Site(harness, program, options.port, inputs) for program in programs]
     for site in sites:
-        (fill_huge if size is HUGE else fill)(site)
+        try:
+            (fill_huge if size is HUGE else fill)(site)
+        except WrongResult as error:
+            raise SystemExit(f"{site.program} could not be filled: {error}") from error
     print(f"\n{size.name}: {sites[0].changes:,} changes, filled in {time.monotonic() - began:.0f} s")
     table = report.Table(is_comparison=len(sites) > 1)
     failures = 0

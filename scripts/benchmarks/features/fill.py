@@ -1,5 +1,4 @@
 """Writes the projects of a size to a node, through the HTTP API."""
-import itertools
 import json
 from collections.abc import Iterable
 
@@ -64,8 +63,9 @@ def fill_flags(site: Site) -> None:
     write(site, (put(key, {"users": inputs.users(key)}, "guardian.segment") for key in inputs.segment_keys))
     used = inputs.segment_keys[:-1] + inputs.segment_keys[-1:] * size.audience_flags
     segments = [None] * (size.flags - len(used)) + used
-    write(site, (put(key, inputs.flag(number, segment), "guardian.flag")
-                 for number, (key, segment) in enumerate(zip(inputs.flag_keys, segments, strict=True))))
+    # One by one, because the node adds a copy of the segment to each, which would make a large transaction.
+    for number, (key, segment) in enumerate(zip(inputs.flag_keys, segments, strict=True)):
+        write(site, [put(key, inputs.flag(number, segment), "guardian.flag")])
     site.call("POST", "/projects", {"name": BULK_PROJECT})
     write(site, (put(f"flag.{number:03}", inputs.flag(number), "guardian.flag") for number in range(size.bulk_flags)),
           BULK_PROJECT)
@@ -96,6 +96,6 @@ def fill(site: Site) -> None:
 def fill_huge(site: Site) -> None:
     operations = configs(site, 1) + [one for environment in ENVIRONMENTS for one in layers(site, environment, 1)]
     assert len(operations) * HUGE_PROJECTS == HUGE_DOCUMENTS
-    for name in itertools.chain([PROJECT], (f"team-{number}" for number in range(1, HUGE_PROJECTS))):
+    for name in [PROJECT, *(f"team-{number}" for number in range(1, HUGE_PROJECTS))]:
         create_project(site, name)
         write(site, operations, name)

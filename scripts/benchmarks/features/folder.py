@@ -29,6 +29,7 @@ def pull(site: Site) -> Command:
 
 ROWS = command_rows({
     "pull": pull,
+    # These two start a temporary node of their own, whose CPU time counts as that of the client.
     "check": lambda site: Command(f"check -f {pulled(site)}", "^No errors"),
     "render": lambda site: Command(f"render -f {pulled(site)}", r"service\.\d{4}", site.inputs.size.configs),
     "plan, no change": lambda site: Command(f"plan -f {pulled(site)} --exit-code", "No changes"),
