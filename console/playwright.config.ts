@@ -66,6 +66,6 @@ export default defineConfig({
       },
     },
     { name: 'pictures', testDir: 'e2e', testMatch: 'pictures.ts' },
-    { name: 'benchmark', testDir: 'e2e', testMatch: 'benchmark.ts' },
+    { name: 'benchmark', testDir: 'e2e', testMatch: 'benchmark*.ts' },
   ],
 });

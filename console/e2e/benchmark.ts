@@ -29,7 +29,7 @@ function frames(page: Page, pixels: number): Promise<number[]> {
   }, pixels);
 }
 
-test('benchmark', async ({ own, page }) => {
+test('sizes', async ({ own, page }) => {
   test.setTimeout(0);
   await own.start();
   const project = '/projects/demo';
