@@ -65,3 +65,24 @@ test('unused flags are found and deleted together, and one in use is warned of',
   await expect(status).toHaveText('Found 0 of 2 flags.');
   await expect(demo.api('GET', `${root}/environments/eu/configs/old?layer=own`)).rejects.toThrow('config_not_found');
 });
+
+test('a list reads the last uses only as far as it shows keys', async ({ page, demo }) => {
+  const { root } = await createProject(demo, 'lengthy');
+  const put = { op: 'put', environment: 'prod', expected_version: 'any' };
+  const content = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
+  const operations = [
+    ...Array.from({ length: 1100 }, (_, at) => ({ ...put, key: `db-${at}`, content: at })),
+    { ...put, key: 'late', schema: { name: 'guardian.flag' }, content },
+  ];
+  await demo.api('POST', `${root}/transactions`, { operations });
+  const laterPages: string[] = [];
+  page.on('request', (request) => /\/uses\?.*page_token/.test(request.url()) && laterPages.push(request.url()));
+
+  await openAs(page, demo, ADMIN, root);
+  await expect(page.getByRole('rowheader', { name: 'db-0' })).toContainText('Unused');
+  expect(laterPages).toEqual([]);
+
+  // The flag is beyond the first page of the uses.
+  await page.goto(`${demo.url}/ui${root}/flags`);
+  await expect(page.getByRole('row', { name: 'late' })).toContainText('Unused');
+});

@@ -70,7 +70,8 @@ interface Props extends TableProps {
 
 export function FlagTable({ filter, only, ...props }: Props): ReactElement {
   const { project, names } = props;
-  const uses = useUses(project, { environment: only }, useUseFilter());
+  // The deletion of the found flags needs the uses of those that are not shown too.
+  const uses = useUses(project, { environment: only, isWhole: !!filter }, useUseFilter());
   const denial = useWriteRefusal(project);
   // Without its own layer, an environment would get the flag of its base, which may be on.
   const refusal =

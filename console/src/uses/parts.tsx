@@ -1,5 +1,5 @@
 // The last use in a list and on the page of a key, and its filter.
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
 import type { ConfigPlace } from '../api/request';
 import { useQueryString } from '../shell/links';
 import { Button, Select } from '../ui/controls';
@@ -34,7 +34,12 @@ function UseText({ use, uses }: { use?: LastUse; uses: Uses }): ReactElement {
 
 /** The last use of a key in all shown environments together. */
 export function KeyUse({ uses, name }: { uses: Uses; name: string }): ReactElement {
-  return <UseText use={uses.byKey?.get(name)} uses={uses} />;
+  const { byKey, show } = uses;
+  const isMissing = !byKey?.has(name);
+  useEffect(() => {
+    if (isMissing) show(name);
+  }, [isMissing, name, show]);
+  return <UseText use={byKey?.get(name)} uses={uses} />;
 }
 
 /** What stands above a list: why the uses could not be read, or why those that the filter finds are unknown. */
@@ -68,7 +73,7 @@ export function UseNotice({ uses, isListed }: { uses: Uses; isListed?: (key: str
 /** The last use in one environment and its heirs, with the reason if it is unknown. */
 export function EnvironmentUse({ place: { project, environment, key } }: { place: ConfigPlace }): ReactElement {
   const [now] = useState(Date.now);
-  const uses = useUses(project, { environment, prefix: key });
+  const uses = useUses(project, { environment, prefix: key, isWhole: true });
   const use = uses.byKey?.get(key);
   const detail = uses.error
     ? sentence(uses.error.message)
