@@ -5,6 +5,7 @@ import { request, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
 import type { Layer } from '../config/source';
 import { isBoundTo } from '../schemas/builtIn';
+import { withoutCopies } from './references';
 
 export const CONFIGS = '/projects/{project}/environments/{environment}/configs';
 /** The keys of one request, whose URL has to pass proxies. */
@@ -38,7 +39,10 @@ async function* scannedKeys({ schema, prefix, ...path }: Selection, scope: strin
   }
 }
 
-/** The first `count` configs of an environment, by key. */
+/**
+ * The first `count` configs of an environment, by key. Flags lack their copies of segments, which no list shows. A copy
+ * can have thousands of users, and each cell would parse it many times.
+ */
 export async function readConfigs(
   { schema, ...path }: Selection,
   keys: AsyncIterable<string[]> | string[][],
@@ -51,7 +55,7 @@ export async function readConfigs(
       for await (const page of pagesOf(request('get', CONFIGS, { path, query }))) {
         for (const [at, meta] of page.body.items.entries()) {
           if (!isBoundTo(schema, meta.schema)) continue;
-          const text = page.raw('items', at, 'content') ?? 'null';
+          const text = withoutCopies(page.raw('items', at, 'content') ?? 'null');
           configs.set(meta.key, { meta: { ...meta, content: undefined }, text });
           if (configs.size === count) return configs;
         }
