@@ -12,13 +12,11 @@ import { Button } from '../ui/controls';
 import { author, counted } from '../ui/format';
 import { Section } from '../ui/layout';
 import { Empty, Failure, Loading } from '../ui/states';
+import { NEWEST, positionAfter, readPage } from './feed';
 import { foldRuns } from './runs';
 
 /** What each "Show more" adds at most. */
 const STEP = { rows: 10, pages: 6 };
-const PAGE_SIZE = 20;
-/** The size of a page that begins within a folded run. */
-const RUN_PAGE_SIZE = 1000;
 
 /** The requests on this page have only the names of their authors, so the changes do not use their addresses. */
 const byName = (change: Schemas['FeedItem']): Schemas['FeedItem'] =>
@@ -28,13 +26,10 @@ export function LastChanges(): ReactElement {
   const [steps, setSteps] = useState(1);
   const feed = useInfiniteQuery({
     queryKey: ['/activity', 'runs'],
-    queryFn: async ({ pageParam }) =>
-      (await send(request('get', '/activity', { query: { include: 'values', ...pageParam } }))).body,
-    initialPageParam: { page_token: '', page_size: PAGE_SIZE },
-    getNextPageParam: ({ next_page_token: page_token }, pages) => {
-      const isInRun = foldRuns(pages.flatMap(({ items }) => items)).at(-1)?.folded;
-      return page_token ? { page_token, page_size: isInRun ? RUN_PAGE_SIZE : PAGE_SIZE } : undefined;
-    },
+    queryFn: ({ pageParam }) =>
+      readPage(async (query) => (await send(request('get', '/activity', { query }))).body, pageParam),
+    initialPageParam: NEWEST,
+    getNextPageParam: (_, pages) => positionAfter(pages),
     gcTime: 0,
   });
   const { data, hasNextPage, isFetching, error, fetchNextPage, refetch } = feed;

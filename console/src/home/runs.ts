@@ -1,7 +1,7 @@
 // Folds the runs of a feed, so that an import or a script does not hide all other changes.
 import type { Schemas } from '../api/request';
 
-type Change = Pick<Schemas['FeedItem'], 'project' | 'created_by' | 'created_at'>;
+export type Change = Pick<Schemas['FeedItem'], 'project' | 'created_by' | 'created_at'>;
 
 /** A longer pause ends a run. */
 const PAUSE_MAX_MS = 60_000;
@@ -18,6 +18,12 @@ const continues = (newer: Change, older: Change): boolean =>
   newer.project === older.project &&
   newer.created_by === older.created_by &&
   Date.parse(newer.created_at) - Date.parse(older.created_at) <= PAUSE_MAX_MS;
+
+/** How many of the first `older` changes belong to the run of `newer`. */
+export function restOfRun(newer: Change, older: Change[]): number {
+  const end = older.findIndex((change, at) => !continues(older[at - 1] ?? newer, change));
+  return end < 0 ? older.length : end;
+}
 
 /** A run is what one actor changes in one project without a pause. `changes` has the newest first. */
 export function foldRuns<T extends Change>(changes: T[]): FeedRow<T>[] {
