@@ -1,3 +1,0 @@
-import{_ as e,h as t}from"./Warnings-Di7lnz81.js";import{o}from"./index-CSKPB0Fk.js";import{l as r}from"./text-Cj6eqcqS.js";function i(i,a){let[n=``,s=``]=[i,a].map(e=>e?r(e)+`
-`:``),c=e(``,``,...o(n,s),``,``,{context:3,timeout:t});if(!c)throw Error(`The documents differ too much to be compared here. Use guardian diff.`);return c.hunks.flatMap(({oldStart:e,lines:t})=>e>1?[`@@`,...t]:t).join(`
-`)}export{i as t};

@@ -1,0 +1,2 @@
+import{y as e}from"./libraries-Dbb_L5dS.js";import{w as t}from"./states-sU41IoeP.js";import{h as n}from"./index-Bl6upH10.js";import{c}from"./controls-COe_45Fo.js";var i=e();function a(){return n(t().get(`q`).trim(),150)}function o({searched:e}){let{get:n,set:a}=t();return i.jsx(c,{label:`Filter`,type:`search`,size:30,placeholder:e,value:n(`q`),onChange:e=>a({q:e.target.value})})}var s=e=>e.toLowerCase().replaceAll(`ς`,`σ`);function r(e,t){let n=s(t.join(`
+`));return s(e).split(/\s+/).every(e=>n.includes(e))}export{o as n,a as r,r as t};
