@@ -21,7 +21,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 
 /** Sends requests to a node. It does not choose the node. */
 final class Transport {
@@ -45,6 +47,10 @@ final class Transport {
     var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     if (settings.tls != null) {
       builder.sslContext(settings.tls);
+    } else if (settings.servers.stream().allMatch(server -> server.startsWith("http:"))) {
+      // The JDK would load TLS and its trust store, which is a good part of the start. This
+      // context is never used, because the client follows no redirects.
+      builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
     }
     return builder.build();
   }
