@@ -11,6 +11,7 @@ final class ContextPath implements Rule {
   /** It is null for the whole context. */
   private final String first;
 
+  private final boolean isUser;
   private final String[] rest;
   private final Object otherwise;
 
@@ -22,6 +23,7 @@ final class ContextPath implements Rule {
             .map(step -> isKept ? step.intern() : step)
             .toArray(String[]::new);
     first = steps.length == 0 ? null : steps[0];
+    isUser = ContextValues.TARGETING_KEY.equals(first);
     rest = Arrays.copyOfRange(steps, Math.min(1, steps.length), steps.length);
     this.otherwise = otherwise;
   }
@@ -47,11 +49,18 @@ final class ContextPath implements Rule {
 
   @Override
   public Object evaluate(Map<String, ?> context) {
-    Object value = first == null ? context : ContextValues.of(context.get(first));
+    Object value = start(context);
     if (rest.length > 0) {
       value = descend(value);
     }
     return value == null ? otherwise : value;
+  }
+
+  private Object start(Map<String, ?> context) {
+    if (isUser) {
+      return ContextValues.user(context);
+    }
+    return first == null ? context : ContextValues.of(context.get(first));
   }
 
   private Object descend(Object start) {

@@ -14,7 +14,18 @@ import java.util.function.IntFunction;
 
 /** Turns an attribute of a context into one of the {@link RuleValues}, when a rule reads it. */
 final class ContextValues {
+  static final String TARGETING_KEY = "targetingKey";
+
   private ContextValues() {}
+
+  /** Returns the targeting key or null. A split would put no number into a bucket, so one fails. */
+  static String user(Map<String, ?> context) {
+    Object user = of(context.get(TARGETING_KEY));
+    if (user != null && !(user instanceof String)) {
+      throw new RuleValues.Failure(FlagResult.INVALID_USER);
+    }
+    return (String) user;
+  }
 
   /** The items of a list are converted when they are read. Those of a map are left as they are. */
   static Object of(Object value) {

@@ -63,17 +63,13 @@ final class Flag {
 
   private FlagResult applyRule(Map<String, ?> context) {
     try {
-      Object user = ContextValues.of(context.get(Split.TARGETING_KEY));
-      if (user != null && !(user instanceof String)) {
-        return FlagResult.INVALID_USER;
-      }
       Object chosen = rule.evaluate(readsProperties ? new FlagdContext(context, key) : context);
       if (chosen instanceof FlagResult result) {
         return result;
       }
       return chosen == null ? otherwise : resolve(chosen);
     } catch (RuleValues.Failure e) {
-      return FlagResult.failure(e.getMessage());
+      return e.result;
     } catch (RuntimeException e) {
       // The application's own map has thrown, and the message may quote its values.
       return FlagResult.failure("the context cannot be read: " + e.getClass().getName());

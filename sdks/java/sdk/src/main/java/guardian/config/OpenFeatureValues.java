@@ -91,7 +91,7 @@ final class OpenFeatureValues {
 
     @Override
     public Object get(Object name) {
-      return targetingKey != null && Split.TARGETING_KEY.equals(name)
+      return targetingKey != null && ContextValues.TARGETING_KEY.equals(name)
           ? targetingKey
           : attribute(structure.getValue((String) name));
     }
@@ -101,7 +101,7 @@ final class OpenFeatureValues {
       var members = new HashMap<String, Object>();
       structure.keySet().forEach(name -> members.put(name, get(name)));
       if (targetingKey != null) {
-        members.put(Split.TARGETING_KEY, targetingKey);
+        members.put(ContextValues.TARGETING_KEY, targetingKey);
       }
       return members.entrySet();
     }

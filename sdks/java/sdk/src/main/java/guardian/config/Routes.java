@@ -88,7 +88,8 @@ final class Routes {
 
   /** Returns when the watch of a flag ends. */
   long watchEnd(String flag) {
-    return watches.getOrDefault(flag, NEVER);
+    Long end = watches.get(flag); // A default would be boxed in every evaluation.
+    return end == null ? NEVER : end;
   }
 
   /** Notes that the running configs change, and which of them are flags. */

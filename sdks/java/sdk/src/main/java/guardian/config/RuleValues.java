@@ -18,8 +18,15 @@ final class RuleValues {
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    final transient FlagResult result;
+
     Failure(String message) {
-      super(message, null, false, false);
+      this(FlagResult.failure(message));
+    }
+
+    Failure(FlagResult result) {
+      super(result.message(), null, false, false);
+      this.result = result;
     }
   }
 

@@ -10,8 +10,6 @@ import java.util.function.UnaryOperator;
  * malformed, or all weights are zero.
  */
 final class Split {
-  static final String TARGETING_KEY = "targetingKey";
-
   private static final long WEIGHT_MAX = Integer.MAX_VALUE;
 
   private final Object[] results;
@@ -49,9 +47,8 @@ final class Split {
   }
 
   Object forUser(BucketHash flagKey, Map<String, ?> context) {
-    return ContextValues.of(context.get(TARGETING_KEY)) instanceof String user && !user.isEmpty()
-        ? pick(flagKey.withUser(user))
-        : null;
+    String user = ContextValues.user(context);
+    return user == null || user.isEmpty() ? null : pick(flagKey.withUser(user));
   }
 
   Object forSubject(Object subject) {

@@ -108,7 +108,7 @@ class FlagsTest {
   @Test
   void nothingMakesACallThrow() {
     setCondition("cart", "{'fractional':[{'var':'a'},[true,1]]}");
-    set("broken", "{'state':'ENABLED','variants':{'a':true},'targeting':{'if':[7]}}");
+    set("broken", "{'state':'ENABLED','variants':{'a':true},'targeting':{'if':{'var':'a'}}}");
     var cycle = new HashMap<String, Object>();
     cycle.put("a", cycle);
 
@@ -116,7 +116,8 @@ class FlagsTest {
     assertFalse(flags.isOn("broken"));
     assertFalse(flags.isOn("cart", cycle));
     assertFalse(flags.isOn("cart", Map.of("a", new Object())));
-    assertFalse(flags.isOn("cart", Map.of("a", 1, "targetingKey", 7)));
+    setCondition("cart", "{'fractional':[[true,1]]}");
+    assertFalse(flags.isOn("cart", Map.of("targetingKey", 7)));
     setCondition("cart", "{'var':'a.b'}");
     assertFalse(flags.isOn("cart", Map.of("a", new TreeMap<>(Map.of(1, 2)))));
     assertSignal(6, 6);
