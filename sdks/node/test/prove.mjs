@@ -38,7 +38,10 @@ for (const [name, commands] of Object.entries(installs)) {
     const others = ['@grpc/grpc-js', '@openfeature/server-sdk', '@types/node', 'express', 'fastify', 'valibot', 'zod'];
     shell(`npm install @types/express@5 ${others.map((other) => `${other}@${devDependencies[other]}`).join(' ')}`, cwd);
     for (const file of ['consumer.mts', 'consumer.cts']) cpSync(join(source, 'test/consumer.ts'), join(cwd, file));
-    const printed = shell(`${TSC} consumer.mts consumer.cts >&2; node consumer.mjs; node consumer.cjs`, cwd);
+    // OpenFeature's declarations do not compile with those of Node 26, so only the package's own are checked.
+    shell(`${TSC} --types node --noEmit node_modules/guardian-config-sdk/dist/index.d.ts >&2`, cwd);
+    shell(`${TSC} --skipLibCheck consumer.mts consumer.cts >&2`, cwd);
+    const printed = shell('node consumer.mjs; node consumer.cjs', cwd);
     assert.equal(printed, '1,1,1,object,true\n'.repeat(2));
   });
 }
