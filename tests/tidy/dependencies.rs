@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
-    // `flag-rules` only with the feature `open-feature`.
     ("guardian-client", &["flag-rules", "guardian-api", "user-files"]),
     (
         "guardian-toolkit",
@@ -212,10 +211,12 @@ const OUTSIDE: &[(&str, &[&str])] = &[
     (
         "guardian-client",
         &[
+            "arc-swap",
             "aws-lc-rs",
             "axum",
             "backon",
             "base64",
+            "foldhash",
             "futures-util",
             "http",
             "http-body",
@@ -229,6 +230,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "serde_json",
             "sse-stream",
             "thiserror",
+            "thread_local",
             "tokio",
             "tower",
             "tracing",

@@ -56,7 +56,7 @@ impl<K: Clone + Ord, V: Clone, const PROJECT_BYTES_MAX: usize, const NODE_BYTES_
         Some(value)
     }
 
-    /// Adds an entry that takes `bytes` of memory, at most half of the limit of a project.
+    /// Adds or replaces an entry that takes `bytes` of memory, at most half of the limit of a project.
     pub fn keep(&self, project: &ProjectName, key: K, value: V, bytes: usize) {
         let all = &mut *self.lock();
         let [young, old] = all.projects.entry(project.clone()).or_default();
@@ -64,9 +64,9 @@ impl<K: Clone + Ord, V: Clone, const PROJECT_BYTES_MAX: usize, const NODE_BYTES_
             all.bytes -= old.bytes;
             *old = take(young);
         }
-        young.entries.insert(key, (value, bytes));
-        young.bytes += bytes;
-        all.bytes += bytes;
+        let replaced = young.entries.insert(key, (value, bytes)).map_or(0, |(_, bytes)| bytes);
+        young.bytes = young.bytes - replaced + bytes;
+        all.bytes = all.bytes - replaced + bytes;
 
         if all.bytes > NODE_BYTES_MAX {
             let sizes =

@@ -82,6 +82,38 @@ def the_entity_tag_covers_context_revisions_and_time(bed):
 
 
 @check("ofrep", quick=True)
+def the_prepared_flags_follow_every_kind_of_change(bed):
+    project = bed.project()
+    project.environment("other")
+    project.environment("prod", base="default")
+    project.put_flag("default", "banner", banner("one"))
+    project.put_flag("other", "cart", banner("other"))
+    public, reader = project.api_key(EVALUATOR), project.api_key()
+
+    def served(key=public):
+        return values(bulk(project, key, query="?consistency=linearizable", environment="prod"))
+
+    assert served() == {"banner": "one"}
+    project.put_flag("default", "banner", banner("two"))
+    assert served() == {"banner": "two"}
+    project.put("prod", "banner", {"variants": {"pro": "three"}}, mode="merge")
+    assert served() == {"banner": "three"}
+    project.delete("prod", "banner")
+    assert served() == {"banner": "two"}
+    bed.change("PATCH", f"{project.path}/environments/prod", {"base": "other"}, {"If-Match": "*"})
+    assert served() == {"cart": "other"}
+
+    # Callers with other rights share neither the configs nor the secret values.
+    project.put("prod", "plain", banner("unbound"))
+    assert (served(reader)["plain"], served()) == (banner("unbound"), {"cart": "other"})
+    project.put_flag("prod", "plain", banner("unbound"))
+    project.put("prod", "hidden", banner("s3cr3t"), schema={"name": "guardian.flag"}, secrets=["/variants/pro"])
+    trusted = project.api_key([*EVALUATOR, "config:secret:read"])
+    assert served(trusted) == {"cart": "other", "hidden": "s3cr3t", "plain": "unbound"}
+    assert served() == {"cart": "other", "hidden": None, "plain": "unbound"}
+
+
+@check("ofrep", quick=True)
 def a_key_sees_only_its_flags(bed):
     project = bed.project()
     project.environment("prod")
@@ -159,9 +191,10 @@ def the_work_of_a_bulk_evaluation_is_bounded(bed):
     costly = {"if": [{"or": [{"in": [str(number), {"var": "text"}]} for number in range(200)]}, "on", "off"]}
     for number in range(20):
         project.put_flag("default", f"costly/{number}", flag({"on": True, "off": False}, "off", targeting=costly))
-    key, large = project.api_key(EVALUATOR), {"text": "0" * 30_000}
+    key, large = project.api_key(EVALUATOR), {"text": "x" * 30_000}
     assert list(values(bulk(project, key, {"text": "0"})).values()) == [True] * 20
-    assert single(project, key, "costly/0", large).json()["value"] is True
+    assert list(values(bulk(project, key, {"text": "0" * 30_000})).values()) == [True] * 20
+    assert "send a smaller context" in single(project, key, "costly/0", large).json()["errorDetails"]
     found = bulk(project, key, large)
     refused(found, 400, "GENERAL", "invalid_parameter")
     assert "too much work" in found.json()["errorDetails"], found

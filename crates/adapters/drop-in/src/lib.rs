@@ -23,6 +23,8 @@ pub use guardian_api::Code;
 pub const WAIT_MAX: Duration = Duration::from_mins(1);
 /// Maximum size of a request's body, in bytes.
 pub const BODY_BYTES_MAX: usize = 32 * 1024;
+/// How many bytes are copied, encoded, hashed or handled by a rule in the time that parsing one byte takes.
+pub const LIGHT_BYTES_PER_BYTE: usize = 8;
 
 /// The protocol of another system. It only reads.
 #[async_trait]
@@ -134,6 +136,15 @@ impl DropInCall<'_> {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, DropInError> {
         Ok(self.ctx.work(bytes, work).await?)
+    }
+
+    /// As [`Self::work`], but `bytes` is only an estimate. The tenant pays for the bytes that the work returns.
+    pub async fn measured_work<T: Send + 'static>(
+        &self,
+        bytes: usize,
+        work: impl FnOnce() -> (T, usize) + Send + 'static,
+    ) -> Result<T, DropInError> {
+        Ok(self.ctx.measured_work(bytes, work).await?)
     }
 }
 

@@ -141,13 +141,13 @@ impl Candidates {
         let derive = move || {
             let mut slot = slot.lock();
             if let Some(ready) = &*slot {
-                return (Ok(ready.clone()), false);
+                return (Ok(ready.clone()), 0);
             }
             let derived = derived(&view, &request, start).map(Arc::new);
             *slot = derived.as_ref().ok().cloned();
-            (derived, true)
+            (derived, bytes)
         };
-        ctx.work_if_needed(bytes, derive).await?
+        ctx.measured_work(bytes, derive).await?
     }
 }
 

@@ -68,6 +68,13 @@ pub(crate) fn visible(view: &View, stored: &ConfigRevision) -> bool {
         && belongs(view, &stored.id.environment_id(), stored.revision)
 }
 
+/// Whether the view still has the version that a change at this revision made, without reading it.
+pub(crate) fn is_retained(view: &View, id: &ConfigId, version: Version, revision: Revision) -> bool {
+    latest(view, id).is_some()
+        && version >= view.state.oldest_retained(id)
+        && belongs(view, &id.environment_id(), revision)
+}
+
 /// Whether a change at this revision belongs to the current environment, and not to a deleted environment of the same
 /// name.
 pub(crate) fn belongs(view: &View, environment: &EnvironmentId, revision: Revision) -> bool {

@@ -1,10 +1,12 @@
 //! Reads for the clients of other systems. Such a client expects a whole prefix, or several environments, in one
 //! response, so all reads of a request share one view. They return stable documents, never candidates.
 
+mod flags;
 mod parts;
 mod secrets;
 mod selection;
 
+pub use flags::{EnvironmentVersion, FlagScope};
 pub use parts::LayerPart;
 pub use secrets::{FlagConfig, RefusedFlag};
 pub use selection::{KeySelection, SELECTED_BYTES_MAX, SELECTED_KEYS_MAX, SelectedKey};

@@ -35,27 +35,22 @@ impl ProjectReading<'_> {
         Ok(configs)
     }
 
-    /// As [`Self::documents`], but a config that cannot be revealed fails alone.
-    pub async fn flags(
+    /// Reveals a config of [`Self::sealed_documents`], also one of an earlier reading with the same version. If it cannot
+    /// be revealed, it fails alone.
+    pub async fn revealed_flag(
         &self,
-        selection: &KeySelection,
-    ) -> Result<Vec<Result<FlagConfig, RefusedFlag>>, Error> {
-        let mut flags = Vec::with_capacity(selection.keys().len());
-        for mut found in self.sealed_documents(selection).await? {
-            let revealed = self.reveal(&mut found).await;
-            if !matches!(revealed, Ok(false)) {
-                yield_now().await;
-            }
-            flags.push(match revealed {
-                Ok(is_secret) => Ok(FlagConfig { found, is_secret }),
-                Err(error @ (Error::Forbidden(_) | Error::Secret(_))) => Err(RefusedFlag {
-                    key: found.config.id.key,
-                    reason: format!("the config has secret values: {error}"),
-                }),
-                Err(error) => return Err(error),
-            });
+        mut found: ResolvedConfig,
+    ) -> Result<Result<FlagConfig, RefusedFlag>, Error> {
+        let revealed = self.reveal(&mut found).await;
+        yield_now().await;
+        match revealed {
+            Ok(is_secret) => Ok(Ok(FlagConfig { found, is_secret })),
+            Err(error @ (Error::Forbidden(_) | Error::Secret(_))) => Ok(Err(RefusedFlag {
+                key: found.config.id.key,
+                reason: format!("the config has secret values: {error}"),
+            })),
+            Err(error) => Err(error),
         }
-        Ok(flags)
     }
 
     /// Replaces the ciphertext in a config with plaintext. Returns whether there was any.

@@ -5,8 +5,7 @@ use crate::error::Error;
 use crate::layers::ResolvedConfig;
 use crate::request::yield_now;
 use domain::{
-    ApiKey, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, FLAG_SCHEMA, KeyFilter, Permission,
-    Resource, Revision, SchemaName,
+    ApiKey, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, KeyFilter, Permission, Resource, Revision,
 };
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -81,37 +80,7 @@ impl ProjectReading<'_> {
         Ok(KeySelection { changed: selection.changed.max(deleted), ..selection })
     }
 
-    /// Selects all that the caller may evaluate as flags. Deletions do not show in `changed`: compare the keys.
-    pub async fn select_flags(&self, environment: &EnvironmentName) -> Result<KeySelection, Error> {
-        let environment = self.environment(environment);
-        let evaluable = self.narrowed(Permission::FlagEvaluate, &environment, "").unwrap_or_default();
-        let readable = match self.narrowed(Permission::DocumentRead, &environment, "") {
-            Err(refusal) if evaluable.is_empty() => return Err(refusal),
-            prefixes => prefixes.unwrap_or_default(),
-        };
-        self.enter(&environment)?;
-
-        let state = &self.view.state;
-        let mut keys = BTreeSet::new();
-        let chain = state.chain(&environment);
-        for prefix in &readable {
-            keys.extend(self.live_keys(&chain, prefix)?);
-        }
-
-        let is_evaluable = |key: &&ConfigKey| evaluable.iter().any(|prefix| key.as_str().starts_with(prefix));
-        for layer in chain.iter().filter(|_| !evaluable.is_empty() && readable != [""]) {
-            let bound = bounded(self.flag_keys(layer).filter(is_evaluable))?;
-            keys.extend(bound.into_iter().filter(|key| self.is_flag(&environment.config(key))));
-        }
-
-        // Where the caller may only evaluate, it gets only the flags, and the other configs are not in use by it.
-        self.note_bulk(&environment, &readable);
-        let flags = keys.iter().filter(|key| !readable.iter().any(|prefix| key.as_str().starts_with(prefix)));
-        self.uses.note_selection(self.ctx, state, &environment, flags);
-        self.selection(environment, keys, false).await
-    }
-
-    fn note_bulk(&self, environment: &EnvironmentId, prefixes: &[String]) {
+    pub(super) fn note_bulk(&self, environment: &EnvironmentId, prefixes: &[String]) {
         let prefixes = prefixes.iter().filter(|prefix| ConfigKey::is_prefix(prefix)).cloned();
         let prefixes: BTreeSet<_> = prefixes.collect();
         if !prefixes.is_empty() {
@@ -121,10 +90,7 @@ impl ProjectReading<'_> {
     }
 
     /// The configs of a selection of this reading, with their effective documents as they are stored.
-    pub(super) async fn sealed_documents(
-        &self,
-        selection: &KeySelection,
-    ) -> Result<Vec<ResolvedConfig>, Error> {
+    pub async fn sealed_documents(&self, selection: &KeySelection) -> Result<Vec<ResolvedConfig>, Error> {
         if selection.bytes > SELECTED_BYTES_MAX {
             return Err(too_many(&format!("{SELECTED_BYTES_MAX} bytes")));
         }
@@ -139,7 +105,7 @@ impl ProjectReading<'_> {
     }
 
     /// The prefix if the caller has the permission on all of it, and otherwise the prefixes of its scopes within it.
-    fn narrowed(
+    pub(super) fn narrowed(
         &self,
         permission: Permission,
         environment: &EnvironmentId,
@@ -159,20 +125,10 @@ impl ProjectReading<'_> {
     }
 
     /// The keys with the prefix that have a layer in one of the environments.
-    fn live_keys(&self, chain: &[EnvironmentId], prefix: &str) -> Result<Vec<ConfigKey>, Error> {
+    pub(super) fn live_keys(&self, chain: &[EnvironmentId], prefix: &str) -> Result<Vec<ConfigKey>, Error> {
         let Some(first) = ConfigKey::least_with(prefix) else { return Ok(Vec::new()) };
         let keys = self.view.state.layer_keys(chain, Bound::Included(&first));
         bounded(keys.take_while(|key| key.as_str().starts_with(prefix)))
-    }
-
-    /// The keys of the environment's own layers that are bound to a schema with the name of the built-in one.
-    fn flag_keys<'a>(&'a self, environment: &'a EnvironmentId) -> impl Iterator<Item = &'a ConfigKey> {
-        let least = ConfigKey::least_with("").map(|key| environment.config(&key));
-        least.zip(SchemaName::parse(FLAG_SCHEMA).ok()).into_iter().flat_map(move |(least, name)| {
-            let later = self.view.state.bound_after(&least.schema_id(&name), Some(&least));
-            let own = later.take_while(|layer| layer.id.environment == environment.name);
-            self.view.state.config(&least).into_iter().chain(own).map(|layer| &layer.id.key)
-        })
     }
 
     /// The last revision that deleted a layer with the prefix. With very many deletions, any change counts.
@@ -191,7 +147,7 @@ impl ProjectReading<'_> {
         chain.iter().filter_map(last).max().unwrap_or_default()
     }
 
-    async fn selection<K: std::borrow::Borrow<ConfigKey>>(
+    pub(super) async fn selection<K: std::borrow::Borrow<ConfigKey>>(
         &self,
         environment: EnvironmentId,
         keys: BTreeSet<K>,
@@ -226,7 +182,7 @@ impl ProjectReading<'_> {
     }
 }
 
-fn bounded<'a>(keys: impl Iterator<Item = &'a ConfigKey>) -> Result<Vec<ConfigKey>, Error> {
+pub(super) fn bounded<'a>(keys: impl Iterator<Item = &'a ConfigKey>) -> Result<Vec<ConfigKey>, Error> {
     let keys: Vec<ConfigKey> = keys.take(SELECTED_KEYS_MAX + 1).cloned().collect();
     if keys.len() > SELECTED_KEYS_MAX {
         Err(too_many(&format!("{SELECTED_KEYS_MAX} configs")))

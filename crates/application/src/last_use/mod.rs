@@ -11,6 +11,7 @@ mod recorder;
 mod verdict;
 
 pub(crate) use followers::FollowedKeys;
+pub(crate) use recorder::is_use;
 pub use recorder::{ConfigUses, ReportedUses};
 pub(crate) use verdict::{KnownUses, RETAINED_DAYS};
 pub use verdict::{LastUse, UnknownUse, UseState};

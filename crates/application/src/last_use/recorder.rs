@@ -49,7 +49,7 @@ pub struct ConfigUses {
 debug_by_name!(ConfigUses);
 
 /// Whether a program reads for its own use. People, their assistants and the tools that manage configs do not.
-fn is_use(ctx: &RequestContext, state: &State) -> bool {
+pub(crate) fn is_use(ctx: &RequestContext, state: &State) -> bool {
     matches!(ctx.actor, Actor::ApiKey(_)) && !ctx.origin.is_management && !state.is_assistant(&ctx.actor)
 }
 

@@ -52,11 +52,11 @@ impl Merger<'_> {
         }
         let cache = self.cache.clone();
         let own = layers.to_vec();
+        let bytes = content_bytes(layers);
         // Another request may have merged the same layers while this one waited.
         let work =
-            move || cache.ready(&own).map_or_else(|| (cache.merge(&own), true), |ready| (Ok(ready), false));
-        let merged =
-            self.ctx.work_if_needed(content_bytes(layers), work).await.map_err(EffectiveFault::Threads)?;
+            move || cache.ready(&own).map_or_else(|| (cache.merge(&own), bytes), |ready| (Ok(ready), 0));
+        let merged = self.ctx.measured_work(bytes, work).await.map_err(EffectiveFault::Threads)?;
         merged.map_err(|fault| EffectiveFault::Layers(fault.into()))
     }
 }

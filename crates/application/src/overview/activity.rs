@@ -1,27 +1,19 @@
 //! The changes to the configs and bases of environments, the newest first.
-//!
-//! The state has the newest version of each config. A page takes the newest of these, and puts the previous version of
-//! a config in the place of each version that it lists. It begins with the environments that changed last, and need not
-//! examine those whose last change is too old for the page.
 
+use super::newest_changes::NewestChanges;
 use super::reach::Reach;
 use super::reader_effect::{ReaderEffect, reader_effect};
 use super::{Overview, ProjectPart};
-use crate::documents::ConfigList;
-use crate::documents::history::{self, Instant};
+use crate::documents::history::Instant;
 use crate::error::Error;
 use crate::layers::{EffectiveChange, last_cause};
 use crate::ports::{Freshness, View};
 use crate::request::{Page, PageRequest, RequestContext, yield_now};
 use crate::secrets::HistoryCover;
-use domain::{
-    Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, ProjectName, Revision, Timestamp, Version,
-};
+use domain::{Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, ProjectName, Revision, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// Number of configs that are examined between two yields.
-const BATCH_CONFIGS: usize = 4096;
 /// With a filter, a page ends early after this many changes were examined.
 const EXAMINED_MAX: usize = 2000;
 /// With values, a page ends early once documents of this size were compared, in bytes.
@@ -80,135 +72,17 @@ pub struct ActivityPosition {
 }
 
 impl ActivityPosition {
-    fn of(id: &ConfigId, revision: Revision) -> Self {
+    pub(super) fn of(id: &ConfigId, revision: Revision) -> Self {
         Self { revision: Reverse(revision), environment: id.environment_id(), key: Some(id.key.clone()) }
     }
 }
 
-/// The first changes after a position, each with its version. It keeps one more than a page.
-struct NewestChanges {
-    after: Option<ActivityPosition>,
-    size: usize,
-    first: BTreeMap<ActivityPosition, Version>,
-}
-
-impl NewestChanges {
-    fn is_listed(&self, position: &ActivityPosition) -> bool {
-        self.after.as_ref().is_some_and(|after| position <= after)
-    }
-
-    fn offer(&mut self, position: ActivityPosition, version: Version) {
-        if !self.is_listed(&position) {
-            self.first.insert(position, version);
-        }
-        if self.first.len() > self.size + 1 {
-            self.first.pop_last();
-        }
-    }
-
-    /// Reads a version for the page, unless it was pruned. The version before it becomes the config's next candidate.
-    fn take_version(
-        &mut self,
-        view: &View,
-        id: &ConfigId,
-        version: Version,
-    ) -> Result<Option<ConfigRevision>, Error> {
-        let mut taken = None;
-        let versions = view.archive.config_history(id, Some(version.next()), 2)?;
-        for layer in versions.into_iter().filter(|layer| history::visible(view, layer)) {
-            if layer.version == version {
-                taken = Some(layer);
-            } else {
-                self.offer(ActivityPosition::of(id, layer.revision), layer.version);
-            }
-        }
-        Ok(taken)
-    }
-
-    /// Whether it is full of changes that are newer than `revision`.
-    fn is_full_after(&self, revision: Revision) -> bool {
-        let oldest = self.first.last_key_value().filter(|_| self.first.len() > self.size);
-        oldest.is_some_and(|(oldest, _)| oldest.revision.0 > revision)
-    }
-
-    /// Gathers from each environment that may have a change for the page.
-    async fn gather_all(
-        &mut self,
-        view: &View,
-        reaches: &[Reach],
-        includes_bases: bool,
-    ) -> Result<(), Error> {
-        let mut sources = Vec::new();
-        for reach in reaches {
-            let chain = if includes_bases { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
-            sources.extend(chain.into_iter().map(|source| (last_change(view, &source), source, reach)));
-        }
-        sources.sort_by_key(|(changed, ..)| Reverse(*changed));
-
-        for (changed, source, reach) in sources {
-            if self.is_full_after(changed) {
-                break;
-            }
-            self.gather(view, &source, reach).await?;
-        }
-        Ok(())
-    }
-
-    /// Offers the bases of `source`, and the newest version that is not listed yet of each of its configs in `reach`.
-    async fn gather(&mut self, view: &View, source: &EnvironmentId, reach: &Reach) -> Result<(), Error> {
-        let Some(filter) = reach.keys.clone() else { return Ok(()) };
-        for link in view.state.environment(source).into_iter().flat_map(|environment| &environment.links) {
-            let revision = Reverse(link.revision);
-            let environment = source.clone();
-            self.offer(ActivityPosition { revision, environment, key: None }, Version(0));
-        }
-
-        // At revision 0, every live and every deleted config is a candidate.
-        let configs = ConfigList { filter, ..ConfigList::default() };
-        let start = at(Revision(0));
-        let mut last = None;
-        loop {
-            let batch = history::candidates(view, source, &configs, last.as_ref(), start, BATCH_CONFIGS);
-            last = batch.last().filter(|_| batch.len() == BATCH_CONFIGS).map(|(id, ..)| id.key.clone());
-            for (id, version, revision) in batch {
-                let newest = ActivityPosition::of(&id, revision);
-                let Some(after) = self.after.as_ref().filter(|after| newest <= **after) else {
-                    self.offer(newest, version);
-                    continue;
-                };
-
-                // Most configs are written once, and then have no older version to look for.
-                if version == Version(1) {
-                    continue;
-                }
-
-                let Reverse(end) = after.revision;
-                let is_behind = self.is_listed(&ActivityPosition::of(&id, end));
-                let end = Revision(end.0.saturating_sub(is_behind.into()));
-                if let Some(Some(layer)) = retained(history::layer_at(view, &id, at(end), &mut 0).await)? {
-                    self.offer(ActivityPosition::of(&id, layer.revision), layer.version);
-                }
-            }
-            yield_now().await;
-            if last.is_none() {
-                return Ok(());
-            }
-        }
-    }
-}
-
-/// The revision of the last change to a layer or to the base of the environment.
-fn last_change(view: &View, id: &EnvironmentId) -> Revision {
-    let link = view.state.environment(id).and_then(|environment| environment.links.last());
-    view.state.last_layer_change(id).max(link.map_or_default(|link| link.revision))
-}
-
-fn at(revision: Revision) -> Instant {
+pub(super) fn at(revision: Revision) -> Instant {
     Instant { revision, time: None }
 }
 
 /// `None` if the history no longer has the result.
-fn retained<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
+pub(super) fn retained<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
     match result {
         Err(Error::HistoryPruned { .. } | Error::HistoryPurged { .. } | Error::BaseDeleted { .. }) => {
             Ok(None)
@@ -248,8 +122,7 @@ impl Overview {
         let viewers: BTreeMap<&ProjectName, &EnvironmentId> =
             reaches.iter().filter(|_| includes_bases).map(|reach| (&reach.id.project, &reach.id)).collect();
         let size = if *filter == ActivityFilter::default() { page.size } else { EXAMINED_MAX.max(page.size) };
-        let mut candidates = NewestChanges { after: page.after, size, first: BTreeMap::new() };
-        candidates.gather_all(view, reaches, includes_bases).await?;
+        let mut candidates = NewestChanges::find(view, reaches, includes_bases, page.after, size).await?;
 
         let mut items = Vec::new();
         let mut last = None;

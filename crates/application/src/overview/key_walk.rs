@@ -2,15 +2,15 @@
 
 use super::reach::Reach;
 use super::{Overview, ProjectPart};
-use crate::documents::history::Instant;
+use crate::documents::history::{Instant, layer_at};
 use crate::documents::{ConfigList, require_retained};
 use crate::error::Error;
-use crate::layers::{ResolvedConfig, candidate_keys, content_bytes, past};
+use crate::layers::{ResolvedConfig, base_at, candidate_keys, content_bytes, past};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
-use crate::request::{Page, PageRequest, RequestContext, yield_now};
+use crate::request::{INLINE_BYTES_MAX, Page, PageRequest, RequestContext, yield_now};
 use crate::secrets::HistoryCover;
-use domain::{ConfigKey, Revision};
+use domain::{ConfigKey, EnvironmentId, Revision};
 use std::collections::BTreeSet;
 
 /// Number of keys of each environment that are looked up at a time.
@@ -32,6 +32,8 @@ pub(super) struct KeyWalk<'a> {
     batch: BTreeSet<ConfigKey>,
     /// Whether keys may follow the batch.
     has_more: bool,
+    /// Whether the base of each environment is in the walk too.
+    has_all_bases: bool,
     reads: usize,
     bytes: usize,
 }
@@ -82,6 +84,7 @@ impl<'a> KeyWalk<'a> {
             last: None,
             batch: BTreeSet::new(),
             has_more: false,
+            has_all_bases: false,
             reads: 0,
             bytes: 0,
         })
@@ -93,6 +96,11 @@ impl<'a> KeyWalk<'a> {
             let environment = self.view.state.environment(&reach.id);
             environment.is_some_and(|environment| environment.revision <= self.instant.revision)
         });
+        let is_walked = |base: EnvironmentId| reaches.iter().any(|reach| reach.id == base);
+        let has_base = |reach: &Reach| {
+            base_at(&self.view, &reach.id, self.instant).is_ok_and(|base| base.is_none_or(is_walked))
+        };
+        self.has_all_bases = reaches.iter().all(has_base);
         self.reaches = reaches;
         self.last = after;
         self.batch.clear();
@@ -153,6 +161,38 @@ impl<'a> KeyWalk<'a> {
             configs.push(config);
         }
         Ok(configs)
+    }
+
+    /// Whether a stored layer of the key may pass a test, which is much quicker to learn than its effective documents. The
+    /// test gets only small layers, and only if the walk covers them all, so that no hidden layer affects the page.
+    pub(super) async fn has_layer(
+        &mut self,
+        key: &ConfigKey,
+        may_match: impl Fn(&str) -> bool + Sync,
+    ) -> Result<bool, Error> {
+        if !self.has_all_bases || !self.reaches.iter().all(|reach| reach.covers(key)) {
+            return Ok(true);
+        }
+        for reach in &self.reaches {
+            let id = reach.id.config(key);
+            let layer = layer_at(&self.view, &id, self.instant, &mut self.reads).await?;
+            let Some((version, content)) = layer.and_then(|layer| Some((layer.version, layer.content?)))
+            else {
+                continue;
+            };
+            // A seal may have come to cover a value of an earlier version.
+            let is_current = self.view.state.config(&id).is_some_and(|config| config.version == version);
+            let text = content.as_str();
+            if !is_current || text.len() > INLINE_BYTES_MAX || may_match(text) {
+                return Ok(true);
+            }
+            self.bytes += text.len();
+        }
+
+        // As in `configs`, which this key does not reach.
+        self.reads += 1;
+        yield_now().await;
+        Ok(false)
     }
 
     pub(super) fn cover(&self) -> HistoryCover<'_> {

@@ -12,6 +12,7 @@ mod follower;
 mod key_names;
 mod key_walk;
 mod matrix;
+mod newest_changes;
 mod reach;
 mod reader_effect;
 mod search;

@@ -66,6 +66,10 @@ pub(super) async fn search_walk(
     let mut items = Vec::new();
     while let Some(key) = walk.next(listed + items.len())? {
         let key_matches = text.is_in(key.as_str());
+        // Every value of an effective document is in one of its layers, with its whole path.
+        if !key_matches && !walk.has_layer(&key, |layer| text.may_be_in(key.as_str(), layer)).await? {
+            continue;
+        }
         let configs = walk.configs(&key).await?;
         let mut found =
             FoundConfig { key, key_matches, environments: Vec::new(), values: Vec::new(), has_more: false };

@@ -4,7 +4,7 @@
 //! disconnected.
 
 use async_trait::async_trait;
-use domain::{ConfigId, ConfigRevision, EnvironmentId, KeyFilter, Revision};
+use domain::{ConfigId, ConfigRevision, EnvironmentId, KeyFilter, Revision, Version};
 use std::fmt;
 use std::sync::Arc;
 
@@ -33,6 +33,15 @@ impl ChangePosition {
     pub fn is_end(self) -> bool {
         self.index == u32::MAX
     }
+}
+
+/// A part of the log of changes to all configs, without their documents.
+#[derive(Clone, Debug)]
+pub struct LoggedChanges {
+    /// The version that each change made, the newest first. It may have been pruned since.
+    pub changes: Vec<(ChangePosition, ConfigId, Version)>,
+    /// The log has all changes from this revision on, and none before it.
+    pub retained_from: Revision,
 }
 
 /// The changes that a watcher requests.

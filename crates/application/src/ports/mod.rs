@@ -23,7 +23,7 @@ pub use backup::{
 };
 pub use changes::{
     CHANGES_READ_BYTES_MAX, CHANGES_READ_MAX, ChangePosition, ChangeQuery, ChangeSelector, ChangeSignal,
-    Changes, ConfigChange,
+    Changes, ConfigChange, LoggedChanges,
 };
 pub use clock::Clock;
 pub use cluster::{

@@ -1,6 +1,6 @@
 //! Reading the replicated state and the archive.
 
-use super::{ChangeQuery, ChangeSignal, Changes, ConsensusError};
+use super::{ChangePosition, ChangeQuery, ChangeSignal, Changes, ConsensusError, LoggedChanges};
 use async_trait::async_trait;
 use domain::{
     AuditEntry, ConfigId, ConfigRevision, EnvironmentId, KeyFilter, Revision, SchemaId, SchemaRevision,
@@ -116,6 +116,16 @@ pub trait Archive: Send + Sync {
 
     /// The requested changes to configs, in order, within the limits of one read.
     fn config_changes(&self, wanted: &ChangeQuery<'_>) -> Result<Changes, ArchiveError>;
+
+    /// The last `limit` changes to any configs before a position. Returns fewer only at the start of the log. An archive
+    /// without a log retains no change.
+    fn changes_before(
+        &self,
+        _position: ChangePosition,
+        _limit: usize,
+    ) -> Result<LoggedChanges, ArchiveError> {
+        Ok(LoggedChanges { changes: Vec::new(), retained_from: Revision(u64::MAX) })
+    }
 
     /// A version of a schema; `None` if it does not exist.
     fn schema_revision(

@@ -125,14 +125,14 @@ impl RequestContext {
         bytes: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Error> {
-        self.work_if_needed(bytes, move || (work(), true)).await
+        self.measured_work(bytes, move || (work(), bytes)).await
     }
 
-    /// As [`Self::work`], but the work also returns whether it was needed. If not, it costs the tenant nothing.
-    pub(crate) async fn work_if_needed<T: Send + 'static>(
+    /// As [`Self::work`], but `bytes` is only an estimate. The tenant pays for the bytes that the work returns.
+    pub async fn measured_work<T: Send + 'static>(
         &self,
         bytes: usize,
-        work: impl FnOnce() -> (T, bool) + Send + 'static,
+        work: impl FnOnce() -> (T, usize) + Send + 'static,
     ) -> Result<T, Error> {
         let Some(threads) = self.threads.as_ref().filter(|_| bytes > INLINE_BYTES_MAX) else {
             return Ok(work().0);
@@ -142,12 +142,12 @@ impl RequestContext {
         let slot = Arc::new(Mutex::new(None));
         let filled = slot.clone();
         let detached = move || {
-            let (result, was_needed) = work();
+            let (result, cost) = work();
             *filled.lock() = Some(result);
-            was_needed
+            cost
         };
 
-        threads.run(bytes, Box::new(detached)).await?;
+        threads.run(Box::new(detached)).await?;
         let result = slot.lock().take();
         result.ok_or_else(|| Error::Internal("the work on a document did not run".into()))
     }

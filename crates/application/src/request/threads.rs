@@ -8,15 +8,15 @@ use std::time::Duration;
 /// Maximum size of documents for work on the threads that serve requests, in bytes. Parsing them takes less than 1 ms.
 pub const INLINE_BYTES_MAX: usize = 64 * 1024;
 
-/// Work that owns its data. Returns `false` if it turned out to be unnecessary, so that it costs the tenant nothing.
-pub type DetachedWork = Box<dyn FnOnce() -> bool + Send>;
+/// Work that owns its data. Returns what it costs the tenant, as the bytes of documents that take as long to parse.
+pub type DetachedWork = Box<dyn FnOnce() -> usize + Send>;
 
 /// The blocking threads that one request may use.
 #[async_trait]
 pub trait BlockingThreads: fmt::Debug + Send + Sync {
-    /// Runs work on `bytes` of documents on a blocking thread, in the tenant's turn. Fails with [`Error::Overloaded`]
+    /// Runs work on a blocking thread, in the tenant's turn. Fails with [`Error::Overloaded`]
     /// if the turn does not come in time. Work that has not begun is dropped with the future.
-    async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error>;
+    async fn run(&self, work: DetachedWork) -> Result<(), Error>;
 
     /// Lets time pass while another request does work that this request needs too.
     async fn pause(&self, time: Duration);

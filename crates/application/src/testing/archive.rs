@@ -1,6 +1,8 @@
 //! A fake archive in memory.
 
-use crate::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
+use crate::ports::{
+    Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes, LoggedChanges,
+};
 use domain::{
     AuditEntry, Commit, ConfigId, ConfigRevision, Event, Revision, SchemaId, SchemaRevision, SchemaVersion,
     Version,
@@ -132,6 +134,16 @@ impl Archive for MemoryArchive {
                 }
             }
             selection.finish()
+        })
+    }
+
+    fn changes_before(&self, position: ChangePosition, limit: usize) -> Result<LoggedChanges, ArchiveError> {
+        self.read(|tables| {
+            let earlier = tables.changes.range(..position).rev().take(limit);
+            let retained = earlier.take_while(|(position, _)| position.revision > tables.pruned);
+            let changes =
+                retained.map(|(position, (id, version))| (*position, id.clone(), *version)).collect();
+            LoggedChanges { changes, retained_from: tables.pruned.next() }
         })
     }
 

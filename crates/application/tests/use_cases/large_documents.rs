@@ -24,9 +24,10 @@ struct FakeThreads(Mutex<Vec<usize>>);
 
 #[async_trait]
 impl BlockingThreads for FakeThreads {
-    async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error> {
+    async fn run(&self, work: DetachedWork) -> Result<(), Error> {
         tokio::time::sleep(Duration::from_millis(10)).await;
-        if work() {
+        let bytes = work();
+        if bytes > 0 {
             self.0.lock().push(bytes / LARGE);
         }
         Ok(())

@@ -18,18 +18,13 @@ pub(super) struct CallEvaluations(Option<Arc<EvaluationList>>);
 struct EvaluationList {
     flags: Mutex<Vec<EvaluatedFlag>>,
     /// That of the request or the job inside of which this job runs.
-    #[cfg(feature = "open-feature")]
     outer: Option<Arc<Self>>,
 }
 
 impl CallEvaluations {
     pub(super) fn new(routes: &RouteCounter) -> Self {
         Self(routes.may_watch_flags().then(|| {
-            Arc::new(EvaluationList {
-                flags: Mutex::default(),
-                #[cfg(feature = "open-feature")]
-                outer: CURRENT.try_with(Arc::clone).ok(),
-            })
+            Arc::new(EvaluationList { flags: Mutex::default(), outer: CURRENT.try_with(Arc::clone).ok() })
         }))
     }
 
@@ -55,18 +50,29 @@ impl CallEvaluations {
 }
 
 /// Adds an evaluation to the calls that are being polled, if its flag is watched.
-#[cfg(feature = "open-feature")]
+#[inline]
 pub(super) fn note_variant(routes: &RouteCounter, key: &str, variant: &str) {
-    const FLAGS_MAX: usize = 4;
+    if routes.may_watch_flags() && routes.may_watch(key) {
+        // Outside of a call, there is nothing to count.
+        let _ = CURRENT.try_with(|current| note_in_calls(current, routes, key, variant));
+    }
+}
 
-    let Ok(current) = CURRENT.try_with(Arc::clone) else { return };
-    if !routes.with(|table, now| table.is_watched(key, now)) {
+fn note_in_calls(current: &Arc<EvaluationList>, routes: &RouteCounter, key: &str, variant: &str) {
+    const FLAGS_MAX: usize = 4;
+    let has_room =
+        |flags: &[EvaluatedFlag]| flags.len() < FLAGS_MAX && flags.iter().all(|flag| flag.key != key);
+    let lists = || std::iter::successors(Some(current), |list| list.outer.as_ref());
+
+    // All calls share the lock of the routes, so only a call's first evaluation of a flag takes it.
+    if !lists().any(|list| has_room(&locked(&list.flags)))
+        || !routes.with(|table, now| table.is_watched(key, now))
+    {
         return;
     }
-
-    for list in std::iter::successors(Some(&current), |list| list.outer.as_ref()) {
+    for list in lists() {
         let mut flags = locked(&list.flags);
-        if flags.len() < FLAGS_MAX && flags.iter().all(|flag| flag.key != key) {
+        if has_room(&flags) {
             flags.push(EvaluatedFlag { key: key.to_owned(), variant: variant.to_owned() });
         }
     }

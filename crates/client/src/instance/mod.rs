@@ -8,6 +8,7 @@ mod delay;
 mod difference;
 mod evaluations;
 mod faults;
+mod flag_use;
 mod job;
 mod layer;
 mod ledger;
@@ -50,8 +51,8 @@ pub use layer::{CountedBody, WorkLayer, WorkService};
 #[cfg(feature = "open-feature")]
 pub use live::GuardianProvider;
 pub use live::{
-    ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
-    OFFLINE_FILE_VARIABLE, offline_configs,
+    ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianFlags, GuardianStatus, LiveConfig,
+    LiveSnapshot, OFFLINE_FILE_VARIABLE, offline_configs,
 };
 #[cfg(feature = "tracing-subscriber")]
 pub use log_layer::LogLayer;

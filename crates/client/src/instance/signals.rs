@@ -1,10 +1,10 @@
 //! Counts the good and bad events and the work of an application, for its reports.
 
 use super::faults::ClientFaults;
+use super::flag_use::FlagUse;
 use super::lock::locked;
 use super::options::{InstanceOptions, is_label_name};
 use super::routes::RouteCounter;
-use super::usage::FlagUse;
 use super::work::{WorkOutcome, WorkTally};
 use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
 use parking_lot::{Mutex, MutexGuard};
@@ -18,6 +18,7 @@ use std::time::Duration;
 const SIGNALS_MAX: usize = 8;
 pub(super) const SLOW_SIGNAL: &str = "http_slow";
 const LOGS_SIGNAL: &str = "logs";
+const FLAGS_SIGNAL: &str = "flags";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their
 /// counts, and work on any thread.
@@ -109,6 +110,10 @@ impl InstanceSignals {
         }
     }
 
+    pub(super) fn notify(&self, text: &str) {
+        self.0.options.notify(text);
+    }
+
     pub(super) fn logged_errors(&self) -> &OnceLock<Arc<AtomicU64>> {
         &self.0.logged_errors
     }
@@ -143,8 +148,12 @@ impl InstanceSignals {
     fn counts(&self) -> BTreeMap<String, SignalCountsBody> {
         let counters = self.0.slots.iter().filter_map(OnceLock::get).chain(&self.0.built_in);
         let counts = counters.map(|counter| {
-            let bad = counter.bad.load(Ordering::Relaxed);
-            (counter.name.clone(), SignalCountsBody::new(counter.good.load(Ordering::Relaxed) + bad, bad))
+            let (good, bad) = if counter.name == FLAGS_SIGNAL { self.0.flag_use.counts() } else { (0, 0) };
+            let bad = bad + counter.bad.load(Ordering::Relaxed);
+            (
+                counter.name.clone(),
+                SignalCountsBody::new(good + counter.good.load(Ordering::Relaxed) + bad, bad),
+            )
         });
         counts.filter(|(_, counts)| counts.total > 0).collect()
     }

@@ -6,10 +6,10 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse as _, Response};
-use flags::{DrivenProvider, FlagQuestion};
+use flags::{DrivenProvider, FlagQuestion, answer_directly};
 use futures_util::{StreamExt as _, stream};
 use guardian_client::api::Document;
-use guardian_client::{FakeGuardian, Guardian, GuardianBuilder, LiveConfig};
+use guardian_client::{FakeGuardian, FlagContext, Guardian, GuardianBuilder, LiveConfig};
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -161,6 +161,7 @@ impl DrivenClient {
                 );
             }
             "flags" => return Ok(self.provider(guardian?).await.answer(command.evaluations).await),
+            "direct_flags" => return Ok(answer_directly(&guardian?.flags(), command.evaluations)),
             "flags_status" => return Ok(self.provider(guardian?).await.status().into()),
             "close" => guardian?.close().await,
             other => return Err(format!("the Rust client has no {other}").into()),
@@ -221,7 +222,11 @@ impl DrivenClient {
             path if path.starts_with("/flag/") => {
                 let guardian = self.state().guardian.clone().expect("only an open client serves");
                 let user = uri.query().unwrap_or_default().trim_start_matches("user=");
-                let is_on = self.provider(guardian).await.is_on(&path["/flag/".len()..], user).await;
+                let key = &path["/flag/".len()..];
+                let is_on = match user.strip_suffix("&direct=1") {
+                    Some(user) => guardian.flags().is_on(key, &FlagContext::new(user)),
+                    None => self.provider(guardian).await.is_on(key, user).await,
+                };
                 if is_on { StatusCode::INTERNAL_SERVER_ERROR } else { StatusCode::OK }.into_response()
             }
             path => {

@@ -1,6 +1,6 @@
-//! The commands of the driver that evaluate flags through an OpenFeature client.
+//! The commands of the driver that evaluate flags, directly or through an OpenFeature client.
 
-use guardian_client::{Guardian, GuardianProvider};
+use guardian_client::{FlagContext, Guardian, GuardianFlags, GuardianProvider};
 use open_feature::provider::{FeatureProvider as _, ProviderStatus};
 use open_feature::{
     Client, EvaluationContext, EvaluationContextFieldValue as Field, EvaluationDetails, EvaluationResult,
@@ -53,6 +53,21 @@ impl DrivenProvider {
         }
         answers.into()
     }
+}
+
+pub fn answer_directly(flags: &GuardianFlags, questions: Vec<FlagQuestion>) -> Value {
+    let answer = |FlagQuestion { key, r#type, context }| -> Value {
+        let context =
+            context.into_iter().fold(FlagContext::default(), |all, (name, value)| all.with(&name, value));
+        match r#type.as_str() {
+            "boolean" => flags.is_on(&key, &context).into(),
+            "string" => flags.value(&key, &context, String::new()).into(),
+            "integer" => flags.value(&key, &context, 0_i64).into(),
+            "float" => flags.value(&key, &context, 0.0_f64).into(),
+            _ => flags.value(&key, &context, Map::new()).into(),
+        }
+    };
+    questions.into_iter().map(answer).collect()
 }
 
 fn context_of(members: Map<String, Value>) -> EvaluationContext {

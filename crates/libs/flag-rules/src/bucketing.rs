@@ -5,26 +5,49 @@
 //! users between variants.
 
 use crate::coercion::truncate;
+use crate::murmur::Murmur3;
 use crate::value::RuleValue;
 
 /// Maximum of one weight, and of the sum of all.
 pub(crate) const WEIGHT_MAX: u64 = 0x7fff_ffff;
 
-/// The first item of the bucket that `subject` falls into. `None` if a bucket is malformed or all weights are zero.
-pub(crate) fn choose<'b>(subject: &RuleValue, buckets: &'b [RuleValue]) -> Option<&'b RuleValue> {
-    let buckets: Vec<_> = buckets.iter().map(read_bucket).collect::<Option<_>>()?;
-    let total =
-        Some(buckets.iter().map(|(_, weight)| weight).sum::<u64>()).filter(|sum| *sum <= WEIGHT_MAX)?;
-    let mut encoded = Vec::with_capacity(subject.bytes());
-    encode(subject, &mut encoded);
-    let mut position = (u64::from(murmur3(&encoded)) * total) >> 32;
-    for (result, weight) in buckets {
-        if position < weight {
-            return Some(result);
-        }
-        position -= weight;
+/// The hash of a value.
+pub(crate) fn hash(subject: &RuleValue) -> u32 {
+    let mut out = Murmur3::default();
+    encode(subject, &mut out);
+    out.finish()
+}
+
+/// The hash of the array of these two strings.
+pub(crate) fn hash_of_user(flag_key: &str, targeting_key: &str) -> u32 {
+    let mut out = Murmur3::default();
+    encode_head(4, 2, &mut out);
+    encode_text(flag_key, &mut out);
+    encode_text(targeting_key, &mut out);
+    out.finish()
+}
+
+/// The results of the buckets, each with the sum of the weights up to its end.
+#[derive(Debug)]
+pub(crate) struct SplitBuckets(Vec<(RuleValue, u64)>);
+
+impl SplitBuckets {
+    /// `None` if a bucket is malformed, or the weights are too large.
+    pub(crate) fn read(buckets: &[RuleValue]) -> Option<Self> {
+        let mut total = 0;
+        let with_end = |bucket| {
+            let (result, weight) = read_bucket(bucket)?;
+            total += weight;
+            (total <= WEIGHT_MAX).then(|| (result.clone(), total))
+        };
+        buckets.iter().map(with_end).collect::<Option<_>>().map(Self)
     }
-    None
+
+    /// The result of the bucket that a hash falls into; `None` if all weights are zero.
+    pub(crate) fn choose(&self, hash: u32) -> Option<&RuleValue> {
+        let position = (u64::from(hash) * self.0.last()?.1) >> 32;
+        self.0.get(self.0.partition_point(|(_, end)| *end <= position)).map(|(result, _)| result)
+    }
 }
 
 fn read_bucket(bucket: &RuleValue) -> Option<(&RuleValue, u64)> {
@@ -44,7 +67,7 @@ fn is_whole(number: f64, bits: i32) -> bool {
     number.fract() == 0.0 && (-(2_f64.powi(63))..2_f64.powi(bits)).contains(&number)
 }
 
-fn encode(value: &RuleValue, out: &mut Vec<u8>) {
+fn encode(value: &RuleValue, out: &mut Murmur3) {
     match value {
         RuleValue::Null => out.push(0xf6),
         RuleValue::Bool(value) => out.push(0xf4 + u8::from(*value)),
@@ -68,12 +91,12 @@ fn encode(value: &RuleValue, out: &mut Vec<u8>) {
     }
 }
 
-fn encode_text(text: &str, out: &mut Vec<u8>) {
+fn encode_text(text: &str, out: &mut Murmur3) {
     encode_head(3, text.len() as u64, out);
-    out.extend(text.as_bytes());
+    out.write(text.as_bytes());
 }
 
-fn encode_head(major_type: u8, argument: u64, out: &mut Vec<u8>) {
+fn encode_head(major_type: u8, argument: u64, out: &mut Murmur3) {
     let bytes = argument.to_be_bytes();
     let (information, length) = match argument {
         0..24 => (bytes[7], 0),
@@ -83,7 +106,7 @@ fn encode_head(major_type: u8, argument: u64, out: &mut Vec<u8>) {
         _ => (27, 8),
     };
     out.push((major_type << 5) | information);
-    out.extend(&bytes[8 - length..]);
+    out.write(&bytes[8 - length..]);
 }
 
 #[expect(
@@ -91,7 +114,7 @@ fn encode_head(major_type: u8, argument: u64, out: &mut Vec<u8>) {
     clippy::cast_sign_loss,
     reason = "a cast is used only if it is exact"
 )]
-fn encode_number(number: f64, out: &mut Vec<u8>) {
+fn encode_number(number: f64, out: &mut Murmur3) {
     let single = number as f32;
     if is_whole(number, 64) && number >= 0.0 {
         encode_head(0, number as u64, out);
@@ -99,13 +122,13 @@ fn encode_number(number: f64, out: &mut Vec<u8>) {
         encode_head(1, (number as i64).unsigned_abs() - 1, out);
     } else if let Some(half) = half_precision(number) {
         out.push(0xf9);
-        out.extend(half.to_be_bytes());
+        out.write(&half.to_be_bytes());
     } else if f64::from(single).to_bits() == number.to_bits() {
         out.push(0xfa);
-        out.extend(single.to_be_bytes());
+        out.write(&single.to_be_bytes());
     } else {
         out.push(0xfb);
-        out.extend(number.to_be_bytes());
+        out.write(&number.to_be_bytes());
     }
 }
 
@@ -121,19 +144,4 @@ fn half_precision(number: f64) -> Option<u16> {
     let shift = units.bit_width().saturating_sub(11);
     let bits = (units.trailing_zeros() >= shift).then(|| (u64::from(shift) << 10) + (units >> shift))?;
     Some(sign | u16::try_from(bits).ok()?)
-}
-
-/// The variant for x86 with 32 bits, and the seed 0.
-fn murmur3(bytes: &[u8]) -> u32 {
-    let scramble = |word: u32| word.wrapping_mul(0xcc9e_2d51).rotate_left(15).wrapping_mul(0x1b87_3593);
-    let (words, tail) = bytes.as_chunks::<4>();
-    let mut hash = words.iter().fold(0_u32, |hash, word| {
-        (hash ^ scramble(u32::from_le_bytes(*word))).rotate_left(13).wrapping_mul(5).wrapping_add(0xe654_6b64)
-    });
-    hash ^= scramble(tail.iter().rev().fold(0, |word, byte| (word << 8) | u32::from(*byte)));
-    hash ^= u32::try_from(bytes.len()).unwrap_or(u32::MAX);
-    for (shift, factor) in [(16, 0x85eb_ca6b), (13, 0xc2b2_ae35)] {
-        hash = (hash ^ (hash >> shift)).wrapping_mul(factor);
-    }
-    hash ^ (hash >> 16)
 }

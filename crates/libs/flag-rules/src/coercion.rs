@@ -5,9 +5,6 @@ use crate::value::RuleValue;
 use std::borrow::Cow;
 use std::cmp::Ordering;
 
-/// Maximum length of a number as text, which never has an exponent.
-pub(crate) const NUMBER_TEXT_BYTES_MAX: usize = 330;
-
 /// False for `null`, `false`, zero, and empty strings, arrays and objects.
 pub(crate) fn is_truthy(value: &RuleValue) -> bool {
     match value {
@@ -30,7 +27,10 @@ pub(crate) fn order(a: &RuleValue, b: &RuleValue) -> Option<Ordering> {
 
 /// The operator `==`. `null` equals only itself; arrays and objects equal nothing.
 pub(crate) fn is_equal(a: &RuleValue, b: &RuleValue) -> bool {
-    a.is_null() == b.is_null() && order(a, b) == Some(Ordering::Equal)
+    match (a, b) {
+        (RuleValue::Text(a), RuleValue::Text(b)) => **a == **b,
+        _ => a.is_null() == b.is_null() && order(a, b) == Some(Ordering::Equal),
+    }
 }
 
 fn comparable(value: &RuleValue) -> Option<f64> {

@@ -3,12 +3,15 @@
 use crate::value::{RuleMembers, RuleValue, rule_members};
 use exact_json::{CompactError, JsonNode};
 
-/// An evaluation context.
-#[derive(Debug)]
+pub(crate) const TARGETING_KEY: &str = "targetingKey";
+
+/// What the rules of flags know about a user: a targeting key, and attributes that are JSON values. Make one for a
+/// request, and use it for all flags. The default has neither.
+#[derive(Clone, Debug, Default)]
 pub struct FlagContext {
+    pub(crate) targeting_key: Option<RuleValue>,
+    /// All other members.
     pub(crate) members: RuleMembers,
-    /// The size of the context as one value.
-    pub(crate) bytes: usize,
 }
 
 impl FlagContext {
@@ -16,6 +19,23 @@ impl FlagContext {
     pub const BYTES_MAX: usize = 32 * 1024;
     /// Maximum nesting of arrays and objects.
     pub const NESTING_MAX: usize = 16;
+
+    /// The context of the user with this targeting key, which decides the user's bucket in a split.
+    pub fn new(targeting_key: &str) -> Self {
+        Self { targeting_key: Some(targeting_key.into()), members: RuleMembers::new() }
+    }
+
+    /// The context with a further attribute.
+    #[must_use]
+    pub fn with(mut self, name: &str, value: impl Into<serde_json::Value>) -> Self {
+        let value = RuleValue::from(&value.into());
+        if name == TARGETING_KEY {
+            self.targeting_key = Some(value);
+        } else {
+            self.members.insert(name.into(), value);
+        }
+        self
+    }
 
     /// Reads a JSON object within the two limits. The error is a message for the client.
     pub fn parse(json: &str) -> Result<Self, String> {
@@ -31,11 +51,17 @@ impl FlagContext {
         let Some(JsonNode::Object(members)) = exact_json::parse(&compact) else {
             return Err("the context must be a JSON object".to_owned());
         };
-        let members = rule_members(&members);
-        // A split would put no such user into a bucket, and all would get the default variant.
-        if members.get("targetingKey").is_some_and(|key| key.as_text().is_none() && !key.is_null()) {
-            return Err("targetingKey must be a string".to_owned());
-        }
-        Ok(Self { bytes: RuleValue::object_bytes(&members), members })
+        let mut members = rule_members(&members);
+        let context = Self { targeting_key: members.remove(TARGETING_KEY), members };
+        context.fault().map(str::to_owned).map_or(Ok(context), Err)
+    }
+
+    /// Why no rule can be evaluated for the context. A split would put a user whose key is no string into no bucket, and
+    /// all such users would get the default variant.
+    pub fn fault(&self) -> Option<&'static str> {
+        self.targeting_key
+            .as_ref()
+            .filter(|key| key.as_text().is_none() && !key.is_null())
+            .map(|_| "targetingKey must be a string")
     }
 }

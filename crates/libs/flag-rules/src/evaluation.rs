@@ -1,24 +1,25 @@
 //! One evaluation of a rule for a context.
 //!
 //! The size of every value that a part of the rule returns counts as work. No operator does more than a constant times
-//! the size of its operands, so the limit on work bounds both time and memory.
+//! the size of its operands, so the limit on work bounds both time and memory. Values are borrowed from the rule and the
+//! context wherever possible, so that threads which share a flag write to no shared memory.
 
-use crate::bucketing;
-use crate::coercion::{is_truthy, number, parse_number, text, truncate, wrong_type};
-use crate::context::FlagContext;
+use crate::bucketing::{self, SplitBuckets};
+use crate::coercion::{is_truthy, number, text, truncate, wrong_type};
+use crate::context::{FlagContext, TARGETING_KEY};
 use crate::fault::FlagFailure;
 use crate::functions::{self, operand};
-use crate::operator::RuleFunction;
-use crate::rule::TargetingRule;
-use crate::value::RuleValue;
-use std::cell::OnceCell;
+use crate::operator::{RuleFunction, RuleTest};
+use crate::path::{descend, steps_of};
+use crate::step::RuleStep;
+use crate::value::{RuleValue, VALUE_BYTES};
+use std::borrow::Cow;
+use std::cell::{Cell, OnceCell};
 
 /// Maximum work of one evaluation, in bytes.
 pub(crate) const WORK_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// The member that the evaluation adds to the context. It hides a member of the client with this name.
-const PROPERTIES: &str = "$flagd";
-/// Maximum size of that member, for a flag key of up to 512 bytes.
-pub(crate) const PROPERTIES_BYTES_MAX: usize = 640;
+pub(crate) const PROPERTIES: &str = "$flagd";
 
 pub(crate) struct RuleEvaluation<'a> {
     key: &'a str,
@@ -26,8 +27,11 @@ pub(crate) struct RuleEvaluation<'a> {
     unix_seconds: i64,
     properties: OnceCell<RuleValue>,
     whole_context: OnceCell<RuleValue>,
-    pub(crate) work_bytes: usize,
+    work_bytes: Cell<usize>,
+    work_bytes_max: usize,
 }
+
+type StepResult<'v> = Result<Cow<'v, RuleValue>, FlagFailure>;
 
 impl<'a> RuleEvaluation<'a> {
     pub(crate) fn new(key: &'a str, context: &'a FlagContext, unix_seconds: i64) -> Self {
@@ -37,45 +41,79 @@ impl<'a> RuleEvaluation<'a> {
             unix_seconds,
             properties: OnceCell::new(),
             whole_context: OnceCell::new(),
-            work_bytes: 0,
+            work_bytes: Cell::new(0),
+            work_bytes_max: WORK_BYTES_MAX,
         }
     }
 
-    pub(crate) fn evaluate(&mut self, rule: &TargetingRule) -> Result<RuleValue, FlagFailure> {
-        let value = match rule {
-            TargetingRule::Constant(value) => value.clone(),
-            TargetingRule::List(items) => {
-                RuleValue::list(items.iter().map(|item| self.evaluate(item)).collect::<Result<_, _>>()?)
+    /// The same with a limit on work that may be lower.
+    pub(crate) fn within(self, work_bytes: usize) -> Self {
+        Self { work_bytes_max: work_bytes.min(WORK_BYTES_MAX), ..self }
+    }
+
+    pub(crate) fn work_bytes(&self) -> usize {
+        self.work_bytes.get()
+    }
+
+    /// Returns whether the work is still within its limit.
+    pub(crate) fn spend(&self, bytes: usize) -> bool {
+        self.work_bytes.set(self.work_bytes() + bytes);
+        self.work_bytes() <= self.work_bytes_max
+    }
+
+    /// Constants and attributes are most steps of a rule, so they cost no call.
+    #[inline]
+    pub(crate) fn evaluate<'v>(&'v self, step: &'v RuleStep) -> StepResult<'v> {
+        let value = match step {
+            RuleStep::Constant(value) => Cow::Borrowed(value),
+            RuleStep::Attribute { path, default } => {
+                self.spend(path.bytes());
+                Cow::Borrowed(self.follow(path.steps()).filter(|found| !found.is_null()).unwrap_or(default))
             }
-            TargetingRule::If(operands) => self.branch(operands)?,
-            TargetingRule::Junction { decisive, operands } => self.junction(*decisive, operands)?,
-            TargetingRule::Call { name, function, operands } => {
-                let given = self.evaluate(operands)?;
-                let result = self.call(*function, &given);
-                result.map_err(|cause| FlagFailure::new(format!("the operator \"{name}\" {cause}")))?
-            }
+            _ => self.operation(step)?,
         };
-        self.work_bytes += value.bytes();
-        if self.work_bytes > WORK_BYTES_MAX {
-            return Err(FlagFailure::new(format!(
-                "the rule handles more than {WORK_BYTES_MAX} bytes for this context; send a smaller context"
-            )));
-        }
-        Ok(value)
+        if self.spend(value.bytes()) { Ok(value) } else { Err(too_much_work()) }
     }
 
-    fn branch(&mut self, operands: &[TargetingRule]) -> Result<RuleValue, FlagFailure> {
+    fn operation<'v>(&'v self, step: &'v RuleStep) -> StepResult<'v> {
+        let named = |name: &str, cause| FlagFailure::new(format!("the operator \"{name}\" {cause}"));
+        Ok(match step {
+            RuleStep::Constant(_) | RuleStep::Attribute { .. } => return self.evaluate(step),
+            RuleStep::List(items) => {
+                let values = items.iter().map(|item| self.evaluate(item).map(Cow::into_owned));
+                Cow::Owned(RuleValue::list(values.collect::<Result<_, _>>()?))
+            }
+            RuleStep::If(operands) => return self.branch(operands),
+            RuleStep::Junction { decisive, operands } => return self.junction(*decisive, operands),
+            RuleStep::Test { name, test, operands } => {
+                let (first, second) = (self.evaluate(&operands[0])?, self.evaluate(&operands[1])?);
+                Cow::Owned(tested(*test, &[&first, &second]).map_err(|cause| named(name, cause))?)
+            }
+            RuleStep::Member { part, list } => {
+                Cow::Owned(RuleValue::Bool(list.contains(&*self.evaluate(part)?)))
+            }
+            RuleStep::Split(buckets) => Cow::Borrowed(
+                self.hash_of_user().and_then(|hash| buckets.choose(hash)).unwrap_or(&RuleValue::Null),
+            ),
+            RuleStep::Call { name, function, operands } => {
+                let given = self.evaluate(operands)?;
+                Cow::Owned(self.call(*function, &given).map_err(|cause| named(name, cause))?)
+            }
+        })
+    }
+
+    fn branch<'v>(&'v self, operands: &'v [RuleStep]) -> StepResult<'v> {
         let (branches, otherwise) = operands.as_chunks::<2>();
         for [condition, result] in branches {
-            if is_truthy(&self.evaluate(condition)?) {
+            if is_truthy(&*self.evaluate(condition)?) {
                 return self.evaluate(result);
             }
         }
-        otherwise.first().map_or(Ok(RuleValue::Null), |result| self.evaluate(result))
+        otherwise.first().map_or(Ok(Cow::Owned(RuleValue::Null)), |result| self.evaluate(result))
     }
 
-    fn junction(&mut self, decisive: bool, operands: &[TargetingRule]) -> Result<RuleValue, FlagFailure> {
-        let mut value = RuleValue::Null;
+    fn junction<'v>(&'v self, decisive: bool, operands: &'v [RuleStep]) -> StepResult<'v> {
+        let mut value = Cow::Owned(RuleValue::Null);
         for operand in operands {
             value = self.evaluate(operand)?;
             if is_truthy(&value) == decisive {
@@ -85,11 +123,7 @@ impl<'a> RuleEvaluation<'a> {
         Ok(value)
     }
 
-    pub(crate) fn call(
-        &mut self,
-        function: RuleFunction,
-        given: &RuleValue,
-    ) -> Result<RuleValue, FlagFailure> {
+    pub(crate) fn call(&self, function: RuleFunction, given: &RuleValue) -> Result<RuleValue, FlagFailure> {
         let operands = given.as_list().unwrap_or(std::slice::from_ref(given));
         Ok(match function {
             RuleFunction::Var => self.variable(given)?,
@@ -103,10 +137,11 @@ impl<'a> RuleEvaluation<'a> {
                 let missing = self.missing(paths)?;
                 RuleValue::list(if paths.len() - missing.len() < needed { missing } else { Vec::new() })
             }
-            RuleFunction::Fractional => self.fractional(operands).cloned().unwrap_or(RuleValue::Null),
-            RuleFunction::Test(test) => {
-                functions::test(test, operands)?.map_or(RuleValue::Null, RuleValue::Bool)
-            }
+            RuleFunction::Fractional => self.fractional(operands).unwrap_or(RuleValue::Null),
+            RuleFunction::Test(test) => match operands {
+                [only] => tested(test, &[only])?,
+                _ => tested(test, &operands.iter().collect::<Vec<_>>())?,
+            },
             RuleFunction::Arithmetic(arithmetic) => {
                 RuleValue::Number(functions::calculate(arithmetic, operands)?)
             }
@@ -117,18 +152,19 @@ impl<'a> RuleEvaluation<'a> {
     }
 
     /// Without a value to bucket by, it is the pair of the flag key and the targeting key.
-    fn fractional<'o>(&mut self, operands: &'o [RuleValue]) -> Option<&'o RuleValue> {
-        match operands.split_first()? {
-            (RuleValue::Null, _) => None,
-            (RuleValue::List { .. }, _) => {
-                let user = self.context.members.get("targetingKey");
-                let user = user.filter(|user| user.as_text().is_some_and(|text| !text.is_empty()))?;
-                let subject = RuleValue::list(vec![self.key.into(), user.clone()]);
-                self.work_bytes += subject.bytes();
-                bucketing::choose(&subject, operands)
-            }
-            (subject, buckets) => bucketing::choose(subject, buckets),
-        }
+    fn fractional(&self, operands: &[RuleValue]) -> Option<RuleValue> {
+        let (hash, buckets) = match operands.split_first()? {
+            (RuleValue::Null, _) => return None,
+            (RuleValue::List { .. }, _) => (self.hash_of_user()?, operands),
+            (subject, buckets) => (bucketing::hash(subject), buckets),
+        };
+        SplitBuckets::read(buckets)?.choose(hash).cloned()
+    }
+
+    fn hash_of_user(&self) -> Option<u32> {
+        let user = self.context.targeting_key.as_ref()?.as_text().filter(|user| !user.is_empty())?;
+        self.spend(3 * VALUE_BYTES + self.key.len() + user.len());
+        Some(bucketing::hash_of_user(self.key, user))
     }
 
     fn missing(&self, paths: &[RuleValue]) -> Result<Vec<RuleValue>, FlagFailure> {
@@ -157,17 +193,17 @@ impl<'a> RuleEvaluation<'a> {
 
     /// Follows a path of names and indexes with dots between them.
     pub(crate) fn find(&self, path: &str) -> Option<&RuleValue> {
-        let mut steps = path.split('.').filter(|step| !step.is_empty());
+        self.follow(steps_of(path))
+    }
+
+    fn follow<'p>(&self, mut steps: impl Iterator<Item = &'p str>) -> Option<&RuleValue> {
         let start = match steps.next() {
             None => self.whole_context(),
             Some(PROPERTIES) => self.properties(),
+            Some(TARGETING_KEY) => self.context.targeting_key.as_ref()?,
             Some(name) => self.context.members.get(name)?,
         };
-        steps.try_fold(start, |value, step| match value {
-            RuleValue::Object { members, .. } => members.get(step),
-            RuleValue::List { items, .. } => items.get(usize::try_from(truncate(parse_number(step)?)).ok()?),
-            _ => None,
-        })
+        steps.try_fold(start, descend)
     }
 
     #[expect(clippy::cast_precision_loss, reason = "times in seconds are far below 2^53")]
@@ -181,8 +217,20 @@ impl<'a> RuleEvaluation<'a> {
     fn whole_context(&self) -> &RuleValue {
         self.whole_context.get_or_init(|| {
             let mut members = self.context.members.clone();
+            members.extend(self.context.targeting_key.clone().map(|key| (TARGETING_KEY.into(), key)));
             members.insert(PROPERTIES.into(), self.properties().clone());
             RuleValue::object(members)
         })
     }
+}
+
+fn tested(test: RuleTest, operands: &[&RuleValue]) -> Result<RuleValue, FlagFailure> {
+    Ok(functions::test(test, operands)?.map_or(RuleValue::Null, RuleValue::Bool))
+}
+
+#[cold]
+fn too_much_work() -> FlagFailure {
+    FlagFailure::new(format!(
+        "the rule handles more than {WORK_BYTES_MAX} bytes for this context; send a smaller context"
+    ))
 }

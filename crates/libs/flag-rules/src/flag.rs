@@ -3,12 +3,15 @@
 use crate::check::check_rule;
 use crate::coercion::variant_name;
 use crate::context::FlagContext;
-use crate::evaluation::{PROPERTIES_BYTES_MAX, RuleEvaluation, WORK_BYTES_MAX};
+use crate::evaluation::{PROPERTIES, RuleEvaluation};
 use crate::fault::{FlagFailure, FlagFault, FlagFaults, below, quoted};
 use crate::outcomes::{FlagVariants, OutcomeCheck, unknown_variant};
-use crate::rule::{RuleCost, TargetingRule};
+use crate::rule::TargetingRule;
+use crate::step::RuleStep;
 use crate::value::RuleValue;
 use exact_json::{JsonMember, JsonNode};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 const MEMBERS: [&str; 6] = ["state", "variants", "defaultVariant", "targeting", "description", "metadata"];
 /// Maximum length of the targeting rule as compact JSON, in bytes.
@@ -22,16 +25,19 @@ const RULE_MEMORY_FACTOR: usize = 4;
 #[derive(Debug)]
 pub struct Flag {
     is_enabled: bool,
-    variants: FlagVariants,
-    default_variant: Option<String>,
+    /// Each name with its value, sorted by name.
+    variants: Vec<(String, String)>,
+    default_variant: Option<usize>,
     targeting: Option<FlagTargeting>,
     metadata: String,
 }
 
 #[derive(Debug)]
 struct FlagTargeting {
-    rule: TargetingRule,
-    cost: RuleCost,
+    rule: RuleStep,
+    /// The members of a context that the rule may read; `None` if it may read any.
+    attributes: Option<Vec<Arc<str>>>,
+    reads_time: bool,
     memory_bytes: usize,
 }
 
@@ -44,6 +50,8 @@ pub struct FlagResult<'f> {
     /// `.0`, so that a client that asks for a float gets one.
     pub value: &'f str,
     pub reason: FlagReason,
+    /// The position of the variant in [`Flag::variants`]; `None` if the application is to use its own default.
+    pub served: Option<usize>,
 }
 
 /// Why a variant was chosen.
@@ -57,6 +65,13 @@ pub enum FlagReason {
     TargetingMatch,
     /// The flag is disabled. The result has the default variant.
     Disabled,
+}
+
+impl<'f> FlagResult<'f> {
+    /// The result for a config that is no flag: its document.
+    pub fn of_document(document: &'f str) -> Self {
+        Self { variant: "static", value: document, reason: FlagReason::Static, served: Some(0) }
+    }
 }
 
 impl Flag {
@@ -101,8 +116,8 @@ impl Flag {
         }
         Ok(Self {
             is_enabled: state.as_deref() == Some("ENABLED"),
-            variants,
-            default_variant,
+            default_variant: variants.keys().position(|name| Some(name) == default_variant.as_ref()),
+            variants: variants.into_iter().collect(),
             targeting,
             metadata,
         })
@@ -119,22 +134,45 @@ impl Flag {
         context: &FlagContext,
         unix_seconds: i64,
     ) -> Result<FlagResult<'_>, FlagFailure> {
+        self.evaluate_within(key, context, unix_seconds, usize::MAX).0
+    }
+
+    /// As [`Self::evaluate`], and also returns the work: the bytes of the values that the rule has handled. If that is
+    /// more than `work_bytes`, the evaluation may have failed only because it was cut short.
+    pub fn evaluate_within(
+        &self,
+        key: &str,
+        context: &FlagContext,
+        unix_seconds: i64,
+        work_bytes: usize,
+    ) -> (Result<FlagResult<'_>, FlagFailure>, usize) {
         if !self.is_enabled {
-            return self.default_result(FlagReason::Disabled);
+            return (Ok(FlagResult { served: None, ..self.default_result(FlagReason::Disabled) }), 0);
         }
         let Some(targeting) = &self.targeting else {
             let reason =
                 if self.default_variant.is_some() { FlagReason::Static } else { FlagReason::Default };
-            return self.default_result(reason);
+            return (Ok(self.default_result(reason)), 0);
         };
-        let outcome = RuleEvaluation::new(key, context, unix_seconds).evaluate(&targeting.rule)?;
-        match variant_name(&outcome) {
-            Some(name) => self.result(&name, FlagReason::TargetingMatch),
-            None if outcome.is_null() => self.default_result(FlagReason::Default),
-            None => {
-                Err(FlagFailure::new(format!("the rule returned {}, which is no variant", outcome.kind())))
-            }
-        }
+
+        let evaluation = RuleEvaluation::new(key, context, unix_seconds).within(work_bytes);
+        let result = evaluation.evaluate(&targeting.rule).and_then(|outcome| self.result_of(&outcome));
+        (result, evaluation.work_bytes())
+    }
+
+    /// The name and the value of each variant, sorted by name.
+    pub fn variants(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.variants.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+    }
+
+    /// The members of a context on which the result may depend, beside the targeting key; `None` if it may be any.
+    pub fn attributes(&self) -> Option<&[Arc<str>]> {
+        self.targeting.as_ref().map_or(Some(&[]), |targeting| targeting.attributes.as_deref())
+    }
+
+    /// Whether the result may depend on the time. If not, a caller need not read a clock.
+    pub fn reads_time(&self) -> bool {
+        self.targeting.as_ref().is_some_and(|targeting| targeting.reads_time)
     }
 
     /// The member `metadata`: a JSON object of booleans, numbers and strings.
@@ -147,31 +185,30 @@ impl Flag {
         let variants =
             self.variants.iter().map(|(name, value)| VARIANT_OVERHEAD_BYTES + name.len() + value.len());
         let rule = self.targeting.as_ref().map_or(0, |targeting| targeting.memory_bytes);
-        let default = self.default_variant.as_ref().map_or(0, String::len);
-        size_of::<Self>() + variants.sum::<usize>() + default + self.metadata.len() + rule
+        size_of::<Self>() + variants.sum::<usize>() + self.metadata.len() + rule
     }
 
-    /// An upper bound of the work of one evaluation, as the bytes of the values that it handles; at most 4 MiB. Zero if
-    /// no rule is evaluated.
-    pub fn cost(&self, context: &FlagContext) -> usize {
-        let context_bytes = context.bytes + PROPERTIES_BYTES_MAX;
-        let targeting = self.targeting.as_ref().filter(|_| self.is_enabled);
-        targeting.map_or(0, |targeting| targeting.cost.with_context(context_bytes).min(WORK_BYTES_MAX))
-    }
-
-    fn default_result(&self, reason: FlagReason) -> Result<FlagResult<'_>, FlagFailure> {
-        match &self.default_variant {
-            Some(name) => self.result(name, reason),
-            None => Ok(FlagResult { variant: "", value: "", reason }),
+    fn result_of(&self, outcome: &RuleValue) -> Result<FlagResult<'_>, FlagFailure> {
+        let no_variant =
+            |what: &str| FlagFailure::new(format!("the rule returned {what}, which is no variant"));
+        let Some(name) = variant_name(outcome) else {
+            let default = outcome.is_null().then(|| self.default_result(FlagReason::Default));
+            return default.ok_or_else(|| no_variant(outcome.kind()));
+        };
+        match self.variants.binary_search_by(|(own, _)| own.as_str().cmp(&name)) {
+            Ok(index) => Ok(self.result(index, FlagReason::TargetingMatch)),
+            Err(_) => Err(no_variant(&quoted(&name))),
         }
     }
 
-    fn result(&self, name: &str, reason: FlagReason) -> Result<FlagResult<'_>, FlagFailure> {
-        let found =
-            self.variants.get_key_value(name).map(|(variant, value)| FlagResult { variant, value, reason });
-        found.ok_or_else(|| {
-            FlagFailure::new(format!("the rule returned {}, which is no variant", quoted(name)))
-        })
+    fn default_result(&self, reason: FlagReason) -> FlagResult<'_> {
+        let none = FlagResult { variant: "", value: "", reason, served: None };
+        self.default_variant.map_or(none, |index| self.result(index, reason))
+    }
+
+    fn result(&self, index: usize, reason: FlagReason) -> FlagResult<'_> {
+        let (variant, value) = &self.variants[index];
+        FlagResult { variant, value, reason, served: Some(index) }
     }
 }
 
@@ -252,8 +289,13 @@ fn read_targeting(
         return None;
     }
     OutcomeCheck { variants, faults }.check(&source, POINTER, None);
-    let rule = TargetingRule::compile(&source)?;
-    Some(FlagTargeting { cost: rule.cost(), rule, memory_bytes: source.bytes() * RULE_MEMORY_FACTOR })
+
+    let rule = RuleStep::from(TargetingRule::compile(&source)?);
+    let mut names = BTreeSet::new();
+    let is_known = rule.list_attributes(&mut names);
+    let reads_time = !is_known || names.contains(PROPERTIES);
+    let attributes = is_known.then(|| names.into_iter().collect());
+    Some(FlagTargeting { rule, attributes, reads_time, memory_bytes: source.bytes() * RULE_MEMORY_FACTOR })
 }
 
 fn read_metadata(node: &JsonNode<'_>, faults: &mut FlagFaults) -> String {

@@ -15,9 +15,9 @@ pub(crate) fn operand(operands: &[RuleValue], index: usize) -> &RuleValue {
 }
 
 /// `None` if the test does not apply to operands of these types.
-pub(crate) fn test(test: RuleTest, operands: &[RuleValue]) -> Result<Option<bool>, FlagFailure> {
-    let a = operand(operands, 0);
-    let b = operand(operands, 1);
+pub(crate) fn test(test: RuleTest, operands: &[&RuleValue]) -> Result<Option<bool>, FlagFailure> {
+    let operand = |index: usize| operands.get(index).copied().unwrap_or(&RuleValue::Null);
+    let (a, b) = (operand(0), operand(1));
     let is_identical = || discriminant(a) == discriminant(b) && is_equal(a, b);
     let is_chain = |direction: Ordering, or_equal: bool| {
         let mut pairs = operands.iter().zip(operands.iter().skip(1));
@@ -38,7 +38,7 @@ pub(crate) fn test(test: RuleTest, operands: &[RuleValue]) -> Result<Option<bool
         RuleTest::In => Some(contains(b, a)?),
         RuleTest::StartsWith => texts.map(|(text, start)| text.starts_with(start)),
         RuleTest::EndsWith => texts.map(|(text, end)| text.ends_with(end)),
-        RuleTest::SemVer => b.as_text().and_then(|how| version::compare(a, how, operand(operands, 2))),
+        RuleTest::SemVer => b.as_text().and_then(|how| version::compare(a, how, operand(2))),
     })
 }
 

@@ -17,13 +17,16 @@ mod fault;
 mod flag;
 mod functions;
 mod kill;
+mod murmur;
 mod operator;
 mod outcomes;
+mod path;
 mod reach;
 mod rule;
 mod rule_doubts;
 mod segment;
 mod segment_doubts;
+mod step;
 #[cfg(test)]
 mod tests;
 mod value;

@@ -9,7 +9,7 @@
 
 use crate::coercion::{is_truthy, parse_number};
 use crate::context::FlagContext;
-use crate::evaluation::{RuleEvaluation, WORK_BYTES_MAX};
+use crate::evaluation::RuleEvaluation;
 use crate::operator::{RuleFunction, RuleTest};
 use crate::rule::TargetingRule;
 use crate::segment::SEGMENT_MARK;
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 /// Maximum number of results of one part, and of combinations of operands. Beyond it, only their truth is known.
 const RESULTS_MAX: usize = 32;
 
-static NO_CONTEXT: FlagContext = FlagContext { members: RuleMembers::new(), bytes: 0 };
+static NO_CONTEXT: FlagContext = FlagContext { targeting_key: None, members: RuleMembers::new() };
 
 /// A condition with the truth that it is to have.
 pub(crate) type TruthDemand<'r> = (&'r TargetingRule, bool);
@@ -106,8 +106,7 @@ impl ReachAnalysis {
 
     /// Returns whether work is left.
     fn spend(&mut self, bytes: usize) -> bool {
-        self.evaluation.work_bytes += bytes;
-        self.evaluation.work_bytes <= WORK_BYTES_MAX
+        self.evaluation.spend(bytes)
     }
 
     fn results(&mut self, rule: &TargetingRule, tried: TriedValue<'_>) -> Vec<PossibleResult> {

@@ -1,9 +1,7 @@
-//! A checked targeting rule, ready to evaluate, and the most that its evaluation can cost.
+//! A checked targeting rule as a tree, for its analysis. [`RuleStep`](crate::step::RuleStep) is its form for evaluation.
 
-use crate::coercion::NUMBER_TEXT_BYTES_MAX;
 use crate::operator::{OperatorSyntax, RuleFunction, RuleOperator};
-use crate::value::{RuleValue, VALUE_BYTES};
-use std::ops::Add;
+use crate::value::RuleValue;
 
 #[derive(Debug, PartialEq)]
 pub(crate) enum TargetingRule {
@@ -46,78 +44,5 @@ impl TargetingRule {
                 Self::Call { name: syntax.name, function, operands: Box::new(Self::compile(operands)?) }
             }
         })
-    }
-
-    /// An upper bound of the sizes of all values that one evaluation handles.
-    pub(crate) fn cost(&self) -> RuleCost {
-        let mut total = RuleCost::bytes(0);
-        self.result_size(&mut total);
-        total
-    }
-
-    /// An upper bound of the size of the result. Adds it to `total`, with that of every part of the rule.
-    fn result_size(&self, total: &mut RuleCost) -> RuleCost {
-        let scalar = RuleCost::bytes(VALUE_BYTES);
-        let size = match self {
-            Self::Constant(value) => RuleCost::bytes(value.bytes()),
-            Self::List(parts) | Self::If(parts) | Self::Junction { operands: parts, .. } => {
-                parts.iter().fold(scalar, |sum, part| sum + part.result_size(total))
-            }
-            Self::Call { function, operands, .. } => {
-                let given = operands.result_size(total);
-                match function {
-                    RuleFunction::Test(_) | RuleFunction::Arithmetic(_) => scalar,
-                    RuleFunction::Var => given + RuleCost::CONTEXT,
-                    RuleFunction::Missing | RuleFunction::MissingSome | RuleFunction::Merge => given + scalar,
-                    RuleFunction::Cat | RuleFunction::Substr => {
-                        given + RuleCost::bytes(operands.item_count() * NUMBER_TEXT_BYTES_MAX)
-                    }
-                    RuleFunction::Fractional => {
-                        *total = *total + RuleCost::CONTEXT;
-                        given
-                    }
-                }
-            }
-        };
-        *total = *total + size;
-        size
-    }
-
-    fn item_count(&self) -> usize {
-        match self {
-            Self::List(items) => items.len(),
-            Self::Constant(RuleValue::List { items, .. }) => items.len(),
-            _ => 1,
-        }
-    }
-}
-
-/// A number of bytes that depends on the size of the context.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct RuleCost {
-    bytes: usize,
-    contexts: usize,
-}
-
-impl RuleCost {
-    const CONTEXT: Self = Self { bytes: 0, contexts: 1 };
-
-    fn bytes(bytes: usize) -> Self {
-        Self { bytes, contexts: 0 }
-    }
-
-    pub(crate) fn with_context(self, context_bytes: usize) -> usize {
-        self.contexts.saturating_mul(context_bytes).saturating_add(self.bytes)
-    }
-}
-
-impl Add for RuleCost {
-    type Output = Self;
-
-    fn add(self, other: Self) -> Self {
-        Self {
-            bytes: self.bytes.saturating_add(other.bytes),
-            contexts: self.contexts.saturating_add(other.contexts),
-        }
     }
 }

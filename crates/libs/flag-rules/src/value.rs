@@ -30,7 +30,7 @@ impl RuleValue {
     }
 
     /// The size of an object with these members.
-    pub(crate) fn object_bytes(members: &RuleMembers) -> usize {
+    fn object_bytes(members: &RuleMembers) -> usize {
         VALUE_BYTES
             + members.iter().map(|(name, value)| VALUE_BYTES + name.len() + value.bytes()).sum::<usize>()
     }
@@ -103,6 +103,22 @@ impl From<&JsonNode<'_>> for RuleValue {
             JsonNode::Scalar(text) => text.parse().map_or(Self::Null, Self::Number),
             JsonNode::Array(items) => Self::list(items.iter().map(Self::from).collect()),
             JsonNode::Object(members) => Self::object(rule_members(members)),
+        }
+    }
+}
+
+impl From<&serde_json::Value> for RuleValue {
+    fn from(json: &serde_json::Value) -> Self {
+        use serde_json::Value;
+        match json {
+            Value::Null => Self::Null,
+            Value::Bool(value) => Self::Bool(*value),
+            Value::Number(number) => number.as_f64().map_or(Self::Null, Self::Number),
+            Value::String(text) => text.as_str().into(),
+            Value::Array(items) => Self::list(items.iter().map(Self::from).collect()),
+            Value::Object(members) => Self::object(
+                members.iter().map(|(name, value)| (name.as_str().into(), value.into())).collect(),
+            ),
         }
     }
 }

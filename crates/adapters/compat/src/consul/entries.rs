@@ -9,7 +9,7 @@ use axum::response::Response;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use domain::Content;
-use drop_in::{DropInCall, DropInError};
+use drop_in::{DropInCall, DropInError, LIGHT_BYTES_PER_BYTE};
 use http::StatusCode;
 use serde::Serialize;
 use std::borrow::Cow;
@@ -71,7 +71,10 @@ pub(super) async fn found(
         }
     };
 
-    let body = call.work(bytes, build).await?.map_err(|error| Error::Internal(error.into()))?;
+    let body = call
+        .work(bytes / LIGHT_BYTES_PER_BYTE, build)
+        .await?
+        .map_err(|error| Error::Internal(error.into()))?;
     Ok(response(StatusCode::OK, media_type, body))
 }
 

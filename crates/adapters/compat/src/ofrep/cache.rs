@@ -1,7 +1,7 @@
-//! Parsed flags. An entry is valid for the document that it was parsed from, so a new version replaces the old one.
+//! Prepared flags. An entry is valid for the document that it was parsed from, so a new version replaces the old one.
 
+use super::evaluation::PreparedFlag;
 use domain::{ConfigId, Content};
-use flag_rules::{Flag, FlagFault};
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
 use std::fmt;
@@ -14,7 +14,7 @@ const ENTRY_OVERHEAD_BYTES: usize = 512;
 
 /// A clone shares the entries.
 #[derive(Clone)]
-pub(super) struct FlagCache(Arc<Cache<ConfigId, (Content, Arc<Flag>)>>);
+pub(super) struct FlagCache(Arc<Cache<ConfigId, (Content, Arc<PreparedFlag>)>>);
 
 impl Default for FlagCache {
     fn default() -> Self {
@@ -22,7 +22,7 @@ impl Default for FlagCache {
             .max_capacity(CACHED_BYTES_MAX as u64)
             // By frequency, a busy project could keep the flags of all others out.
             .eviction_policy(EvictionPolicy::lru())
-            .weigher(|_: &ConfigId, (document, flag): &(Content, Arc<Flag>)| {
+            .weigher(|_: &ConfigId, (document, flag): &(Content, Arc<PreparedFlag>)| {
                 let bytes = ENTRY_OVERHEAD_BYTES + document.as_str().len() + flag.weight();
                 u32::try_from(bytes).unwrap_or(u32::MAX)
             });
@@ -31,15 +31,12 @@ impl Default for FlagCache {
 }
 
 impl FlagCache {
-    pub(super) fn get(&self, id: &ConfigId, document: &Content) -> Option<Arc<Flag>> {
+    pub(super) fn get(&self, id: &ConfigId, document: &Content) -> Option<Arc<PreparedFlag>> {
         self.0.get(id).and_then(|(parsed_from, flag)| (parsed_from == *document).then_some(flag))
     }
 
-    /// Parses a document, and keeps the flag.
-    pub(super) fn parse(&self, id: &ConfigId, document: &Content) -> Result<Arc<Flag>, Vec<FlagFault>> {
-        let flag = Arc::new(Flag::parse(document.as_str())?);
-        self.0.insert(id.clone(), (document.clone(), flag.clone()));
-        Ok(flag)
+    pub(super) fn keep(&self, id: ConfigId, document: Content, flag: Arc<PreparedFlag>) {
+        self.0.insert(id, (document, flag));
     }
 }
 

@@ -7,19 +7,22 @@ mod bulk;
 mod cache;
 mod evaluation;
 mod events;
+mod lists;
 mod request;
+mod work;
 
-use crate::wire::{JSON, response};
+use crate::wire::{JSON, invalid, response};
 use application::ports::Consistency;
 use async_trait::async_trait;
 use axum::response::Response;
 use cache::FlagCache;
 use domain::{ConfigKey, EnvironmentId, ProjectName};
 use drop_in::{Code, DropInCall, DropInDialect, DropInError, DropInHead, DropInPlan, DropInRefusal};
-use evaluation::{FlagInput, RESULT_OVERHEAD_BYTES};
+use evaluation::FlagInput;
 use events::SharedTags;
 use http::header::{ALLOW, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
+use lists::FlagLists;
 use request::{OfrepOperation, OfrepPath};
 use serde_json::json;
 
@@ -30,6 +33,7 @@ const NAME: &str = "ofrep";
 #[derive(Debug, Default)]
 pub(crate) struct Ofrep {
     flags: FlagCache,
+    lists: FlagLists,
     tags: SharedTags,
 }
 
@@ -63,7 +67,7 @@ impl DropInDialect for Ofrep {
         let environment = path.environment(&call).await?;
         match path.operation {
             OfrepOperation::Single(key) => self.evaluate(&call, &environment, &request::key(key)?).await,
-            OfrepOperation::Bulk => Box::pin(bulk::evaluate(&call, &environment, &self.flags)).await,
+            OfrepOperation::Bulk => Box::pin(bulk::evaluate(&call, &environment, self)).await,
             OfrepOperation::Events => Box::pin(events::open(&call, environment, &self.tags)).await,
         }
     }
@@ -122,22 +126,21 @@ impl Ofrep {
             DropInError::Refused(Code::ConfigNotFound, detail)
         })?;
 
-        let bytes = input.bytes();
         let flag = if let Some(ready) = input.ready(&self.flags) {
             ready
         } else {
             let flags = self.flags.clone();
-            Box::pin(call.work(bytes, move || input.prepare(&flags))).await?
+            Box::pin(call.measured_work(input.bytes(), move || input.prepare(&flags))).await?
         };
 
-        let room = bytes + RESULT_OVERHEAD_BYTES;
-        call.host.reserve(room).await?;
-        let cost = flag.cost(&context);
-        let evaluate = move || {
-            let mut body = String::with_capacity(room);
-            let succeeded = flag.write_result(&mut body, &context, now);
-            response(if succeeded { StatusCode::OK } else { StatusCode::BAD_REQUEST }, JSON, body)
+        let bytes = flag.result_bytes();
+        let evaluate = move |limit| {
+            let mut body = String::with_capacity(bytes);
+            let written = flag.write_result(&mut body, &context, now, limit);
+            let status = if written.choice.is_some() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+            (response(status, JSON, body), written.work_bytes)
         };
-        call.work(cost, evaluate).await
+        let response = work::within_limits(call, bytes, evaluate).await?;
+        response.ok_or_else(|| invalid("the rule is too much work for a context of this size"))
     }
 }

@@ -24,6 +24,10 @@ impl WorkBudget {
         Self(bytes)
     }
 
+    pub(super) fn left(&self) -> usize {
+        self.0
+    }
+
     /// Pays for a step that reads or writes this many bytes.
     pub(super) fn spend(&mut self, bytes: usize) -> Result<(), RenderFault> {
         self.0 = self.0.checked_sub(bytes + STEP_BYTES).ok_or(RenderFault::TooLarge)?;

@@ -19,7 +19,9 @@ use axum::response::Response;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use budget::{RenderFault, WORK_BYTES_MAX, WorkBudget};
-use drop_in::{Code, DropInCall, DropInDialect, DropInError, DropInHead, DropInPlan, DropInRefusal};
+use drop_in::{
+    Code, DropInCall, DropInDialect, DropInError, DropInHead, DropInPlan, DropInRefusal, LIGHT_BYTES_PER_BYTE,
+};
 use http::header::{ALLOW, AUTHORIZATION, WWW_AUTHENTICATE};
 use http::{HeaderMap, HeaderValue, StatusCode};
 use layers::SpringLayers;
@@ -113,7 +115,8 @@ fn as_label(error: DropInError) -> DropInError {
 }
 
 /// Builds the body. Its size is not known before: names repeat their parents, and placeholders repeat values. So the
-/// first attempt has a budget that suits usual documents, and only the second counts as the largest work.
+/// first attempt has a budget that suits usual documents, and only the second waits for a turn as large work. Each costs
+/// the documents that it parses and the texts that it writes.
 async fn render(
     call: &DropInCall<'_>,
     request: SpringRequest,
@@ -124,7 +127,14 @@ async fn render(
     for (work, room) in [usual, (WORK_BYTES_MAX, WORK_BYTES_MAX)] {
         call.host.reserve(room).await?;
         let input = input.clone();
-        match call.work(work, move || forms::body(&input.0, &input.1, &mut WorkBudget::new(room))).await? {
+        let attempt = move || {
+            let (request, layers) = &*input;
+            let mut budget = WorkBudget::new(room);
+            let body = forms::body(request, layers, &mut budget);
+            let written = if body.is_ok() { room - budget.left() } else { room };
+            (body, layers.bytes.max(written / LIGHT_BYTES_PER_BYTE))
+        };
+        match call.measured_work(work, attempt).await? {
             Ok(body) => return Ok(body),
             Err(RenderFault::Invalid(detail)) => return Err(invalid(detail)),
             Err(RenderFault::TooLarge) if room < WORK_BYTES_MAX => {}

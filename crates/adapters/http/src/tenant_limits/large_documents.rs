@@ -16,9 +16,9 @@ const WORK_PER_WRITE: u64 = 4;
 /// An idle tenant may immediately use as many bytes as its rate allows in this time.
 const BURST: Duration = Duration::from_millis(500);
 
-/// Work that returns its result, and whether its bytes count towards the tenant's rate. Both are boxed, because tokio's
+/// Work that returns its result, and the bytes that count towards the tenant's rate. Both are boxed, because tokio's
 /// tasks are compiled anew for each type that they run or return.
-type AnyWork = Box<dyn FnOnce() -> (Box<dyn Any + Send>, bool) + Send>;
+type AnyWork = Box<dyn FnOnce() -> (Box<dyn Any + Send>, usize) + Send>;
 
 /// The threads of this node for work on large documents. A tenant uses one at a time.
 pub(crate) struct DocumentThreads(Limiter<Tenant>);
@@ -61,11 +61,11 @@ impl TenantThreads {
         bytes: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Error> {
-        let done = self.in_turn(bytes, Box::new(move || (Box::new(work()), true))).await?;
+        let done = self.in_turn(Box::new(move || (Box::new(work()), bytes))).await?;
         Ok(*done.downcast().expect("the result has the type that the work returns"))
     }
 
-    async fn in_turn(&self, bytes: usize, work: AnyWork) -> Result<Box<dyn Any + Send>, Error> {
+    async fn in_turn(&self, work: AnyWork) -> Result<Box<dyn Any + Send>, Error> {
         let Self { limiter, tenant } = self.clone();
         // A stream is not polled while its client does not read, and must not keep a turn that comes meanwhile. So a
         // task waits for the turn. Dropping the set aborts the task.
@@ -76,8 +76,8 @@ impl TenantThreads {
             // The closure owns the turn. Blocking work cannot be aborted, so it must keep its turn even if the request
             // is dropped.
             let charged_work = move || {
-                let (result, counts) = work();
-                turn.charge(if counts { bytes } else { 0 });
+                let (result, bytes) = work();
+                turn.charge(bytes);
                 result
             };
             #[cfg(feature = "simulation")]
@@ -99,8 +99,8 @@ impl TenantThreads {
 
 #[async_trait]
 impl BlockingThreads for TenantThreads {
-    async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error> {
-        self.in_turn(bytes, Box::new(move || (Box::new(()), work()))).await.map(drop)
+    async fn run(&self, work: DetachedWork) -> Result<(), Error> {
+        self.in_turn(Box::new(move || (Box::new(()), work()))).await.map(drop)
     }
 
     async fn pause(&self, time: Duration) {
@@ -134,16 +134,11 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn work_counts_towards_the_rate_of_its_tenant_only_if_it_was_needed() {
+    async fn what_the_work_reports_counts_towards_the_rate_of_its_tenant() {
         let threads = threads();
         let began = Instant::now();
-        for (tenant, is_needed, seconds) in [("a", false, 0), ("a", true, 0), ("b", true, 0), ("a", true, 1)]
-        {
-            threads
-                .of(&Tenant::named(tenant))
-                .run(LARGE, Box::new(move || is_needed))
-                .await
-                .expect("in time");
+        for (tenant, bytes, seconds) in [("a", 0, 0), ("a", LARGE, 0), ("b", LARGE, 0), ("a", LARGE, 1)] {
+            threads.of(&Tenant::named(tenant)).run(Box::new(move || bytes)).await.expect("in time");
             assert_eq!(began.elapsed().as_secs(), seconds);
         }
     }

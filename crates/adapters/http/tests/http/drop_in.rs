@@ -5,10 +5,12 @@ use adapter_http::{EdgeRules, LimitRules, RateLimit};
 use axum::body::Body;
 use bytes::Bytes;
 use http::Request;
+use serde_json::{Value, json};
 use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 use tower::ServiceExt as _;
 
+const ALL_FLAGS: &str = "/compat/ofrep/demo/default/ofrep/v1/evaluate/flags";
 /// A read of the config `a` in each dialect: method, path, body.
 const READS: [(&str, &str, &str); 4] = [
     ("GET", "/compat/spring/demo/a/default", ""),
@@ -86,4 +88,49 @@ async fn a_blocking_query_is_a_watcher_and_holds_no_slot() {
     let response = waiting.await.expect("no panic").expect("the router never fails");
     assert_ne!(response.headers()["x-consul-index"], index.as_str());
     assert_eq!(server.world.watchers.load(Ordering::SeqCst), 0);
+}
+
+/// A server whose rate of large work is gone after the first such work, with small flags and configs.
+async fn with_flags(targeting: &Value, count: usize) -> Server {
+    let server = server(EdgeRules { large_bytes_per_second: 1, ..EdgeRules::default() }).await;
+    let flag =
+        json!({"state": "ENABLED", "variants": {"true": true, "false": false}, "targeting": targeting});
+    let body = json!({"content": flag, "schema": {"name": "guardian.flag"}}).to_string();
+    for number in 0..count {
+        server.put(&format!("flag{number}"), ("if-none-match", "*"), &body).await.is(201);
+    }
+    server
+}
+
+#[tokio::test(start_paused = true)]
+async fn flags_that_are_prepared_cost_their_tenant_nothing_more() {
+    let users: Vec<_> = (0..2000).map(|number| format!("user-{number}")).collect();
+    let server = with_flags(&json!({"in": [{"var": "targetingKey"}, users]}), 10).await;
+    for (user, is_listed) in [("user-7", true), ("ann", false), ("user-1999", true)] {
+        let body = json!({"context": {"targetingKey": user}}).to_string();
+        assert_eq!(server.post(ALL_FLAGS, &body).await.is(200).json()["flags"][10]["value"], is_listed);
+        assert_eq!(
+            server.post(&format!("{ALL_FLAGS}/flag3"), &body).await.is(200).json()["value"],
+            is_listed
+        );
+        // Base64 is light work, so the 250 KB of the same configs need no turn either.
+        server.get("/compat/consul/demo/default/v1/kv/?recurse").await.is(200);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rule_costs_its_tenant_the_work_that_it_does_for_a_context() {
+    let searches: Vec<_> =
+        (0..50).map(|number| json!({"in": [number.to_string(), {"var": "text"}]})).collect();
+    let server = with_flags(&json!({"or": searches}), 1).await;
+    let context = |letter: &str| json!({"context": {"text": letter.repeat(30_000)}}).to_string();
+    for path in [ALL_FLAGS, &format!("{ALL_FLAGS}/flag0")] {
+        server.post(path, &context("0")).await.is(200);
+    }
+
+    assert_eq!(server.post(ALL_FLAGS, &context("x")).await.is(200).json()["flags"][1]["value"], false);
+    for path in [ALL_FLAGS, &format!("{ALL_FLAGS}/flag0")] {
+        assert_eq!(server.post(path, &context("x")).await.is(503).json()["code"], "overloaded");
+        server.post(path, &context("0")).await.is(200);
+    }
 }

@@ -1,14 +1,16 @@
 //! Reads the archive (versions, changes, bodies of change requests and audit entries) from the disk and from the
 //! backlogs, which hold the rows that wait for a checkpoint.
 
-use super::Table;
 use super::backlog::Backlog;
 use super::published::PublishedState;
 use super::tables::{
     self, ChangeRow, audit_key, change_key, change_place, changes_from, config_key, request_key, schema_key,
 };
+use super::{EngineView, Table};
 use crate::codec::row;
-use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
+use application::ports::{
+    Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes, LoggedChanges,
+};
 use domain::{
     AuditEntry, ChangeBody, ChangeBodyId, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision,
     SchemaVersion, Version,
@@ -79,13 +81,48 @@ impl LiveArchive {
         Ok(versions.into_values().rev().take(limit).collect())
     }
 
+    /// A later checkpoint may have removed changes that this state still retains.
+    fn changes_retained_from(&self, view: &dyn EngineView) -> io::Result<Revision> {
+        let on_disk = tables::header(view)?.map_or_default(|header| changes_from(&header));
+        Ok(changes_from(self.0.state.header()).max(on_disk))
+    }
+
+    /// Reads backwards: first from the backlogs, then from the disk. A change may be in both, so each source continues
+    /// before the last change that was read.
+    fn read_changes_before(&self, mut end: ChangePosition, limit: usize) -> io::Result<LoggedChanges> {
+        let mut changes = Vec::new();
+        for backlog in self.backlogs() {
+            for (position, row) in backlog.read().changes_before(end).iter().rev().take(limit - changes.len())
+            {
+                changes.push((*position, row.id.clone(), row.version));
+                end = *position;
+            }
+        }
+
+        let view = self.0.engine.view()?;
+        if changes.len() < limit {
+            let high = change_key(end);
+            view.scan(
+                Table::Changes,
+                (Bound::Unbounded, Bound::Excluded(high.as_slice())),
+                true,
+                &mut |key, value| {
+                    let ChangeRow { id, version } = row::decode(value)?;
+                    changes.push((change_place(key)?, id, version));
+                    Ok(changes.len() < limit)
+                },
+            )?;
+        }
+
+        let retained_from = self.changes_retained_from(&*view)?;
+        changes.retain(|(position, ..)| position.revision >= retained_from);
+        Ok(LoggedChanges { changes, retained_from })
+    }
+
     /// Reads changes that are too old for the in-memory change ring: first from the disk, then from the backlogs.
     fn read_changes(&self, wanted: &ChangeQuery<'_>) -> io::Result<Changes> {
-        // A later checkpoint may have removed changes that this state still retains.
         let view = self.0.engine.view()?;
-        let on_disk = tables::header(&*view)?.map_or_default(|header| changes_from(&header));
-        let first = changes_from(self.0.state.header()).max(on_disk);
-        let last_pruned = first.0.checked_sub(1).map(Revision);
+        let last_pruned = self.changes_retained_from(&*view)?.0.checked_sub(1).map(Revision);
         if last_pruned.is_some_and(|pruned| wanted.after < ChangePosition::end_of(pruned)) {
             return Ok(Changes::Gone);
         }
@@ -193,6 +230,10 @@ impl Archive for LiveArchive {
 
     fn config_changes(&self, wanted: &ChangeQuery<'_>) -> Result<Changes, ArchiveError> {
         self.0.change_ring.read(wanted).map_or_else(|| self.read_changes(wanted).map_err(fault), Ok)
+    }
+
+    fn changes_before(&self, position: ChangePosition, limit: usize) -> Result<LoggedChanges, ArchiveError> {
+        self.read_changes_before(position, limit).map_err(fault)
     }
 
     fn schema_revision(

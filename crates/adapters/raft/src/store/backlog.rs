@@ -54,6 +54,11 @@ impl Rows {
         &self.changes[self.changes.partition_point(|(position, _)| *position < first)..]
     }
 
+    /// The changes before a position, in order.
+    pub(super) fn changes_before(&self, end: ChangePosition) -> &[(ChangePosition, Arc<ConfigRevision>)] {
+        &self.changes[..self.changes.partition_point(|(position, _)| *position < end)]
+    }
+
     /// The changes after a position, in order.
     pub(super) fn changes_after(&self, after: ChangePosition) -> &[(ChangePosition, Arc<ConfigRevision>)] {
         &self.changes[self.changes.partition_point(|(position, _)| *position <= after)..]

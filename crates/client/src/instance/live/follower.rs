@@ -214,7 +214,6 @@ impl OfferFollower {
             }
         }
 
-        #[cfg(feature = "open-feature")]
         core.flags.publish(&running);
 
         let rejections = running.rejections();

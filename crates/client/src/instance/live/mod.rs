@@ -10,7 +10,7 @@ mod crash;
 mod defaults;
 mod document;
 mod fake;
-#[cfg(feature = "open-feature")]
+mod flag_table;
 mod flags;
 mod follower;
 mod offline;
@@ -29,6 +29,7 @@ use crate::error::Error;
 use cache::StableCache;
 use crash::{ConnectionDemand, StopSwitch};
 use document::is_key;
+use flag_table::PublishedFlags;
 use follower::FleetLink;
 use parking_lot::Mutex;
 use running::RunningConfigs;
@@ -42,6 +43,7 @@ use values::{AnyValue, BoundType, PublishedValues};
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
+pub use flags::GuardianFlags;
 pub use offline::{VARIABLE as OFFLINE_FILE_VARIABLE, offline_configs};
 #[cfg(feature = "open-feature")]
 pub use provider::GuardianProvider;
@@ -66,8 +68,7 @@ pub struct Guardian {
 /// What the handles share with the follower.
 struct LiveCore {
     published: Arc<PublishedValues>,
-    #[cfg(feature = "open-feature")]
-    flags: flags::PublishedFlags,
+    flags: PublishedFlags,
     /// Locked for the whole of a change, with its callbacks.
     running: tokio::sync::Mutex<RunningConfigs>,
     fleet: Mutex<FleetLink>,
@@ -84,14 +85,11 @@ impl Guardian {
 
     fn new(running: RunningConfigs, signals: InstanceSignals) -> Self {
         let published = running.values.published.clone();
-        #[cfg(feature = "open-feature")]
-        let flags = flags::PublishedFlags::default();
-        #[cfg(feature = "open-feature")]
+        let flags = PublishedFlags::default();
         flags.publish(&running);
 
         let core = LiveCore {
             published,
-            #[cfg(feature = "open-feature")]
             flags,
             running: running.into(),
             fleet: Mutex::default(),
@@ -152,6 +150,11 @@ impl Guardian {
         let value = tokio::spawn(async move { core.at_start(bound).await }).await;
         let value = value.unwrap_or_else(|error| Err(error.to_string())).map_err(Error::Invalid)?;
         Ok(value.downcast().ok().and_then(Arc::into_inner))
+    }
+
+    /// The feature flags in the client's selection. Keep the result, and clone it where it is needed.
+    pub fn flags(&self) -> GuardianFlags {
+        GuardianFlags::new(self)
     }
 
     /// The values of all bindings at one revision.
@@ -245,7 +248,6 @@ impl LiveCore {
 
     async fn drop_candidate(&self, running: &mut RunningConfigs, request: u64) {
         running.drop_candidate(request).await;
-        #[cfg(feature = "open-feature")]
         self.flags.publish(running);
     }
 

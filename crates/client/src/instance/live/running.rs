@@ -196,7 +196,6 @@ impl RunningConfigs {
     }
 
     /// What flag providers evaluate: the running documents, with the newest flags even during a refusal.
-    #[cfg(feature = "open-feature")]
     pub(super) fn flags(&self) -> LiveDocuments {
         super::document::with_newest_flags(&self.values.documents, &self.covered(&self.newest).documents)
     }

@@ -35,6 +35,9 @@ pub(super) struct RecentChanges {
     /// When the document of each flag has changed.
     flags: BTreeMap<String, u64>,
     candidates: BTreeMap<u64, RunningCandidate>,
+    /// Whether the watched flags may differ from those that [`Self::take_watched`] has last returned.
+    #[serde(skip)]
+    has_other_flags: bool,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -47,6 +50,7 @@ struct RunningCandidate {
 impl RecentChanges {
     /// If the change discards candidates, returns when the first of them was taken.
     pub(super) fn take(&mut self, change: RunningChange, before: ResultTotals, now: u64) -> Option<u64> {
+        self.has_other_flags = true;
         let ended = self.candidates.extract_if(.., |id, _| !change.candidates.contains_key(id));
         let discarded = ended.filter(|(id, _)| !change.promoted.contains(id));
         let discarded_since = discarded.map(|(_, candidate)| candidate.taken_at).min();
@@ -75,12 +79,19 @@ impl RecentChanges {
             || self.candidates.values().any(|candidate| candidate.flags.iter().any(|flag| flag == key))
     }
 
-    /// It stays true until [`Self::forget_old_flags`] is called.
-    pub(super) fn may_watch_flags(&self) -> bool {
-        !self.flags.is_empty() || self.candidates.values().any(|candidate| !candidate.flags.is_empty())
+    /// The flags that may be watched. A flag stays among them until [`Self::forget_old_flags`] is called.
+    pub(super) fn watched(&self) -> BTreeSet<String> {
+        let of_candidates = self.candidates.values().flat_map(|candidate| &candidate.flags);
+        self.flags.keys().chain(of_candidates).cloned().collect()
+    }
+
+    /// As [`Self::watched`]; `None` if nothing has changed since the last call.
+    pub(super) fn take_watched(&mut self) -> Option<BTreeSet<String>> {
+        std::mem::take(&mut self.has_other_flags).then(|| self.watched())
     }
 
     pub(super) fn forget_old_flags(&mut self, now: u64) {
+        self.has_other_flags |= !self.flags.is_empty();
         self.flags.retain(|_, at| now.saturating_sub(*at) < WATCH_MS);
     }
 

@@ -3,15 +3,26 @@
 use super::table::RouteTable;
 use crate::instance::lock::locked;
 use crate::instance::work::milliseconds;
+use arc_swap::ArcSwap;
 use parking_lot::Mutex;
+use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::time::Instant;
 
 #[derive(Debug)]
 pub(crate) struct RouteCounter {
     timed: Mutex<TimedRoutes>,
+    watched: Box<WatchedFlags>,
+}
+
+/// What every evaluation of a flag reads. Every call writes the lock of the table, so this has cache lines of its own.
+#[derive(Debug, Default)]
+#[repr(align(128))]
+struct WatchedFlags {
     /// Spares most calls the cost of collecting their flags.
-    may_watch_flags: AtomicBool,
+    has_any: AtomicBool,
+    keys: ArcSwap<BTreeSet<String>>,
 }
 
 #[derive(Debug)]
@@ -25,7 +36,7 @@ struct TimedRoutes {
 impl RouteCounter {
     pub(crate) fn new() -> Self {
         let timed = TimedRoutes { table: RouteTable::default(), began: Instant::now(), began_ms: 0 };
-        Self { timed: timed.into(), may_watch_flags: false.into() }
+        Self { timed: timed.into(), watched: Box::default() }
     }
 
     /// Calls a function with the table and the time. That is read under the lock, so it never runs backwards.
@@ -33,17 +44,29 @@ impl RouteCounter {
         let mut timed = locked(&self.timed);
         let now = timed.began_ms.saturating_add(milliseconds(timed.began.elapsed()));
         let result = function(&mut timed.table, now);
-        self.may_watch_flags.store(timed.table.changes.may_watch_flags(), Ordering::Relaxed);
+        if let Some(keys) = timed.table.changes.take_watched() {
+            self.watch(keys);
+        }
         result
     }
 
     pub(crate) fn may_watch_flags(&self) -> bool {
-        self.may_watch_flags.load(Ordering::Relaxed)
+        self.watched.has_any.load(Ordering::Relaxed)
+    }
+
+    /// False if the flag is not watched. It takes no lock.
+    pub(crate) fn may_watch(&self, flag: &str) -> bool {
+        self.watched.keys.load().contains(flag)
+    }
+
+    fn watch(&self, keys: BTreeSet<String>) {
+        self.watched.has_any.store(!keys.is_empty(), Ordering::Relaxed);
+        self.watched.keys.store(Arc::new(keys));
     }
 
     /// Continues the table of another process, whose clock would show `now`.
     pub(super) fn resume(&self, table: RouteTable, now: u64) {
-        self.may_watch_flags.store(table.changes.may_watch_flags(), Ordering::Relaxed);
+        self.watch(table.changes.watched());
         *locked(&self.timed) = TimedRoutes { table, began: Instant::now(), began_ms: now };
     }
 }

@@ -75,7 +75,6 @@ impl RouteTable {
         }
     }
 
-    #[cfg(feature = "open-feature")]
     pub(crate) fn is_watched(&self, flag: &str, now: u64) -> bool {
         self.changes.is_watched(flag, now)
     }

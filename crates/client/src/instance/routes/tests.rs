@@ -257,7 +257,7 @@ fn a_variant_has_only_runs_of_failures_and_ends_with_the_watch_of_its_flag() {
 
     test.change(RunningChange { promoted: [7].into(), ..RunningChange::default() });
     assert_eq!(test.counts("job mail\ncart\nnew"), None);
-    assert!(!test.table.changes.may_watch_flags());
+    assert!(test.table.changes.watched().is_empty());
 }
 
 #[test]

@@ -11,6 +11,11 @@ impl State {
         self.layer_totals(environment).changed
     }
 
+    /// The number of the environment's own layers, without the deleted ones.
+    pub fn layer_count(&self, environment: &EnvironmentId) -> usize {
+        usize::try_from(self.layer_totals(environment).live).unwrap_or(usize::MAX)
+    }
+
     pub(crate) fn layer_totals(&self, environment: &EnvironmentId) -> LayerTotals {
         self.layer_totals.get(environment).copied().unwrap_or_default()
     }

@@ -1,9 +1,6 @@
 //! The limits on rules, contexts and work.
 
 use super::{KEY, NOW, context, definition, flag, refused};
-use crate::evaluation::RuleEvaluation;
-use crate::rule::TargetingRule;
-use crate::value::RuleValue;
 use crate::{Flag, FlagContext};
 use serde_json::{Value, json};
 
@@ -57,27 +54,20 @@ fn a_rule_cannot_multiply_a_large_context() {
         assert!(flag.evaluate(KEY, &small, NOW).is_ok());
         let failure = flag.evaluate(KEY, &large, NOW).expect_err("too much work");
         assert!(failure.message.contains("more than 4194304 bytes"), "{failure}");
-        assert_eq!(flag.cost(&large), 4_194_304);
+        let (cut_short, work) = flag.evaluate_within(KEY, &large, NOW, 1_000);
+        assert!(cut_short.is_err() && (1_000..400_000).contains(&work), "{work}");
     }
 }
 
 #[test]
-fn the_cost_is_an_upper_bound_of_the_work() {
-    let user = context(&json!({"targetingKey": "x".repeat(5_000), "huge": 1e300}));
-    let key = "k".repeat(255);
-    for rule in [
-        json!({"!": {"var": ""}}),
-        json!({"cat": vec![json!({"/": [1, 1e300]}); 20]}),
-        json!({"substr": [1e300, 0]}),
-        json!({"fractional": [["a"]]}),
-        json!({"in": [1, {"merge": [{"merge": [{"var": "targetingKey"}, {"missing": "x"}]}]}]}),
-        json!({"if": [{"var": "huge"}, {"or": [0, {"var": "targetingKey"}]}]}),
-    ] {
-        let text = rule.to_string();
-        let source = RuleValue::from(&exact_json::parse(&text).expect("JSON"));
-        let mut evaluation = RuleEvaluation::new(&key, &user, NOW);
-        evaluation.evaluate(&TargetingRule::compile(&source).expect("a rule")).expect("a result");
-        let cost = flag(&definition(&rule)).cost(&user);
-        assert!((evaluation.work_bytes..50_000).contains(&cost), "{rule}: {cost} {}", evaluation.work_bytes);
-    }
+fn the_work_of_a_list_of_strings_does_not_grow_with_it() {
+    let user = context(&json!({"targetingKey": "user-3"}));
+    let work = |users: usize| {
+        let list: Vec<_> = (0..users).map(|number| format!("user-{number}")).collect();
+        let flag = flag(&definition(&json!({"in": [{"var": "targetingKey"}, list]})));
+        let (result, work) = flag.evaluate_within(KEY, &user, NOW, usize::MAX);
+        assert_eq!(result.expect("a result").variant, "true");
+        work
+    };
+    assert_eq!(work(5_000), work(5));
 }

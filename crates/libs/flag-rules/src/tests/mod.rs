@@ -4,6 +4,7 @@ mod buckets;
 mod constants;
 mod definitions;
 mod limits;
+mod prepared;
 mod reach;
 mod targeting;
 

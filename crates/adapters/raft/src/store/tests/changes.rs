@@ -67,6 +67,21 @@ fn changes_are_the_same_from_the_ring_and_from_the_disk() {
 }
 
 #[test]
+fn the_log_is_read_backwards_from_the_backlog_and_the_disk() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let store = open(dir.path());
+    written(&store, 30, 7);
+    let archive = LiveArchive(store.published());
+    for (before, limit) in [(33, 100), (33, 1), (33, 5), (31, 4), (10, 3), (3, 5)] {
+        let log = archive.changes_before(ChangePosition { revision: Revision(before), index: 0 }, limit);
+        let changes = log.expect("readable").changes;
+        let found: Vec<_> = changes.iter().map(|(at, _, version)| (at.revision.0, version.0)).collect();
+        let earlier = expected(0, 30).into_iter().rev().filter(|(revision, _)| *revision < before);
+        assert_eq!(found, earlier.take(limit).collect::<Vec<_>>(), "{limit} before {before}");
+    }
+}
+
+#[test]
 fn changes_that_left_the_ring_are_read_from_disk() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());

@@ -1,17 +1,28 @@
-//! Converts an evaluation context to the JSON that the server would get.
+//! Converts an evaluation context to what the server would get in JSON.
 
-use flag_rules::FlagContext;
+use flag_rules::{Flag, FlagContext};
 use open_feature::{EvaluationContext, EvaluationContextFieldValue as Field};
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-/// Fails beyond the limits of the server.
-pub(super) fn for_rules(context: &EvaluationContext) -> Result<FlagContext, String> {
-    let fields = context.custom_fields.iter().filter_map(|(name, field)| Some((name.clone(), json(field)?)));
-    let mut members: Map<String, Value> = fields.collect();
-    if let Some(key) = &context.targeting_key {
-        members.insert("targetingKey".to_owned(), key.as_str().into());
+const TARGETING_KEY: &str = "targetingKey";
+
+/// Converts only the attributes that the flag reads.
+pub(super) fn for_rules(context: &EvaluationContext, flag: &Flag) -> FlagContext {
+    let fields = &context.custom_fields;
+    let with = |rules: FlagContext, name: &str| match fields.get(name).and_then(json) {
+        Some(value) => rules.with(name, value),
+        None => rules,
+    };
+    let user = context
+        .targeting_key
+        .as_deref()
+        .map_or_else(|| with(FlagContext::default(), TARGETING_KEY), FlagContext::new);
+
+    let is_attribute = |name: &&str| *name != TARGETING_KEY;
+    match flag.attributes() {
+        Some(names) => names.iter().map(|name| &**name).filter(is_attribute).fold(user, with),
+        None => fields.keys().map(String::as_str).filter(is_attribute).fold(user, with),
     }
-    FlagContext::parse(&Value::Object(members).to_string())
 }
 
 /// `None` for a struct of an unknown type. It may be meant for a hook, so it must not fail the evaluation.

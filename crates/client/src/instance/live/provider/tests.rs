@@ -48,7 +48,7 @@ async fn a_flag_that_is_off_has_no_value_and_is_no_bad_event() -> Result<(), Err
 async fn only_a_flag_that_has_changed_is_prepared_again() -> Result<(), Error> {
     let enabled = flag("ENABLED", &json!({}));
     let fake = FakeGuardian::new([("changes", &enabled), ("stays", &enabled)])?;
-    let before = fake.guardian().core.flags.current();
+    let before = fake.guardian().core.flags.current().clone();
     fake.set("changes", flag("DISABLED", &json!({}))).await?;
 
     let after = fake.guardian().core.flags.current();
@@ -72,7 +72,7 @@ async fn a_call_counts_under_its_first_four_watched_flags_even_if_it_panics() ->
             let context = EvaluationContext::default();
             let evaluation = provider.resolve_bool_value(key, &context);
             let result = if key == "b" {
-                provider.guardian.named_job("mail", evaluation).await
+                provider.flags.guardian.named_job("mail", evaluation).await
             } else {
                 evaluation.await
             };

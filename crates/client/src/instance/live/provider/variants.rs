@@ -18,6 +18,9 @@ pub(super) fn object(text: &str) -> Option<StructValue> {
 }
 
 pub(super) fn metadata(text: &str) -> FlagMetadata {
+    if text == "{}" {
+        return FlagMetadata::default();
+    }
     let values = object(text).unwrap_or_default().fields.into_iter().filter_map(|(name, value)| {
         let value = match value {
             Value::Bool(value) => FlagMetadataValue::Bool(value),

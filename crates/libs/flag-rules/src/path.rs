@@ -1,0 +1,42 @@
+//! The path of an attribute: names and indexes with dots between them.
+
+use crate::coercion::{parse_number, truncate};
+use crate::value::{RuleValue, VALUE_BYTES};
+use std::sync::Arc;
+
+/// A path that is split into its steps. Without steps, it is the whole context.
+#[derive(Debug)]
+pub(crate) struct AttributePath(Box<[Arc<str>]>);
+
+impl AttributePath {
+    pub(crate) fn new(path: &str) -> Self {
+        Self(steps_of(path).map(Arc::from).collect())
+    }
+
+    /// The member of the context in which the path begins.
+    pub(crate) fn member(&self) -> Option<&Arc<str>> {
+        self.0.first()
+    }
+
+    /// The work of following the path, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        self.steps().map(|step| VALUE_BYTES + step.len()).sum()
+    }
+
+    pub(crate) fn steps(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|step| &**step)
+    }
+}
+
+pub(crate) fn steps_of(path: &str) -> impl Iterator<Item = &str> {
+    path.split('.').filter(|step| !step.is_empty())
+}
+
+/// The member or the item that a step selects.
+pub(crate) fn descend<'v>(value: &'v RuleValue, step: &str) -> Option<&'v RuleValue> {
+    match value {
+        RuleValue::Object { members, .. } => members.get(step),
+        RuleValue::List { items, .. } => items.get(usize::try_from(truncate(parse_number(step)?)).ok()?),
+        _ => None,
+    }
+}
