@@ -115,6 +115,27 @@ async fn a_config_that_moves_out_of_a_base_stays_bound() {
 }
 
 #[tokio::test]
+async fn a_plan_downloads_what_environments_inherit_only_once() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let environments = "environments: {common: {}, a: {base: common}, b: {base: a}}";
+    shell.write("f/guardian.yaml", format!("project: {project}\n{environments}\nbindings: {{db: db}}\n"));
+    shell.write("f/schemas/db.json", r#"{"type": "object"}"#);
+    shell.write("f/common/db.json", r#"{"pool": 1}"#);
+    shell.write("f/common/web.json", "1");
+    shell.write("f/b/.merge/db.json", r#"{"pool": 2}"#);
+    shell.run(&["apply", "-f", "f", "--yes"]).ok();
+
+    let plan = shell.run(&["plan", "-f", "f", "--exit-code", "-v"]);
+    let requests =
+        |parts: &[&str]| plan.err.lines().filter(|line| parts.iter().all(|part| line.contains(part))).count();
+    let whole_lists =
+        requests(&["/configs?", "include=content"]) - requests(&["layer=own"]) - requests(&["key=db"]);
+    assert_eq!((whole_lists, requests(&["/schemas/db/configs", "page_size=1000"])), (1, 1), "{}", plan.err);
+    assert!(plan.ok().contains("No changes"));
+}
+
+#[tokio::test]
 async fn pull_and_edit_keep_what_yaml_would_change() {
     for document in [r#"{"a":1e3,"port":80}"#, r#"{"a":"\u0041","port":80}"#] {
         let shell = Shell::new().await;

@@ -7,6 +7,7 @@ mod assumed_environment;
 mod batches;
 mod built_in;
 mod bundle;
+mod by_keys;
 mod change;
 mod change_call;
 mod command;

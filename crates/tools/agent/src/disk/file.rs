@@ -39,7 +39,8 @@ impl NewFile {
         let folder = create_folder(CWD, &hidden)?;
         let mut new = Self { path: hidden.join(name), hidden, folder, target: path.to_owned() };
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::CLOEXEC;
-        fill(openat(&new.folder, name, flags, Mode::RUSR | Mode::WUSR)?.into(), content, attributes)?;
+        let file = openat(&new.folder, name, flags, Mode::RUSR | Mode::WUSR)?;
+        fill(file.into(), content, attributes)?.sync_all()?;
 
         if needs_neighbours {
             let (folder, inner) = surround(&new.folder, path)?;
@@ -72,9 +73,8 @@ impl Drop for NewFile {
     }
 }
 
-/// Creates a file and flushes it to the disk. The flush happens before the rename, so that a power loss cannot leave an
-/// empty file.
-pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<()> {
+/// Creates a file. The caller flushes it before the rename, so that a power loss cannot leave an empty file.
+pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<File> {
     let create = || File::options().write(true).create_new(true).mode(0o600).open(path);
     let file = match create() {
         // The path is taken, by a file that a killed agent left behind or by a link that another user created. Remove
@@ -88,10 +88,10 @@ pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<
     fill(file, content, attributes)
 }
 
-fn fill(mut file: File, content: &[u8], attributes: Attributes) -> io::Result<()> {
+fn fill(mut file: File, content: &[u8], attributes: Attributes) -> io::Result<File> {
     file.write_all(content)?;
     attributes.set(&file)?;
-    file.sync_all()
+    Ok(file)
 }
 
 /// Whether a path is a file with this content.

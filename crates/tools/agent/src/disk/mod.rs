@@ -3,6 +3,7 @@
 mod attributes;
 mod file;
 mod fingerprint;
+mod flush;
 mod link;
 mod mirror;
 mod tree;

@@ -2,8 +2,9 @@
 //! replaced atomically. Files that do not change are hard links to those of the previous folder.
 
 use super::file::{is_written as is_file_written, write};
+use super::flush::TreeFlush;
 use super::{Attributes, TreeFiles, absent, beside};
-use std::fs;
+use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -36,13 +37,17 @@ impl NewTree {
         fs::create_dir(&new.folder)?;
         attributes.set_at(&new.folder)?;
         let mut parent = None;
+        let mut flush = TreeFlush::default();
         for (name, content) in files {
             if parent != name.parent() {
                 parent = name.parent();
                 new.create_folders(name, attributes)?;
             }
-            new.add(name, content.as_deref(), attributes)?;
+            if let Some(written) = new.add(name, content.as_deref(), attributes)? {
+                flush.add(written)?;
+            }
         }
+        flush.finish()?;
         Ok(new)
     }
 
@@ -58,17 +63,18 @@ impl NewTree {
         Ok(())
     }
 
-    /// Adds a file. It is written only if the old folder does not have it, or if the file system has no hard links.
-    fn add(&self, name: &Path, content: Option<&[u8]>, attributes: Attributes) -> io::Result<()> {
+    /// Adds a file. It is written and returned only if the old folder does not have it, or if the file system has no hard
+    /// links.
+    fn add(&self, name: &Path, content: Option<&[u8]>, attributes: Attributes) -> io::Result<Option<File>> {
         let old = self.old.as_ref().unwrap_or(&self.link).join(name);
         let new = self.folder.join(name);
         let is_same = content.is_none_or(|content| is_file_written(&old, content, attributes));
         if is_same && fs::hard_link(&old, &new).is_ok() {
-            return Ok(());
+            return Ok(None);
         }
         match content {
-            Some(content) => write(&new, content, attributes),
-            None => write(&new, &fs::read(old)?, attributes),
+            Some(content) => write(&new, content, attributes).map(Some),
+            None => write(&new, &fs::read(old)?, attributes).map(Some),
         }
     }
 

@@ -7,7 +7,7 @@ use crate::all_projects::{WithProject, in_all_projects};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, coloured, config_diff, inert, note};
 use clap::Args;
-use futures_util::{StreamExt as _, TryStreamExt as _};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use guardian_client::api::{ActivityItem, Authored, operations};
 use guardian_client::{EnvironmentClient, PAGE_SIZE_MAX};
 use guardian_toolkit::exit;
@@ -16,6 +16,8 @@ use serde::Serialize;
 use std::future::ready;
 
 const DEFAULT_LIMIT: usize = 50;
+/// How many changes are compared at one time. Each takes two requests.
+const CONCURRENT_DIFFS: usize = 8;
 
 /// `guardian log`.
 #[derive(Args, Debug)]
@@ -149,8 +151,7 @@ async fn print_diffs(
     changes: Vec<LoggedChange>,
     environment: Option<&str>,
 ) -> Result {
-    let mut diffs = Vec::new();
-    for change in changes {
+    let with_diff = async |change: LoggedChange| -> Result<LoggedDiff> {
         let project = invocation.project_or_own(change.project.as_deref())?;
         let name = environment.unwrap_or(origin(&activity(&change).change));
         let diff = match diff(&project.environment(name), activity(&change)).await {
@@ -159,8 +160,9 @@ async fn print_diffs(
             }
             diff => diff?,
         };
-        diffs.push(LoggedDiff { change, diff });
-    }
+        Ok(LoggedDiff { change, diff })
+    };
+    let diffs: Vec<_> = stream::iter(changes).map(with_diff).buffered(CONCURRENT_DIFFS).try_collect().await?;
     if invocation.out.is_text() {
         return invocation.out.long_text(&diffs.iter().map(LoggedDiff::text).collect::<Vec<_>>().join("\n"));
     }

@@ -2,19 +2,17 @@
 
 use super::summary::FlagOutline;
 use crate::built_in::is_flag;
+use crate::by_keys::read_keys;
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::last_use::{UnusedArgs, UseRow, use_rows, with_last_use};
 use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, operations};
-use guardian_client::{EnvironmentClient, PAGE_SIZE_MAX};
+use guardian_client::EnvironmentClient;
+use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta};
 use guardian_toolkit::failure::Result;
-
-/// The server takes 100 keys in a request, and a URL of 8 KiB.
-const KEYS_MAX: usize = 100;
-const QUERY_BYTES_MAX: usize = 6 * 1024;
+use serde::Serialize;
 
 /// `guardian flag list`.
 #[derive(Args, Debug)]
@@ -26,23 +24,34 @@ pub struct ListArgs {
     unused: UnusedArgs,
 }
 
+/// A flag with the outline that a table shows of it.
+#[derive(Serialize)]
+#[serde(transparent)]
+struct ListedFlag {
+    config: ConfigBody,
+    #[serde(skip)]
+    outline: FlagOutline,
+}
+
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
     let flags =
         read_bound(&invocation.environment()?, args.prefix.as_deref().unwrap_or_default(), is_flag).await?;
     let uses = args.unused.read(invocation, args.prefix.as_deref()).await?;
-    let flags = use_rows(flags, uses.as_ref(), |flag| &flag.meta.key);
+    let flags =
+        flags.into_iter().map(|config| ListedFlag { outline: FlagOutline::of(&config.content), config });
+    let flags = use_rows(flags.collect(), uses.as_ref(), |flag| &flag.config.meta.key);
 
-    let table = ListTable::new("flags", "KEY", |flag: &UseRow<ConfigBody>| flag.item.meta.key.clone())
-        .column("STATE", |flag| FlagOutline::of(&flag.item.content).state.to_owned())
-        .column("DEFAULT", |flag| FlagOutline::of(&flag.item.content).default);
+    let table = ListTable::new("flags", "KEY", |flag: &UseRow<ListedFlag>| flag.item.config.meta.key.clone())
+        .column("STATE", |flag| flag.item.outline.state.to_owned())
+        .column("DEFAULT", |flag| flag.item.outline.default.clone());
     let table = with_last_use(table, &flags)
-        .column("TARGETING", |flag| FlagOutline::of(&flag.item.content).targeting)
-        .minor_column("VARIANTS", |flag| FlagOutline::of(&flag.item.content).variants)
-        .minor_column("CHANGED", |flag| ago(&flag.item.meta.updated_at));
-    let is_layered = flags.iter().any(|flag| flag.item.meta.layers.is_some());
+        .column("TARGETING", |flag| flag.item.outline.targeting.clone())
+        .minor_column("VARIANTS", |flag| flag.item.outline.variants.clone())
+        .minor_column("CHANGED", |flag| ago(&flag.item.config.meta.updated_at));
+    let is_layered = flags.iter().any(|flag| flag.item.config.meta.layers.is_some());
     let table = if is_layered {
-        table.column("LAYERS", |flag| crate::config::layers(&flag.item.meta))
+        table.column("LAYERS", |flag| crate::config::layers(&flag.item.config.meta))
     } else {
         table
     };
@@ -60,29 +69,9 @@ pub async fn read_bound(
         .list(prefix)
         .try_filter_map(async |item: ConfigItem| Ok(is_wanted(&item.meta).then_some(item.meta.key)));
     let keys: Vec<String> = keys.try_collect().await?;
-    let mut flags = Vec::new();
-    let mut rest = &keys[..];
-    while !rest.is_empty() {
-        let (batch, later) = rest.split_at(batch_length(rest));
-        let call = environment.request(operations::list_configs()).query("include", "content");
-        let call =
-            batch.iter().fold(call.query("page_size", PAGE_SIZE_MAX), |call, key| call.query("key", key));
-        for ConfigItem { meta, content, .. } in call.pages().all().await? {
-            let content = content.filter(|_| is_wanted(&meta));
-            flags.extend(content.map(|content| ConfigBody { meta, content, unchanged: None }));
-        }
-        rest = later;
-    }
-    Ok(flags)
-}
-
-/// How many of the keys fit into one request; at least one.
-fn batch_length(keys: &[String]) -> usize {
-    let mut bytes = 0;
-    let fitting = keys.iter().take(KEYS_MAX).take_while(|key| {
-        // A percent-encoded character has three bytes.
-        bytes += "&key=".len() + 3 * key.len();
-        bytes <= QUERY_BYTES_MAX
-    });
-    fitting.count().max(1)
+    let with_content = |ConfigItem { meta, content, .. }| {
+        let content = content.filter(|_| is_wanted(&meta))?;
+        Some(ConfigBody { meta, content, unchanged: None })
+    };
+    Ok(read_keys(environment, &keys).await?.into_iter().filter_map(with_content).collect())
 }

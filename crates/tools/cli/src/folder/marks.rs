@@ -1,7 +1,8 @@
 //! The marks of files. `apply` marks each config with a digest of its file, so that it can tell its own changes from those
 //! that were made outside the folder.
 
-use super::server::{self, ServerConfigs};
+use super::reader::ServerReader;
+use super::server::ServerConfigs;
 use crate::output::{compact, note};
 use crate::secret::{is_within, mask};
 use aws_lc_rs::digest::{Context, SHA256};
@@ -25,11 +26,12 @@ pub type FileMarks = BTreeMap<String, FileMarkBody>;
 
 /// The configs of an environment with the marks that belong to them; `None` if it does not exist.
 pub async fn marked_configs(
-    project: &ProjectClient,
+    reader: &mut ServerReader<'_>,
     environment: &str,
     has_base: bool,
 ) -> Result<Option<(ServerConfigs, FileMarks)>> {
-    let list = project
+    let list = reader
+        .project()
         .environment(environment)
         .request(operations::list_file_marks())
         .query("page_size", PAGE_SIZE_MAX);
@@ -41,7 +43,7 @@ pub async fn marked_configs(
     // A commit that is applied between the two lists would look like a change outside the folder.
     let mut before = read().await?;
     for _ in 0..READS_MAX {
-        let Some(configs) = server::configs(project, environment, has_base).await? else { return Ok(None) };
+        let Some(configs) = reader.configs(environment, has_base).await? else { return Ok(None) };
         let after = read().await?;
         if after == before {
             return Ok(Some((configs, after)));

@@ -26,6 +26,7 @@ mod prune;
 mod pull;
 mod pulled;
 mod pulled_project;
+pub mod reader;
 mod report;
 mod rewrite;
 mod rotated;

@@ -10,6 +10,7 @@ use super::marks;
 use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
 use super::prune::{PruneArgs, require_evidence};
 use super::pulled::PulledVersions;
+use super::reader::ServerReader;
 use super::rotated::RotatedSecretArgs;
 use super::schemas::{self, SchemaDifference};
 use super::secrets::{PlanDryRuns, with_suspects_sealed};
@@ -97,8 +98,9 @@ impl Plan {
         let mut plan = Self { marks: Some(Vec::new()), ..Self::new(schemas) };
         plan.allowed.extend_from_slice(allowed);
         plan.allowed.extend(options.prune.allow_new_buckets.then(|| "new_buckets".to_owned()));
+        let mut server = ServerReader::new(project);
         for environment in manifest.bases_first() {
-            plan.add(project, layout, manifest, environment, options).await?;
+            plan.add(&mut server, layout, manifest, environment, options).await?;
         }
         outside::report(project, &plan.outside).await?;
         plan.keep_pins_of_undone_keys();
@@ -121,17 +123,18 @@ impl Plan {
     /// Adds the differences of an environment.
     async fn add(
         &mut self,
-        project: &ProjectClient,
+        server: &mut ServerReader<'_>,
         layout: &FolderLayout,
         manifest: &Manifest,
         environment: &str,
         options: ComparisonArgs,
     ) -> Result {
         let ComparisonArgs { prune: PruneArgs { prune, .. }, secrets, outside, seal } = options;
+        let project = server.project();
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
 
-        let (found, marks) = marks::marked_configs(project, environment, is_based)
+        let (found, marks) = marks::marked_configs(server, environment, is_based)
             .await
             .map_err(|failure| {
                 if failure.status == exit::FORBIDDEN {

@@ -5,6 +5,7 @@ use super::local_edits::{self, ReplacedFile};
 use super::manifest::{FILE, Manifest};
 use super::marks::{self, FileMarks};
 use super::pulled::PulledVersions;
+use super::reader::ServerReader;
 use super::rewrite::{FileFormat, FolderRewrite};
 use super::server::{self, ServerConfigs};
 use crate::config_reader::ConfigReader;
@@ -37,8 +38,10 @@ impl PulledProject {
         let mut environments = BTreeMap::new();
         let mut all_marks = BTreeMap::new();
         let mut versions = PulledVersions::default();
-        for (name, settings) in &manifest.environments {
-            match marks::marked_configs(project, name, matches!(settings.base, BaseField::Named(_))).await? {
+        let mut reader = ServerReader::new(project);
+        for name in manifest.bases_first() {
+            let has_base = matches!(manifest.environments[name].base, BaseField::Named(_));
+            match marks::marked_configs(&mut reader, name, has_base).await? {
                 Some((configs, marked)) => {
                     for (key, config) in &configs.own {
                         let sealed = configs.traces.get(key).map_or_default(|trace| trace.secrets.clone());

@@ -7,7 +7,8 @@ use super::batch::{body, check_call};
 use super::change::PlannedChange;
 use super::files::DocumentFile;
 use super::plan::Plan;
-use super::server::{self, KeyTrace, ServerConfigs};
+use super::reader::ServerReader;
+use super::server::{KeyTrace, ServerConfigs};
 use crate::batches::add_impact;
 use crate::invocation::Invocation;
 use crate::output::{note, unpermitted_line};
@@ -89,7 +90,7 @@ impl Plan {
         let bases: BTreeSet<String> =
             self.environments.iter().filter_map(|environment| environment.new_base().cloned()).collect();
         for base in bases {
-            match server::configs(project, &base, false).await {
+            match ServerReader::new(project).configs(&base, false).await {
                 Ok(configs) => self.trace(&configs.unwrap_or_default()),
                 // The check of the plan says that the caller may not use this base.
                 Err(failure) if failure.status == exit::FORBIDDEN => {}

@@ -2,6 +2,7 @@
 
 use super::ciphers::keep_entered;
 use crate::folder::kills::keep_kills;
+use crate::folder::reader::ServerReader;
 use crate::folder::server::{self, ServerConfigs};
 use crate::folder::{DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, PlannedChange};
 use crate::output::note;
@@ -29,7 +30,7 @@ impl Layers {
     pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
         let Self { mut common, profiles, empty_files, schema } = self;
         let mut plan = Plan::new(Vec::new());
-        let below = server::configs(project, base, false).await?;
+        let below = ServerReader::new(project).configs(base, false).await?;
         if below.is_none() {
             plan.environments.push(EnvironmentDifference::new(base, &EnvironmentSettings::default()));
         }
@@ -82,7 +83,7 @@ async fn add_environment(
 ) -> Result<ServerConfigs> {
     let settings =
         EnvironmentSettings { base: BaseField::Named(base.to_owned()), ..EnvironmentSettings::default() };
-    let Some(present) = server::configs(project, profile, true).await? else {
+    let Some(present) = ServerReader::new(project).configs(profile, true).await? else {
         plan.environments.push(EnvironmentDifference::new(profile, &settings));
         return Ok(ServerConfigs { has_base: true, ..ServerConfigs::default() });
     };
