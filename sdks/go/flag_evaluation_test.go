@@ -142,7 +142,7 @@ func TestAVariantIsNotedOnlyWhileItsFlagIsWatched(t *testing.T) {
 
 func TestAFailureIsLoggedOnceForEachKeyAndCause(t *testing.T) {
 	var log strings.Builder
-	rule := `{"if": [{"+": [{"var": "age"}]}, "s3cr3t", "on"]}`
+	rule := `{"if": [{"var": "targetingKey"}, "on", {"+": [{"var": "age"}]}, "s3cr3t", "on"]}`
 	f, flags := flagsWith(t, map[string]any{"cart": flagOf("1", rule)}, Logger(slog.New(textHandler(&log))))
 	for version := range 2 {
 		check(t, f.Set("cart", flagOf(strconv.Itoa(version), rule)))

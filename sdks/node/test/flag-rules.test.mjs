@@ -74,6 +74,17 @@ test('an inherited attribute is missing, and so is the length of an array', asyn
   assert.equal(await outcome({ fractional: [['on', 1]] }, { __proto__: { targetingKey: 'ann' } }), 'off');
 });
 
+test('a targeting key counts as its JSON, which must be a string if a rule reads it', async () => {
+  assert.equal(await when(is('targetingKey', 'ann'), { targetingKey: new UserId() }), 'on');
+  assert.equal(await outcome({ fractional: [['on', 1]] }, { targetingKey: new UserId() }), 'on');
+  for (const targetingKey of [0, 7n, NaN, false, ['ann']]) {
+    const context = { targetingKey, path: 'targetingKey' };
+    assert.equal(await when({ var: 'targetingKey.0' }, context), 'INVALID_CONTEXT');
+    assert.equal(await when({ var: { var: 'path' } }, context), 'INVALID_CONTEXT');
+    assert.equal(await when({ or: [{ var: 'path' }, { var: 'targetingKey' }] }, context), 'on');
+  }
+});
+
 test('a constant list gives the results of a list in the context', async () => {
   const lists = [[], ['007', 'ann', 'nan', 2], ['ann', [1, '5']], ['7', true, 3], [3, [1], 'ann'], [null, 'ann']];
   const seen = new Set();

@@ -70,6 +70,7 @@ test('an object variant cannot be changed, and the fallback stays as it is', asy
 test('each failure is counted, and logged once for its key and cause, without the context', async (t) => {
   const { flags, counts, warnings } = await open(t, {
     named: flagWith({ var: 'name' }),
+    split: flagWith({ fractional: [['on', 1]] }),
     sum: flagWith({ '+': [{ var: 'age' }, 1] }),
     loop: flagWith({ some: [[], true] }),
     odd: { ...ON, state: 'ON' },
@@ -85,7 +86,7 @@ test('each failure is counted, and logged once for its key and cause, without th
     ['typo\n"', {}, /"typo\\n\\"" .* no such flag/],
     [Symbol('key'), {}, /<symbol>.* no such flag/],
     ['named', { name: 'private' }, /no variant/],
-    ['named', { targetingKey: 7 }, /must be a string/],
+    ['split', { targetingKey: 7 }, /must be a string/],
     ['named', 'private', /must be an object/],
     ['named', throwing, /cannot be read/],
     ['sum', { age: cyclic }, /cannot be read/],

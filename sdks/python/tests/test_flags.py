@@ -62,6 +62,12 @@ class DirectCall(unittest.TestCase):
                 self.assertEqual(provider.resolve_boolean_details("f", False, details).variant, "on")
                 self.assertEqual(provider.resolve_boolean_details("f", True).variant, "off")
 
+    def test_a_falsy_targeting_key_is_not_taken_for_a_missing_one(self) -> None:
+        self.guardian.set("f", on_if({"missing": "targetingKey"}))
+        zero: Any = 0
+        details = GuardianProvider(self.guardian).resolve_boolean_details("f", False, EvaluationContext(zero))
+        self.assertEqual((details.value, details.error_code), (False, "INVALID_CONTEXT"))
+
     def test_the_context_is_not_changed_and_other_attributes_are_not_read(self) -> None:
         cycle: list[object] = []
         cycle.append(cycle)

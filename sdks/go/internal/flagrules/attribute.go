@@ -20,6 +20,23 @@ func (e *evaluation) read(attribute any) value {
 	return v
 }
 
+// noteTargetingKey keeps the key, which a segment's list reads several times. It fails nothing.
+func (e *evaluation) noteTargetingKey(attribute any) {
+	if _, ok := attribute.(string); ok {
+		e.targetingKey = value{kind: kindText, data: attribute}
+	} else {
+		e.targetingKey = valueOf(attribute)
+	}
+}
+
+// readTargetingKey returns a text or null. Any other key fails the evaluation.
+func (e *evaluation) readTargetingKey() value {
+	if e.targetingKey.kind != kindText && e.targetingKey.kind != kindNull {
+		return e.fail(WrongTargetingKey)
+	}
+	return e.targetingKey
+}
+
 func valueOf(attribute any) value {
 	switch typed := attribute.(type) {
 	case nil:

@@ -8,7 +8,7 @@ import "strings"
 // because it would then escape together with the targeting key.
 type evaluation struct {
 	flagKey      value
-	targetingKey value
+	targetingKey value   // of any kind; rules use readTargetingKey
 	failure      Outcome // the first one
 	unixSeconds  int64   // only if the rule may read it
 }
@@ -28,7 +28,7 @@ func (n *node) evaluate(user map[string]any, e *evaluation) value {
 	case opAttribute:
 		return e.read(user[n.name])
 	case opTargetingKey:
-		return e.targetingKey
+		return e.readTargetingKey()
 	case opIf:
 		return n.branch(user, e).evaluate(user, e)
 	}

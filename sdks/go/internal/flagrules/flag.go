@@ -104,9 +104,7 @@ func (f *Flag) Choose(user map[string]any) (*Variant, Outcome) {
 
 func (f *Flag) applyRule(user map[string]any) (*Variant, Outcome) {
 	e := evaluation{flagKey: f.key}
-	if e.targetingKey = e.read(user[targetingKey]); e.failure.Failed() || e.targetingKey.kind != kindText && e.targetingKey.kind != kindNull {
-		return nil, WrongTargetingKey
-	}
+	e.noteTargetingKey(user[targetingKey])
 	if f.readsClock {
 		e.unixSeconds = time.Now().Unix()
 	}

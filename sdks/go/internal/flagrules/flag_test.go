@@ -112,13 +112,20 @@ func TestOnlyAnAttributeThatIsReadMustBeJSON(t *testing.T) {
 	}
 }
 
-func TestTheTargetingKeyIsAString(t *testing.T) {
+func TestATargetingKeyThatIsReadIsAString(t *testing.T) {
 	const rule = `{"===": [{"var": "targetingKey"}, "ann"]}`
 	check(t, rule, user{"targetingKey": plan("ann")}, "true")
 	check(t, rule, user{"targetingKey": nil}, "false")
 	check(t, rule, nil, "false")
-	check(t, rule, user{"targetingKey": 7}, WrongTargetingKey)
-	check(t, rule, user{"targetingKey": faulty{}}, WrongTargetingKey)
+	check(t, `{"fractional": [["true"]]}`, user{"targetingKey": netip.IPv6Loopback()}, "true")
+	for _, key := range []any{7, false, []string{"ann"}, faulty{}} {
+		u := user{"targetingKey": key, "beta": true, "path": "targetingKey"}
+		check(t, rule, u, WrongTargetingKey)
+		check(t, `{"var": "targetingKey.0"}`, u, WrongTargetingKey)
+		check(t, `{"var": {"var": "path"}}`, u, WrongTargetingKey)
+		check(t, `{"missing_some": [1, ["targetingKey"]]}`, u, WrongTargetingKey)
+		check(t, `{"or": [{"var": "beta"}, {"var": "targetingKey"}]}`, u, "true")
+	}
 }
 
 func TestEveryWayToThePropertiesHasTheTime(t *testing.T) {

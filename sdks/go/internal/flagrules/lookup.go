@@ -125,6 +125,8 @@ func (l *lookup) start(user map[string]any, e *evaluation) (found value, rest []
 		maps.Copy(whole, user)
 		whole[properties] = e.properties()
 		return valueOf(whole), nil
+	case steps[0].name == targetingKey:
+		return e.readTargetingKey(), steps[1:]
 	case steps[0].name != properties:
 		return e.read(user[steps[0].name]), steps[1:]
 	case len(steps) == 1:

@@ -78,7 +78,7 @@ func (n *node) fractional(user map[string]any, e *evaluation) value {
 }
 
 func (s *split) chooseForUser(buckets []bucket, total uint64, e *evaluation) value {
-	user := e.targetingKey.text()
+	user := e.readTargetingKey().text()
 	if user == "" {
 		return value{}
 	}

@@ -5,6 +5,7 @@
 
 import { isObject, stringifyJson } from '../json.js';
 import { parseNumber, truncate } from './coercion.js';
+import { INVALID_KEY } from './rule-error.js';
 
 /** Deeper values are copied, which also ends the search in a cyclic one. */
 const IN_PLACE_DEPTH_MAX = 16;
@@ -29,6 +30,15 @@ export function stepsOf(path: string): Step[] {
 export function attribute(context: Context, name: string): unknown {
   if (Object.hasOwn(context, name)) return context[name];
   return context instanceof Map ? context.get(name) : undefined;
+}
+
+/** Rules read the targeting key only through this, which throws if there is one and its JSON is no string. */
+export function targetingKey(context: Context): string | null {
+  const given = attribute(context, 'targetingKey') ?? null;
+  if (typeof given === 'string' || given === null) return given;
+  const key = asJson(given);
+  if (typeof key !== 'string') throw INVALID_KEY;
+  return key;
 }
 
 /** The JSON value at the end of the steps, or `null`. */

@@ -4,15 +4,15 @@ import type { Instance } from '../instance.js';
 import { isObject } from '../json.js';
 import { FLAGS } from '../signals.js';
 import type { Configs } from '../state.js';
-import { attribute, type Context } from './context.js';
-import { RuleError } from './rule-error.js';
+import type { Context } from './context.js';
+import { INVALID_KEY, RuleError } from './rule-error.js';
 import { prepare, type PreparedFlag } from './flag.js';
 import { Result } from './result.js';
 
 const NO_ATTRIBUTES: Context = Object.freeze({});
 const NOT_FOUND = Result.failure('FLAG_NOT_FOUND', 'there is no such flag');
 const NO_OBJECT = Result.failure('INVALID_CONTEXT', 'the context must be an object');
-const INVALID_KEY = Result.failure('INVALID_CONTEXT', 'targetingKey must be a string');
+const WRONG_KEY = Result.failure('INVALID_CONTEXT', INVALID_KEY.message);
 /** The application's own error may quote the user, so it is left out. */
 const UNREADABLE = Result.failure('GENERAL', 'an attribute of the context cannot be read as JSON');
 
@@ -68,11 +68,9 @@ export class FlagEvaluator {
 function run(flag: PreparedFlag, context: unknown): Result {
   try {
     if (!isObject(context) || Array.isArray(context)) return NO_OBJECT;
-    // The first test is the cheaper one, and decides for most contexts.
-    const isValid =
-      typeof context.targetingKey === 'string' || typeof (attribute(context, 'targetingKey') ?? '') === 'string';
-    return isValid ? flag(context) : INVALID_KEY;
+    return flag(context);
   } catch (error) {
+    if (error === INVALID_KEY) return WRONG_KEY;
     return error instanceof RuleError ? Result.failure('GENERAL', error.message) : UNREADABLE;
   }
 }

@@ -1,7 +1,7 @@
 /** The operator `fractional` of flagd 0.19.3: the hash of a value, scaled to the sum of the weights, picks a bucket. */
 
 import { isObject } from '../json.js';
-import { attribute, type Context, type Expression } from './context.js';
+import { type Context, type Expression, targetingKey } from './context.js';
 import { Hasher, isWhole } from './hasher.js';
 
 const WEIGHT_MAX = 0x7fff_ffff;
@@ -50,10 +50,8 @@ export class Fractional<T> {
   }
 
   #chooseByUser(split: Split<T>, context: Context): T {
-    const user = attribute(context, 'targetingKey');
-    return typeof user === 'string' && user !== ''
-      ? this.#choose(split, this.#afterFlagKey.hashWith(user))
-      : this.#none;
+    const user = targetingKey(context);
+    return user ? this.#choose(split, this.#afterFlagKey.hashWith(user)) : this.#none;
   }
 
   #chooseBySubject(split: Split<T>, subject: unknown): T {

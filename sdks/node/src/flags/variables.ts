@@ -1,7 +1,7 @@
 /** What the rule of one flag reads: the context, and `$flagd`, which hides an attribute of that name. */
 
 import { number, text, truncate } from './coercion.js';
-import { asJson, attribute, type Context, type Expression, follow, stepsOf } from './context.js';
+import { asJson, attribute, type Context, type Expression, follow, stepsOf, targetingKey } from './context.js';
 import { RuleError } from './rule-error.js';
 
 const PROPERTIES = '$flagd';
@@ -27,6 +27,9 @@ export class Variables {
       if (path === `${PROPERTIES}.flagKey`) return () => this.flagKey;
       if (path === `${PROPERTIES}.timestamp`) return () => this.#timestamp();
       return () => follow(this.#properties(), rest);
+    }
+    if (name === 'targetingKey') {
+      return rest.length === 0 ? targetingKey : (context) => follow(targetingKey(context), rest);
     }
     if (rest.length === 0) return (context) => asJson(attribute(context, name));
     return (context) => follow(attribute(context, name), rest);

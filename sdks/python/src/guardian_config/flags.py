@@ -104,7 +104,7 @@ class GuardianProvider(AbstractProvider):
         members: Context | None = None
         if context is not None:
             user = context.targeting_key
-            members = {**context.attributes, "targetingKey": user} if user else context.attributes
+            members = context.attributes if user is None or user == "" else {**context.attributes, "targetingKey": user}
         result = self._evaluator.evaluate(key, members, kind)
         if result.error:
             return FlagResolutionDetails(default, ErrorCode[result.error], f"{key}: {result.cause}", Reason.ERROR)

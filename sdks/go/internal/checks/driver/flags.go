@@ -34,8 +34,11 @@ func (a *application) evaluate(c *command) ([]any, error) {
 	ctx, client := context.Background(), openfeature.NewClient(c.Client)
 	results := make([]any, len(c.Evaluations))
 	for i, e := range c.Evaluations {
-		targetingKey, _ := e.Context[openfeature.TargetingKey].(string)
-		delete(e.Context, openfeature.TargetingKey)
+		// A key of another type can only reach the provider as an attribute.
+		targetingKey, isText := e.Context[openfeature.TargetingKey].(string)
+		if isText {
+			delete(e.Context, openfeature.TargetingKey)
+		}
 		user := openfeature.NewEvaluationContext(targetingKey, e.Context)
 		switch e.Type {
 		case "boolean":

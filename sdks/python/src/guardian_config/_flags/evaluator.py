@@ -11,7 +11,7 @@ from .._state import Document
 from .._usage import EVALUATED_MAX
 from .flag import PreparedFlag
 from .results import FlagResult, Kind, failure, structure
-from .values import Context, RuleError
+from .values import Context, RuleError, TargetingKeyError
 
 NO_CONTEXT: Context = MappingProxyType({})
 NOT_FOUND = failure("FLAG_NOT_FOUND", "there is no such flag in the selection")
@@ -47,6 +47,8 @@ class FlagEvaluator:
                 if key not in self._recent_keys:
                     self._engine.used_keys.note_read(key)
                 result = flag.choose(NO_CONTEXT if context is None else context)
+        except TargetingKeyError as error:
+            result = failure("INVALID_CONTEXT", str(error))
         except Exception as error:
             result = failure("GENERAL", _cause(error, context))
 

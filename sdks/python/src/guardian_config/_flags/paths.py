@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from .values import Context, Rule, number, parse_number, rule_value, text, truncate, wrong_type
+from .values import Context, Rule, number, parse_number, rule_value, targeting_key, text, truncate, wrong_type
 
 #: The member that an evaluation adds to the context. It hides a member of the caller with this name.
 PROPERTIES = "$flagd"
@@ -73,6 +73,8 @@ def _reader(flag_key: str, path: str) -> Rule:
 
 
 def _member(name: str) -> Rule:
+    if name == "targetingKey":
+        return targeting_key
     return lambda context: value if type(value := context.get(name)) is str else rule_value(value)
 
 

@@ -6,7 +6,7 @@ from typing import Any, Literal
 
 #: These are the words of OpenFeature.
 type ReasonName = Literal["STATIC", "DEFAULT", "TARGETING_MATCH", "DISABLED", "ERROR"]
-type ErrorName = Literal["FLAG_NOT_FOUND", "TYPE_MISMATCH", "GENERAL"]
+type ErrorName = Literal["FLAG_NOT_FOUND", "TYPE_MISMATCH", "INVALID_CONTEXT", "GENERAL"]
 #: The type that a caller asks for. `object` takes any, and `structure` a dict or a list.
 type Kind = type
 

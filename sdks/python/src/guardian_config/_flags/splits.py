@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .hashing import hash_value, user_hasher
-from .values import Context, Rule, RuleError, rule_value
+from .values import Context, Rule, rule_value, targeting_key
 
 #: The maximum of the sum of weights.
 WEIGHT_MAX = 2**31 - 1
@@ -14,7 +14,7 @@ WEIGHT_MAX = 2**31 - 1
 def split_by_user(flag_key: str, buckets: list[Any]) -> Rule:
     """Prepare a split whose operands are constant buckets."""
     hash_user, choose = user_hasher(flag_key), _chooser(buckets)
-    return lambda context: choose(hash_user(user)) if (user := _targeting_key(context)) else None
+    return lambda context: choose(hash_user(user)) if (user := targeting_key(context)) else None
 
 
 def split_by_subject(flag_key: str, subject: Rule, buckets: list[Any]) -> Rule:
@@ -39,17 +39,9 @@ def splitter(flag_key: str) -> Callable[[Context, list[Any]], Any]:
             return None
         if type(operands[0]) is not list:
             return _chooser(operands[1:])(hash_value(operands[0]))
-        return _chooser(operands)(hash_user(user)) if (user := _targeting_key(context)) else None
+        return _chooser(operands)(hash_user(user)) if (user := targeting_key(context)) else None
 
     return split
-
-
-def _targeting_key(context: Context) -> str | None:
-    user = context.get("targetingKey")
-    if type(user) is str or user is None or type(user := rule_value(user)) is str:
-        return user
-    # The server refuses it too. Otherwise all such users would get the default variant without a sign.
-    raise RuleError("targetingKey must be a string")
 
 
 def _chooser(buckets: list[Any]) -> Callable[[int], Any]:

@@ -26,6 +26,19 @@ class RuleError(Exception):
     """A rule has failed. The message quotes no value, because a rule may have secret ones."""
 
 
+class TargetingKeyError(RuleError):
+    """A rule has read a targeting key that is no string."""
+
+
+def targeting_key(context: Context) -> str | None:
+    """Rules read the targeting key only through this, so no other evaluation fails because of it."""
+    user = context.get("targetingKey")
+    if type(user) is str or user is None or type(user := rule_value(user)) is str:
+        return user
+    # The server refuses it too. Otherwise a split would give all such users the default variant without a sign.
+    raise TargetingKeyError("targetingKey must be a string")
+
+
 def rule_value(value: Any) -> Any:
     """Give one of Python's values its form in JSON. One that has none stays as it is, and equals nothing."""
     kind = type(value)
