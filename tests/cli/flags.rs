@@ -350,3 +350,17 @@ async fn a_file_of_flagd_is_imported() {
         .ok();
     assert_eq!(shell.run_line("flag list -o name").ok(), "b\ncart");
 }
+
+#[tokio::test]
+async fn evaluate_shows_a_secret_variant_only_on_request() {
+    let shell = Shell::new().await;
+    let definition =
+        r#"{"state":"ENABLED","variants":{"a":"s3cr3t-value","off":"none"},"defaultVariant":"a"}"#;
+    shell.run(&["set", "token", definition, "--schema", "guardian.flag", "--secret", "/variants/a"]).ok();
+    assert_eq!(shell.run_line("flag evaluate token").ok(), "(secret) (variant a, reason STATIC)");
+    assert!(shell.run_line("flag evaluate token -o json").fails(2).contains("--reveal"));
+    assert_eq!(shell.run_line("flag evaluate token --reveal -o raw").ok(), r#""s3cr3t-value""#);
+
+    shell.run_line("flag kill token").ok();
+    assert_eq!(shell.run_line("flag evaluate token -o raw").ok(), r#""none""#);
+}

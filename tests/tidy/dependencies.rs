@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
+    // `flag-rules` only with the feature `flags`.
     ("guardian-client", &["flag-rules", "guardian-api", "user-files"]),
     (
         "guardian-toolkit",

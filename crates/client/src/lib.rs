@@ -1,7 +1,7 @@
 //! The Rust client of Guardian, a distributed configuration service.
 //!
 //! - [`Guardian`]: typed configs for an application, which are always current and take part in rollouts.
-//! - [`GuardianFlags`]: evaluates its feature flags. The feature `open-feature` adds `GuardianProvider` for OpenFeature.
+//! - `GuardianFlags`, with the feature `flags`: evaluates its feature flags. `open-feature` adds `GuardianProvider`.
 //! - [`WorkLayer`]: counts the requests of axum or tonic by route. The feature `axum` gives it the router's patterns.
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
 //! - [`EnvironmentClient`]: reads and changes the configs of one environment, and evaluates its feature flags.
@@ -98,18 +98,20 @@ pub use credential::Credential;
 pub use environment::EnvironmentClient;
 pub use error::Error;
 pub use flag::{FLAG_SCHEMA, FlagEvaluation};
+#[cfg(feature = "flags")]
 pub use flag_rules::FlagContext;
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
+#[cfg(feature = "flags")]
+pub use instance::GuardianFlags;
 #[cfg(feature = "open-feature")]
 pub use instance::GuardianProvider;
 #[cfg(feature = "tracing-subscriber")]
 pub use instance::LogLayer;
 pub use instance::{
-    ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianFlags, GuardianStatus,
-    HealthFinding, InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals,
-    InstanceSnapshot, InstanceStatus, LiveConfig, LiveSnapshot, ObservedRequest, SecretMask, WorkLayer,
-    WorkService,
+    ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding,
+    InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,
+    InstanceStatus, LiveConfig, LiveSnapshot, ObservedRequest, SecretMask, WorkLayer, WorkService,
 };
 #[doc(hidden)]
 pub use instance::{OFFLINE_FILE_VARIABLE, offline_configs};

@@ -55,6 +55,28 @@ async fn a_kill_arrives_at_once_and_aborts_the_rollouts_of_its_flag() {
 }
 
 #[tokio::test]
+async fn a_kill_aborts_the_rollout_of_a_segment_that_its_flag_uses() {
+    let segment =
+        ["env create next --base default", "segment set beta --add ann", "flag set cart --segment beta"];
+    for (policy, killed_in) in [(Some("env protect default"), "default"), (None, "default"), (None, "next")] {
+        let fleet = fleet_after(&segment.into_iter().chain(policy).collect::<Vec<_>>()).await;
+        let shell = &fleet.shell;
+        let stages = if policy.is_some() { "" } else { " --stages 100% --bake 1h" };
+        let id = start(&fleet, &format!("segment set beta --add bob{stages}"));
+        for line in ["flag set cart --split on=50", "flag set other --segment beta --on"]
+            .iter()
+            .filter(|_| policy.is_none())
+        {
+            assert!(shell.run_line(line).fails(4).contains("is rolling"), "{line}");
+        }
+
+        let said = shell.run_line(&format!("flag kill cart -e {killed_in} --wait-timeout 0")).fails(0);
+        assert!(said.contains(&format!("aborts the rollout of change request {id}")), "{said}");
+        assert_eq!(shell.run_line("flag evaluate cart -t ann -e next -o raw").ok(), "false");
+    }
+}
+
+#[tokio::test]
 async fn a_rollback_aborts_a_rollout_or_else_takes_back_the_last_change() {
     let fleet = fleet_after(&["set web 2", "env protect default"]).await;
     let shell = &fleet.shell;

@@ -160,6 +160,7 @@ async fn cells(
 ) -> Result<Vec<MatrixCell>, Error> {
     let mut cells = Vec::new();
     let mut variants = Vec::<&Option<Content>>::new();
+    let mut previews = Vec::<(Content, String)>::new();
     for (reach, config) in walk.reaches.iter().zip(configs) {
         if !reach.covers(key) {
             cells.push(MatrixCell::empty(CellState::NoAccess));
@@ -189,15 +190,18 @@ async fn cells(
         } else {
             config.content.clone()
         };
-        let shown = match shown {
-            Some(content) => Some(without_passwords(ctx, key, content).await?),
-            None => None,
-        };
+        // Most cells of a row inherit the same document, which is masked only once.
+        if let Some(content) = shown.as_ref().filter(|new| previews.iter().all(|(known, _)| known != *new)) {
+            previews.push((content.clone(), preview(&without_passwords(ctx, key, content.clone()).await?)));
+        }
         cells.push(MatrixCell {
             version: (!is_inherited).then_some(config.version),
             source: layers.first().filter(|_| is_inherited).map(|layer| layer.environment.clone()),
             variant: Some(variant),
-            preview: shown.as_deref().map(preview),
+            preview: previews
+                .iter()
+                .find(|(known, _)| Some(known) == shown.as_ref())
+                .map(|(_, text)| text.clone()),
             ..MatrixCell::empty(if is_inherited { CellState::Inherited } else { CellState::Own })
         });
     }

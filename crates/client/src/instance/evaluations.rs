@@ -18,13 +18,18 @@ pub(super) struct CallEvaluations(Option<Arc<EvaluationList>>);
 struct EvaluationList {
     flags: Mutex<Vec<EvaluatedFlag>>,
     /// That of the request or the job inside of which this job runs.
+    #[cfg(feature = "flags")]
     outer: Option<Arc<Self>>,
 }
 
 impl CallEvaluations {
     pub(super) fn new(routes: &RouteCounter) -> Self {
         Self(routes.may_watch_flags().then(|| {
-            Arc::new(EvaluationList { flags: Mutex::default(), outer: CURRENT.try_with(Arc::clone).ok() })
+            Arc::new(EvaluationList {
+                flags: Mutex::default(),
+                #[cfg(feature = "flags")]
+                outer: CURRENT.try_with(Arc::clone).ok(),
+            })
         }))
     }
 
@@ -50,6 +55,7 @@ impl CallEvaluations {
 }
 
 /// Adds an evaluation to the calls that are being polled, if its flag is watched.
+#[cfg(feature = "flags")]
 #[inline]
 pub(super) fn note_variant(routes: &RouteCounter, key: &str, variant: &str) {
     if routes.may_watch_flags() && routes.may_watch(key) {
@@ -58,6 +64,7 @@ pub(super) fn note_variant(routes: &RouteCounter, key: &str, variant: &str) {
     }
 }
 
+#[cfg(feature = "flags")]
 fn note_in_calls(current: &Arc<EvaluationList>, routes: &RouteCounter, key: &str, variant: &str) {
     const FLAGS_MAX: usize = 4;
     let has_room =

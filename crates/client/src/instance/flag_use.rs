@@ -2,12 +2,18 @@
 
 use super::usage::KeyUsage;
 use parking_lot::RwLock;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+#[cfg(feature = "flags")]
+use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+#[cfg(feature = "flags")]
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, Ordering};
+#[cfg(feature = "flags")]
 use thread_local::ThreadLocal;
 
 /// Beyond so many keys, a flag that does not exist is not remembered, and a failure is not logged.
+#[cfg(feature = "flags")]
 const REMEMBERED_MAX: usize = 10_000;
 
 /// What the evaluations of flags have done. They cause no report, so this is read when one is sent.
@@ -16,8 +22,10 @@ pub(super) struct FlagUse {
     has_provider: AtomicBool,
     evaluated: RwLock<BTreeMap<String, EvaluationMark>>,
     /// A thread that ends leaves its counts to a later one.
+    #[cfg(feature = "flags")]
     counts: ThreadLocal<EvaluationCounts>,
     /// The kinds of failures that were logged for each key.
+    #[cfg(feature = "flags")]
     failures: RwLock<BTreeMap<String, BTreeSet<u8>>>,
 }
 
@@ -26,6 +34,7 @@ pub(super) struct FlagUse {
 pub(super) struct EvaluationMark(Arc<AtomicBool>);
 
 /// The good and the bad evaluations of one thread, in cache lines of their own.
+#[cfg(feature = "flags")]
 #[derive(Debug, Default)]
 #[repr(align(128))]
 struct EvaluationCounts {
@@ -33,6 +42,7 @@ struct EvaluationCounts {
     bad: AtomicU64,
 }
 
+#[cfg(feature = "flags")]
 impl EvaluationMark {
     #[inline]
     pub(super) fn set(&self) {
@@ -43,6 +53,8 @@ impl EvaluationMark {
     }
 }
 
+/// What evaluations record.
+#[cfg(feature = "flags")]
 impl FlagUse {
     /// Returns whether it is the first one.
     pub(super) fn note_provider(&self) -> bool {
@@ -81,13 +93,16 @@ impl FlagUse {
         count.store(count.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
     }
 
-    /// The good and the bad evaluations so far.
-    pub(super) fn counts(&self) -> (u64, u64) {
-        self.counts.iter().fold((0, 0), |(good, bad), counts| {
+    /// These counts with the good and the bad evaluations so far.
+    pub(super) fn added_to(&self, good: u64, bad: u64) -> (u64, u64) {
+        self.counts.iter().fold((good, bad), |(good, bad), counts| {
             (good + counts.good.load(Ordering::Relaxed), bad + counts.bad.load(Ordering::Relaxed))
         })
     }
+}
 
+/// What reports read.
+impl FlagUse {
     /// The existing flags that were evaluated since the last call.
     pub(super) fn take_evaluated(&self) -> Vec<String> {
         let evaluated = self.evaluated.read();

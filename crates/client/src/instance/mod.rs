@@ -48,11 +48,13 @@ use tokio::task::JoinSet;
 
 pub use condition::{HealthFinding, InstanceCondition};
 pub use layer::{CountedBody, WorkLayer, WorkService};
+#[cfg(feature = "flags")]
+pub use live::GuardianFlags;
 #[cfg(feature = "open-feature")]
 pub use live::GuardianProvider;
 pub use live::{
-    ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianFlags, GuardianStatus, LiveConfig,
-    LiveSnapshot, OFFLINE_FILE_VARIABLE, offline_configs,
+    ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
+    OFFLINE_FILE_VARIABLE, offline_configs,
 };
 #[cfg(feature = "tracing-subscriber")]
 pub use log_layer::LogLayer;

@@ -18,7 +18,6 @@ use std::time::Duration;
 const SIGNALS_MAX: usize = 8;
 pub(super) const SLOW_SIGNAL: &str = "http_slow";
 const LOGS_SIGNAL: &str = "logs";
-const FLAGS_SIGNAL: &str = "flags";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their
 /// counts, and work on any thread.
@@ -110,6 +109,7 @@ impl InstanceSignals {
         }
     }
 
+    #[cfg(feature = "flags")]
     pub(super) fn notify(&self, text: &str) {
         self.0.options.notify(text);
     }
@@ -148,12 +148,11 @@ impl InstanceSignals {
     fn counts(&self) -> BTreeMap<String, SignalCountsBody> {
         let counters = self.0.slots.iter().filter_map(OnceLock::get).chain(&self.0.built_in);
         let counts = counters.map(|counter| {
-            let (good, bad) = if counter.name == FLAGS_SIGNAL { self.0.flag_use.counts() } else { (0, 0) };
-            let bad = bad + counter.bad.load(Ordering::Relaxed);
-            (
-                counter.name.clone(),
-                SignalCountsBody::new(good + counter.good.load(Ordering::Relaxed) + bad, bad),
-            )
+            let (good, bad) = (counter.good.load(Ordering::Relaxed), counter.bad.load(Ordering::Relaxed));
+            #[cfg(feature = "flags")]
+            let (good, bad) =
+                if counter.name == "flags" { self.0.flag_use.added_to(good, bad) } else { (good, bad) };
+            (counter.name.clone(), SignalCountsBody::new(good + bad, bad))
         });
         counts.filter(|(_, counts)| counts.total > 0).collect()
     }

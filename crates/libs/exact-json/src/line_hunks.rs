@@ -81,6 +81,11 @@ fn compared(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
 /// Whether the search for the shortest edit script (Myers, 1986) ends within [`STEPS_MAX`]. The library can only be given
 /// a deadline, with which the result would depend on the machine.
 fn is_similar(old: &[&str], new: &[&str]) -> bool {
+    // Each line that one text has more is an edit, and the search takes a step for each pair of edits.
+    if old.len().abs_diff(new.len()) > (2 * STEPS_MAX).isqrt() {
+        return false;
+    }
+
     // For each number of insertions among the edits so far: how many old lines the best script has passed.
     let mut passed = vec![0];
     let mut steps = 0;

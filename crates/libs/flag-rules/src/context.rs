@@ -56,7 +56,7 @@ impl FlagContext {
         context.fault().map(str::to_owned).map_or(Ok(context), Err)
     }
 
-    /// Why no rule can be evaluated for the context. A split would put a user whose key is no string into no bucket, and
+    /// Why no rule can read the targeting key. A split would put a user whose key is no string into no bucket, and
     /// all such users would get the default variant.
     pub fn fault(&self) -> Option<&'static str> {
         self.targeting_key

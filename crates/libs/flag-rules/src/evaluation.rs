@@ -29,9 +29,11 @@ pub(crate) struct RuleEvaluation<'a> {
     whole_context: OnceCell<RuleValue>,
     work_bytes: Cell<usize>,
     work_bytes_max: usize,
+    /// Whether the rule has read a targeting key that is no string.
+    has_read_odd_key: Cell<bool>,
 }
 
-type StepResult<'v> = Result<Cow<'v, RuleValue>, FlagFailure>;
+type StepValue<'v> = Result<Cow<'v, RuleValue>, FlagFailure>;
 
 impl<'a> RuleEvaluation<'a> {
     pub(crate) fn new(key: &'a str, context: &'a FlagContext, unix_seconds: i64) -> Self {
@@ -43,6 +45,7 @@ impl<'a> RuleEvaluation<'a> {
             whole_context: OnceCell::new(),
             work_bytes: Cell::new(0),
             work_bytes_max: WORK_BYTES_MAX,
+            has_read_odd_key: Cell::new(false),
         }
     }
 
@@ -55,6 +58,12 @@ impl<'a> RuleEvaluation<'a> {
         self.work_bytes.get()
     }
 
+    /// Fails if the rule has read a targeting key that it cannot use.
+    pub(crate) fn check_key(&self) -> Result<(), FlagFailure> {
+        let fault = self.has_read_odd_key.get().then(|| self.context.fault()).flatten();
+        fault.map_or(Ok(()), |fault| Err(FlagFailure::new(fault)))
+    }
+
     /// Returns whether the work is still within its limit.
     pub(crate) fn spend(&self, bytes: usize) -> bool {
         self.work_bytes.set(self.work_bytes() + bytes);
@@ -63,7 +72,7 @@ impl<'a> RuleEvaluation<'a> {
 
     /// Constants and attributes are most steps of a rule, so they cost no call.
     #[inline]
-    pub(crate) fn evaluate<'v>(&'v self, step: &'v RuleStep) -> StepResult<'v> {
+    pub(crate) fn evaluate<'v>(&'v self, step: &'v RuleStep) -> StepValue<'v> {
         let value = match step {
             RuleStep::Constant(value) => Cow::Borrowed(value),
             RuleStep::Attribute { path, default } => {
@@ -75,7 +84,7 @@ impl<'a> RuleEvaluation<'a> {
         if self.spend(value.bytes()) { Ok(value) } else { Err(too_much_work()) }
     }
 
-    fn operation<'v>(&'v self, step: &'v RuleStep) -> StepResult<'v> {
+    fn operation<'v>(&'v self, step: &'v RuleStep) -> StepValue<'v> {
         let named = |name: &str, cause| FlagFailure::new(format!("the operator \"{name}\" {cause}"));
         Ok(match step {
             RuleStep::Constant(_) | RuleStep::Attribute { .. } => return self.evaluate(step),
@@ -102,7 +111,7 @@ impl<'a> RuleEvaluation<'a> {
         })
     }
 
-    fn branch<'v>(&'v self, operands: &'v [RuleStep]) -> StepResult<'v> {
+    fn branch<'v>(&'v self, operands: &'v [RuleStep]) -> StepValue<'v> {
         let (branches, otherwise) = operands.as_chunks::<2>();
         for [condition, result] in branches {
             if is_truthy(&*self.evaluate(condition)?) {
@@ -112,7 +121,7 @@ impl<'a> RuleEvaluation<'a> {
         otherwise.first().map_or(Ok(Cow::Owned(RuleValue::Null)), |result| self.evaluate(result))
     }
 
-    fn junction<'v>(&'v self, decisive: bool, operands: &'v [RuleStep]) -> StepResult<'v> {
+    fn junction<'v>(&'v self, decisive: bool, operands: &'v [RuleStep]) -> StepValue<'v> {
         let mut value = Cow::Owned(RuleValue::Null);
         for operand in operands {
             value = self.evaluate(operand)?;
@@ -161,8 +170,13 @@ impl<'a> RuleEvaluation<'a> {
         SplitBuckets::read(buckets)?.choose(hash).cloned()
     }
 
+    fn targeting_key(&self) -> Option<&RuleValue> {
+        self.has_read_odd_key.set(self.context.fault().is_some());
+        self.context.targeting_key.as_ref()
+    }
+
     fn hash_of_user(&self) -> Option<u32> {
-        let user = self.context.targeting_key.as_ref()?.as_text().filter(|user| !user.is_empty())?;
+        let user = self.targeting_key()?.as_text().filter(|user| !user.is_empty())?;
         self.spend(3 * VALUE_BYTES + self.key.len() + user.len());
         Some(bucketing::hash_of_user(self.key, user))
     }
@@ -200,7 +214,7 @@ impl<'a> RuleEvaluation<'a> {
         let start = match steps.next() {
             None => self.whole_context(),
             Some(PROPERTIES) => self.properties(),
-            Some(TARGETING_KEY) => self.context.targeting_key.as_ref()?,
+            Some(TARGETING_KEY) => self.targeting_key()?,
             Some(name) => self.context.members.get(name)?,
         };
         steps.try_fold(start, descend)
@@ -219,7 +233,10 @@ impl<'a> RuleEvaluation<'a> {
             let mut members = self.context.members.clone();
             members.extend(self.context.targeting_key.clone().map(|key| (TARGETING_KEY.into(), key)));
             members.insert(PROPERTIES.into(), self.properties().clone());
-            RuleValue::object(members)
+            // `missing` reads it without returning it.
+            let whole = RuleValue::object(members);
+            self.spend(whole.bytes());
+            whole
         })
     }
 }

@@ -127,7 +127,7 @@ impl Flag {
     /// `$flagd.timestamp`.
     ///
     /// Fails if the rule returns something that is no variant, if an operator gets an operand that it cannot convert,
-    /// or if the rule handles more than 4 MiB of values.
+    /// if the rule reads a targeting key that is no string, or if the rule handles more than 4 MiB of values.
     pub fn evaluate(
         &self,
         key: &str,
@@ -157,6 +157,7 @@ impl Flag {
 
         let evaluation = RuleEvaluation::new(key, context, unix_seconds).within(work_bytes);
         let result = evaluation.evaluate(&targeting.rule).and_then(|outcome| self.result_of(&outcome));
+        let result = evaluation.check_key().and(result);
         (result, evaluation.work_bytes())
     }
 

@@ -4,13 +4,17 @@ use crate::coercion::{parse_number, truncate};
 use crate::value::{RuleValue, VALUE_BYTES};
 use std::sync::Arc;
 
+/// Each step takes far more memory than its text, by which a flag is weighed. A longer path is split at each use.
+const STEPS_MAX: usize = 6;
+
 /// A path that is split into its steps. Without steps, it is the whole context.
 #[derive(Debug)]
 pub(crate) struct AttributePath(Box<[Arc<str>]>);
 
 impl AttributePath {
-    pub(crate) fn new(path: &str) -> Self {
-        Self(steps_of(path).map(Arc::from).collect())
+    /// `None` if it has very many steps.
+    pub(crate) fn new(path: &str) -> Option<Self> {
+        steps_of(path).nth(STEPS_MAX).is_none().then(|| Self(steps_of(path).map(Arc::from).collect()))
     }
 
     /// The member of the context in which the path begins.

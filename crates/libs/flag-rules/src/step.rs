@@ -130,7 +130,7 @@ impl RuleStep {
             [path, default] => (path, default.clone()),
             _ => return None,
         };
-        Some(Self::Attribute { path: AttributePath::new(path.as_text()?), default })
+        Some(Self::Attribute { path: AttributePath::new(path.as_text()?)?, default })
     }
 
     fn test(name: &'static str, test: RuleTest, [first, second]: [Self; 2]) -> Self {

@@ -6,8 +6,8 @@ use crate::error::{Error, SegmentRefusal};
 use crate::request::{ChangeRoute, yield_now};
 use domain::limits::{COMMAND_CONTENT_BYTES_MAX, DOCUMENT_BYTES_MAX};
 use domain::{
-    ChangeDirection, Command, ConfigId, ConfigKey, Content, FLAG_SCHEMA, Permission, ReviewRefusal,
-    SEGMENT_SCHEMA, Version,
+    ChangeDirection, Command, ConfigId, ConfigKey, ConfigWrite, Content, FLAG_SCHEMA, Permission,
+    ReviewRefusal, SEGMENT_SCHEMA, Version,
 };
 use flag_rules::{current_copy, segment_condition, segment_copies_bytes, with_segment_copies};
 use std::collections::{BTreeMap, BTreeSet};
@@ -245,7 +245,8 @@ impl SegmentCheck<'_> {
     }
 
     /// A rollout could not end if its flags' segments changed, or if its segments got another flag. An emergency change
-    /// and a guard's undo go ahead all the same.
+    /// and a guard's undo go ahead all the same. A flag that keeps its segments is left to the lock of the rollout, which
+    /// yields to a kill or a rollback.
     async fn require_no_rollout(&self, segments: &BTreeSet<ConfigId>) -> Result<(), Error> {
         let own = match &self.ctx.route {
             ChangeRoute::Direct if !self.ctx.dry_run => None,
@@ -259,13 +260,20 @@ impl SegmentCheck<'_> {
             return Ok(());
         }
 
-        let used = self.sources(self.command).await?;
+        let mut used = BTreeSet::new();
+        for write in writes(self.command) {
+            let before =
+                used_segments(self.ctx, &document(self.ctx, self.before, &write.id, FLAG_SCHEMA).await?)
+                    .await?;
+            let sources = self.sources(vec![write]).await?;
+            used.extend(sources.into_iter().filter(|id| !before.contains(id.key.as_str())));
+        }
         for request in rolling {
             let mut is_locked = request.changed_layers().any(|id| used.contains(id));
             if !segments.is_empty()
                 && let Some(body) = self.before.archive.change_body(&request.id.body())?
             {
-                let sources = self.sources(&body.command).await?;
+                let sources = self.sources(writes(&body.command)).await?;
                 is_locked |= sources.iter().any(|id| segments.contains(id) && self.changes(id));
             }
             if is_locked {
@@ -279,10 +287,10 @@ impl SegmentCheck<'_> {
         self.before.state.layer_changed(layer) != self.after.state.layer_changed(layer)
     }
 
-    /// The layers of the segments that the documents of a command use.
-    async fn sources(&self, command: &Command) -> Result<BTreeSet<ConfigId>, Error> {
+    /// The layers of the segments that these documents use.
+    async fn sources(&self, writes: Vec<&ConfigWrite>) -> Result<BTreeSet<ConfigId>, Error> {
         let mut sources = Vec::new();
-        for write in writes(command) {
+        for write in writes {
             let names = used_segments(self.ctx, &write.content).await?;
             let keys = names.iter().filter_map(|name| ConfigKey::parse(name).ok());
             sources.extend(keys.map(|key| ConfigId { key, ..write.id.clone() }));

@@ -40,6 +40,7 @@ impl FakeGuardian {
         stable.documents.extend([entry(key.to_owned(), &document)?]);
         running.check_for_start(key, stable.documents.get(key)).map_err(Error::Invalid)?;
         running.take_stable(stable, &BTreeMap::new()).await;
+        #[cfg(feature = "flags")]
         self.0.core.flags.publish(&running);
         running.refused.pop_first().map_or(Ok(()), |(_, reason)| Err(Error::Invalid(reason)))
     }

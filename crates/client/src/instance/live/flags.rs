@@ -28,7 +28,9 @@ pub(super) enum FlagErrorKind {
     Unparsed,
     InvalidContext,
     TypeMismatch,
-    General,
+    /// The cause may quote the context.
+    Rule,
+    Withheld,
 }
 
 #[derive(Debug)]
@@ -120,6 +122,11 @@ impl GuardianFlags {
     fn warn(&self, key: &str, FlagError { kind, cause }: &FlagError) {
         let signals = &self.guardian.core.signals;
         if signals.flag_use().is_new_failure(key, *kind as u8) {
+            let cause = if *kind == FlagErrorKind::Rule {
+                "its rule has failed; try `guardian flag evaluate`"
+            } else {
+                cause
+            };
             signals.notify(&format!("the flag {key:?} gets the default of the application: {cause}"));
         }
     }
@@ -145,23 +152,23 @@ fn choose<'f, C: Borrow<FlagContext>>(
     let unparsed = || FlagError::new(FlagErrorKind::Unparsed, "this release cannot parse the flag");
     let flag = entry.rules().ok_or_else(unparsed)?;
     let context = context(flag);
-    if let Some(fault) = context.borrow().fault() {
-        return Err(FlagError::new(FlagErrorKind::InvalidContext, fault));
-    }
 
     // Reading the clock takes longer than most rules.
     let now = flag.reads_time().then(|| SystemTime::now().duration_since(UNIX_EPOCH).ok()).flatten();
     let result = flag.evaluate(key, context.borrow(), now.map_or(0, |now| now.as_secs().cast_signed()));
     result.map(|result| (result, flag.metadata())).map_err(|failure| {
+        if context.borrow().fault().is_some_and(|fault| fault == failure.message) {
+            return FlagError::new(FlagErrorKind::InvalidContext, &failure.message);
+        }
         // The evaluator's words may quote the rule.
         let cause = if document.secrets().is_empty() { &failure.message } else { "the rule has failed" };
-        FlagError::new(FlagErrorKind::General, cause)
+        FlagError::new(FlagErrorKind::Rule, cause)
     })
 }
 
 fn missing(key: &str, table: &FlagTable) -> FlagError {
     match table.withheld.get(key) {
-        Some(cause) => FlagError::new(FlagErrorKind::General, cause),
+        Some(cause) => FlagError::new(FlagErrorKind::Withheld, cause),
         None => FlagError::new(FlagErrorKind::NotFound, "there is no such flag in the selection"),
     }
 }
@@ -184,7 +191,7 @@ mod tests {
         let pro = FlagContext::new("ann").with("plan", "pro");
         assert_eq!([flags.value("size", &pro, 1), flags.value("size", &FlagContext::default(), 1)], [20, 5]);
         assert_eq!(flags.value("size", &pro, "none".to_owned()), "none");
-        assert_eq!(flags.value("size", &pro.clone().with("targetingKey", 7), 1), 1);
+        assert_eq!(flags.value("size", &pro.clone().with("targetingKey", 7), 1), 20);
 
         fake.set("size", flag(&json!(30), &json!(5))).await?;
         assert_eq!(flags.value("size", &pro, 1), 30);
@@ -199,7 +206,7 @@ mod tests {
             std::thread::scope(|scope| {
                 for _ in 0..4 {
                     scope.spawn(|| {
-                        assert!((0..1000).all(|_| flags.is_on("cart", &pro)) && !flags.is_on("typo", &pro))
+                        assert!((0..1000).all(|_| flags.is_on("cart", &pro)) && !flags.is_on("typo", &pro));
                     });
                 }
             });

@@ -214,6 +214,7 @@ impl OfferFollower {
             }
         }
 
+        #[cfg(feature = "flags")]
         core.flags.publish(&running);
 
         let rejections = running.rejections();

@@ -10,7 +10,9 @@ mod crash;
 mod defaults;
 mod document;
 mod fake;
+#[cfg(feature = "flags")]
 mod flag_table;
+#[cfg(feature = "flags")]
 mod flags;
 mod follower;
 mod offline;
@@ -29,6 +31,7 @@ use crate::error::Error;
 use cache::StableCache;
 use crash::{ConnectionDemand, StopSwitch};
 use document::is_key;
+#[cfg(feature = "flags")]
 use flag_table::PublishedFlags;
 use follower::FleetLink;
 use parking_lot::Mutex;
@@ -43,6 +46,7 @@ use values::{AnyValue, BoundType, PublishedValues};
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
+#[cfg(feature = "flags")]
 pub use flags::GuardianFlags;
 pub use offline::{VARIABLE as OFFLINE_FILE_VARIABLE, offline_configs};
 #[cfg(feature = "open-feature")]
@@ -68,6 +72,7 @@ pub struct Guardian {
 /// What the handles share with the follower.
 struct LiveCore {
     published: Arc<PublishedValues>,
+    #[cfg(feature = "flags")]
     flags: PublishedFlags,
     /// Locked for the whole of a change, with its callbacks.
     running: tokio::sync::Mutex<RunningConfigs>,
@@ -85,11 +90,14 @@ impl Guardian {
 
     fn new(running: RunningConfigs, signals: InstanceSignals) -> Self {
         let published = running.values.published.clone();
+        #[cfg(feature = "flags")]
         let flags = PublishedFlags::default();
+        #[cfg(feature = "flags")]
         flags.publish(&running);
 
         let core = LiveCore {
             published,
+            #[cfg(feature = "flags")]
             flags,
             running: running.into(),
             fleet: Mutex::default(),
@@ -153,6 +161,7 @@ impl Guardian {
     }
 
     /// The feature flags in the client's selection. Keep the result, and clone it where it is needed.
+    #[cfg(feature = "flags")]
     pub fn flags(&self) -> GuardianFlags {
         GuardianFlags::new(self)
     }
@@ -248,6 +257,7 @@ impl LiveCore {
 
     async fn drop_candidate(&self, running: &mut RunningConfigs, request: u64) {
         running.drop_candidate(request).await;
+        #[cfg(feature = "flags")]
         self.flags.publish(running);
     }
 

@@ -196,6 +196,7 @@ impl RunningConfigs {
     }
 
     /// What flag providers evaluate: the running documents, with the newest flags even during a refusal.
+    #[cfg(feature = "flags")]
     pub(super) fn flags(&self) -> LiveDocuments {
         super::document::with_newest_flags(&self.values.documents, &self.covered(&self.newest).documents)
     }

@@ -3,9 +3,11 @@
 use super::table::RouteTable;
 use crate::instance::lock::locked;
 use crate::instance::work::milliseconds;
+#[cfg(feature = "flags")]
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use std::collections::BTreeSet;
+#[cfg(feature = "flags")]
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::time::Instant;
@@ -22,6 +24,7 @@ pub(crate) struct RouteCounter {
 struct WatchedFlags {
     /// Spares most calls the cost of collecting their flags.
     has_any: AtomicBool,
+    #[cfg(feature = "flags")]
     keys: ArcSwap<BTreeSet<String>>,
 }
 
@@ -55,12 +58,18 @@ impl RouteCounter {
     }
 
     /// False if the flag is not watched. It takes no lock.
+    #[cfg(feature = "flags")]
     pub(crate) fn may_watch(&self, flag: &str) -> bool {
         self.watched.keys.load().contains(flag)
     }
 
+    #[cfg_attr(
+        not(feature = "flags"),
+        expect(clippy::needless_pass_by_value, reason = "the feature keeps the keys")
+    )]
     fn watch(&self, keys: BTreeSet<String>) {
         self.watched.has_any.store(!keys.is_empty(), Ordering::Relaxed);
+        #[cfg(feature = "flags")]
         self.watched.keys.store(Arc::new(keys));
     }
 

@@ -75,6 +75,7 @@ impl RouteTable {
         }
     }
 
+    #[cfg(feature = "flags")]
     pub(crate) fn is_watched(&self, flag: &str, now: u64) -> bool {
         self.changes.is_watched(flag, now)
     }

@@ -60,6 +60,14 @@ fn a_rule_cannot_multiply_a_large_context() {
 }
 
 #[test]
+fn reading_the_whole_context_is_work_even_without_a_result() {
+    let large = context(&(0..3_000).map(|number| (number.to_string(), json!(0))).collect());
+    let (_, work) =
+        flag(&definition(&json!({"!": {"missing": [""]}}))).evaluate_within(KEY, &large, NOW, usize::MAX);
+    assert!(work > 100_000, "{work}");
+}
+
+#[test]
 fn the_work_of_a_list_of_strings_does_not_grow_with_it() {
     let user = context(&json!({"targetingKey": "user-3"}));
     let work = |users: usize| {

@@ -31,7 +31,20 @@ fn a_built_context_is_the_parsed_one() {
         let rule = json!({"fractional": operands});
         assert_eq!(variant(&rule, &built), variant(&rule, &context(&members)), "{subject}");
     }
-    assert!(built.fault().is_none() && built.with("targetingKey", 7).fault().is_some());
+}
+
+#[test]
+fn a_targeting_key_that_is_no_string_fails_only_the_rules_that_read_it() {
+    let user = FlagContext::default().with("targetingKey", 7).with("plan", "pro");
+    let split = json!({"fractional": [["a", 1], ["b", 1]]});
+    for (rule, succeeds) in [
+        (json!({"if": [{"var": "plan"}, "a", split]}), true),
+        (json!({"if": ["killed", "false", split]}), true),
+        (json!({"in": [{"var": "targetingKey"}, ["7"]]}), false),
+        (split, false),
+    ] {
+        assert_eq!(flag(&definition(&rule)).evaluate(KEY, &user, NOW).is_ok(), succeeds, "{rule}");
+    }
 }
 
 #[test]
@@ -40,6 +53,7 @@ fn a_flag_names_what_its_rule_reads() {
         (json!({"fractional": [["a", 1], ["b", 1]]}), Some(vec![]), false),
         (json!({"==": [{"var": "org.id"}, {"var": ["plan", "free"]}]}), Some(vec!["org", "plan"]), false),
         (json!({"<": [{"var": "$flagd.timestamp"}, 1_900_000_000]}), Some(vec!["$flagd"]), true),
+        (json!({"!!": {"var": "a.b.c.d.e.f.g"}}), None, true),
         (json!({"!": {"missing": "plan"}}), None, true),
         (json!({"!!": {"var": {"var": "path"}}}), None, true),
         (json!({"!!": {"var": ""}}), None, true),

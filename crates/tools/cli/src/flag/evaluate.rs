@@ -2,13 +2,16 @@
 
 use super::object::{TextObject, loose_value, quoted};
 use super::summary::IN_CODE;
+use crate::built_in::is_flag;
 use crate::complete;
 use crate::config::suggest;
 use crate::invocation::Invocation;
+use crate::optional_read::unless_refused;
 use crate::output::{Format, inert, note};
+use crate::secret::is_within;
 use clap::Args;
 use flag_rules::{FlagContext, doubts};
-use guardian_client::api::Document;
+use guardian_client::api::{ConfigBody, Document};
 use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian flag evaluate`.
@@ -26,6 +29,9 @@ pub struct EvaluateArgs {
     /// The evaluation context: JSON, @FILE, or - for standard input. The options above add to it
     #[arg(long, value_name = "OBJECT")]
     context_json: Option<String>,
+    /// Print a secret value in plaintext. Needs the permission config:secret:read
+    #[arg(long)]
+    reveal: bool,
 }
 
 /// Runs the command.
@@ -38,13 +44,26 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
     let evaluated = suggest(&environment, key, evaluated).await?;
 
     // A caller who may only evaluate flags cannot read the rule.
+    let config = unless_refused(environment.config(key).await)?;
     if matches!(evaluated.reason.as_str(), "DEFAULT" | "TARGETING_MATCH")
         && let Ok(context) = FlagContext::parse(context.as_str())
-        && let Ok(config) = environment.config(key).await
+        && let Some(config) = &config
     {
         for doubt in doubts(config.content.as_str(), Some(&context)) {
             note(&inert(&format!("warning: {doubt}")));
         }
+    }
+
+    let is_secret =
+        evaluated.value.is_some() && config.is_some_and(|config| has_secret(&config, &evaluated.variant));
+    if is_secret && !args.reveal {
+        if !out.is_text() {
+            return Err(
+                Failure::usage(format!("the value of {key} is secret")).advise("add --reveal to print it")
+            );
+        }
+        return out
+            .data(&inert(&format!("(secret) (variant {}, reason {})", evaluated.variant, evaluated.reason)));
     }
 
     let cause = if evaluated.reason == "DISABLED" { "is disabled" } else { "has no default variant" };
@@ -60,6 +79,13 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
             inert(&format!("{} (variant {}, reason {})", value.as_str(), evaluated.variant, evaluated.reason))
         }),
     }
+}
+
+/// Whether the value of a variant has a secret. The value of a config that is no flag is its whole document.
+fn has_secret(config: &ConfigBody, variant: &str) -> bool {
+    let name = variant.replace('~', "~0").replace('/', "~1");
+    let place = if is_flag(&config.meta) { format!("/variants/{name}") } else { String::new() };
+    config.content.secrets().iter().any(|secret| is_within(secret, &place) || is_within(&place, secret))
 }
 
 impl EvaluateArgs {

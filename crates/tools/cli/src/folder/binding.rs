@@ -4,13 +4,14 @@ use super::manifest::Manifest;
 use crate::config::binding;
 use guardian_client::api::BindingField;
 use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
 
 impl Manifest {
     /// The binding of a config. Uses the pattern that equals the key, or else the longest matching `PREFIX*`.
     pub fn binding(&self, key: &str) -> Result<BindingField> {
-        let fitting = self.bindings.iter().filter(|(pattern, _)| fits(pattern, key));
-        // An exact key wins over any prefix. Among prefixes, the longest wins.
-        match fitting.max_by_key(|(pattern, _)| (!pattern.ends_with('*'), pattern.len())) {
+        // A pulled manifest has an entry for each key, so the patterns are looked up and not tried.
+        let of_prefix = |end| self.bindings.get_key_value(&format!("{}*", key.get(..end)?));
+        match self.bindings.get_key_value(key).or_else(|| (0..=key.len()).rev().find_map(of_prefix)) {
             None => Ok(BindingField::Missing),
             Some((_, None)) => Ok(BindingField::Null),
             Some((pattern, Some(schema))) => binding(schema)
@@ -30,7 +31,12 @@ impl Manifest {
 
     /// The patterns that match none of these keys.
     pub fn unused_bindings(&self, keys: &[&String]) -> Vec<&String> {
-        self.bindings.keys().filter(|pattern| !keys.iter().any(|key| fits(pattern, key))).collect()
+        let keys: BTreeSet<&str> = keys.iter().map(|key| key.as_str()).collect();
+        let is_used = |pattern: &str| {
+            let least = pattern.strip_suffix('*').unwrap_or(pattern);
+            keys.range(least..).next().is_some_and(|key| fits(pattern, key))
+        };
+        self.bindings.keys().filter(|pattern| !is_used(pattern)).collect()
     }
 }
 

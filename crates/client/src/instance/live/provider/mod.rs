@@ -55,7 +55,9 @@ impl GuardianProvider {
                 FlagErrorKind::Unparsed => EvaluationErrorCode::ParseError,
                 FlagErrorKind::InvalidContext => EvaluationErrorCode::InvalidContext,
                 FlagErrorKind::TypeMismatch => EvaluationErrorCode::TypeMismatch,
-                FlagErrorKind::General => EvaluationErrorCode::General("GENERAL".to_owned()),
+                FlagErrorKind::Rule | FlagErrorKind::Withheld => {
+                    EvaluationErrorCode::General("GENERAL".to_owned())
+                }
             };
             Err(failure(code, key, &cause))
         })
