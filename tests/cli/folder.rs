@@ -127,11 +127,9 @@ async fn a_plan_downloads_what_environments_inherit_only_once() {
     shell.run(&["apply", "-f", "f", "--yes"]).ok();
 
     let plan = shell.run(&["plan", "-f", "f", "--exit-code", "-v"]);
-    let requests =
-        |parts: &[&str]| plan.err.lines().filter(|line| parts.iter().all(|part| line.contains(part))).count();
-    let whole_lists =
-        requests(&["/configs?", "include=content"]) - requests(&["layer=own"]) - requests(&["key=db"]);
-    assert_eq!((whole_lists, requests(&["/schemas/db/configs", "page_size=1000"])), (1, 1), "{}", plan.err);
+    let requests = |path: &str| plan.err.lines().filter(|line| line.contains(path)).count();
+    // `a` has no layer, so only the list of its own layers is read. The bindings take two requests in all.
+    assert_eq!((requests("/a/configs "), requests("/schemas/db/configs ")), (1, 2), "{}", plan.err);
     assert!(plan.ok().contains("No changes"));
 }
 
