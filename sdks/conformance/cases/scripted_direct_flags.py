@@ -35,10 +35,10 @@ def a_failed_direct_call_is_logged_once(t: Testbed) -> None:
     script = t.script({"cart": ON})
     script.report_after_ms = 200
     app = t.open(script)
-    equal("the results", [value(app, "tpyo") for _ in range(3)], [False] * 3)
-    until_passes(lambda: contains("the log", app.driver.logged(), "tpyo"))
+    equal("the results", [value(app, "absent-flag") for _ in range(3)], [False] * 3)
+    until_passes(lambda: contains("the log", app.driver.logged(), "absent-flag"))
     await_reports(script)
-    equal("the lines about it", sum("tpyo" in line for line in app.driver.logged().splitlines()), 1)
+    equal("the lines about it", sum("absent-flag" in line for line in app.driver.logged().splitlines()), 1)
 
 
 @case()
