@@ -18,6 +18,7 @@ figure is the median of the turns. Every result is checked, and the benchmark ex
 With --before, each program has its own node, and they take alternating turns. A gain above 1 means that the measured
 program is better. On a busy machine, trust the CPU times more than the wall times.
 """
+import shutil
 import subprocess
 import time
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
@@ -95,6 +96,8 @@ def sweep(harness: Harness, options: Namespace, programs: Sequence[Path], size: 
             failures += 1
     for site in sites:
         stop(site.cluster.process)
+        # The next size may get the same port, and with it this folder.
+        shutil.rmtree(site.cluster.folder)
     return failures
 
 
