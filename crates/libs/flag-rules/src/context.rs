@@ -1,7 +1,8 @@
 //! The evaluation context: what a client says about its user. It is parsed once for any number of flags.
 
-use crate::value::{RuleMembers, RuleValue, rule_members};
+use crate::value::{RuleValue, rule_members};
 use exact_json::{CompactError, JsonNode};
+use std::sync::Arc;
 
 pub(crate) const TARGETING_KEY: &str = "targetingKey";
 
@@ -10,8 +11,8 @@ pub(crate) const TARGETING_KEY: &str = "targetingKey";
 #[derive(Clone, Debug, Default)]
 pub struct FlagContext {
     pub(crate) targeting_key: Option<RuleValue>,
-    /// All other members.
-    pub(crate) members: RuleMembers,
+    /// All other members, in the order of [`sort_key`].
+    pub(crate) members: Vec<(Arc<str>, RuleValue)>,
 }
 
 impl FlagContext {
@@ -22,7 +23,7 @@ impl FlagContext {
 
     /// The context of the user with this targeting key, which decides the user's bucket in a split.
     pub fn new(targeting_key: &str) -> Self {
-        Self { targeting_key: Some(targeting_key.into()), members: RuleMembers::new() }
+        Self { targeting_key: Some(targeting_key.into()), members: Vec::new() }
     }
 
     /// The context with a further attribute.
@@ -32,7 +33,10 @@ impl FlagContext {
         if name == TARGETING_KEY {
             self.targeting_key = Some(value);
         } else {
-            self.members.insert(name.into(), value);
+            match self.position(name) {
+                Ok(at) => self.members[at].1 = value,
+                Err(at) => self.members.insert(at, (name.into(), value)),
+            }
         }
         self
     }
@@ -52,7 +56,9 @@ impl FlagContext {
             return Err("the context must be a JSON object".to_owned());
         };
         let mut members = rule_members(&members);
-        let context = Self { targeting_key: members.remove(TARGETING_KEY), members };
+        let mut context =
+            Self { targeting_key: members.remove(TARGETING_KEY), members: members.into_iter().collect() };
+        context.members.sort_unstable_by(|(a, _), (b, _)| sort_key(a).cmp(&sort_key(b)));
         context.fault().map(str::to_owned).map_or(Ok(context), Err)
     }
 
@@ -64,4 +70,17 @@ impl FlagContext {
             .filter(|key| key.as_text().is_none() && !key.is_null())
             .map(|_| "targetingKey must be a string")
     }
+
+    pub(crate) fn member(&self, name: &str) -> Option<&RuleValue> {
+        self.position(name).ok().map(|at| &self.members[at].1)
+    }
+
+    fn position(&self, name: &str) -> Result<usize, usize> {
+        self.members.binary_search_by(|(own, _)| sort_key(own).cmp(&sort_key(name)))
+    }
+}
+
+/// Most names differ in their length, which is quicker to compare than their text.
+fn sort_key(name: &str) -> (usize, &str) {
+    (name.len(), name)
 }

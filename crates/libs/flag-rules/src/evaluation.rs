@@ -10,10 +10,9 @@ use crate::context::{FlagContext, TARGETING_KEY};
 use crate::fault::FlagFailure;
 use crate::functions::{self, operand};
 use crate::operator::{RuleFunction, RuleTest};
-use crate::path::{descend, steps_of};
+use crate::path::{AttributePath, descend, steps_of};
 use crate::step::RuleStep;
-use crate::value::{RuleValue, VALUE_BYTES};
-use std::borrow::Cow;
+use crate::value::{RuleMembers, RuleValue, VALUE_BYTES};
 use std::cell::{Cell, OnceCell};
 
 /// Maximum work of one evaluation, in bytes.
@@ -33,7 +32,10 @@ pub(crate) struct RuleEvaluation<'a> {
     has_read_odd_key: Cell<bool>,
 }
 
-type StepValue<'v> = Result<Cow<'v, RuleValue>, FlagFailure>;
+/// It fits into two registers. Returning values themselves would take most of the time of a simple rule.
+type StepValue<'v> = Result<&'v RuleValue, Box<FlagFailure>>;
+/// The caller's place for a value that a step has to compute.
+type ValueSlot = Option<RuleValue>;
 
 impl<'a> RuleEvaluation<'a> {
     pub(crate) fn new(key: &'a str, context: &'a FlagContext, unix_seconds: i64) -> Self {
@@ -58,10 +60,9 @@ impl<'a> RuleEvaluation<'a> {
         self.work_bytes.get()
     }
 
-    /// Fails if the rule has read a targeting key that it cannot use.
-    pub(crate) fn check_key(&self) -> Result<(), FlagFailure> {
-        let fault = self.has_read_odd_key.get().then(|| self.context.fault()).flatten();
-        fault.map_or(Ok(()), |fault| Err(FlagFailure::new(fault)))
+    /// Why the targeting key is of no use, if the rule has read such a key.
+    pub(crate) fn key_fault(&self) -> Option<&'static str> {
+        self.has_read_odd_key.get().then(|| self.context.fault()).flatten()
     }
 
     /// Returns whether the work is still within its limit.
@@ -70,66 +71,96 @@ impl<'a> RuleEvaluation<'a> {
         self.work_bytes() <= self.work_bytes_max
     }
 
-    /// Constants and attributes are most steps of a rule, so they cost no call.
+    /// Constants are half of the steps of a rule, so they cost no call.
     #[inline]
-    pub(crate) fn evaluate<'v>(&'v self, step: &'v RuleStep) -> StepValue<'v> {
-        let value = match step {
-            RuleStep::Constant(value) => Cow::Borrowed(value),
-            RuleStep::Attribute { path, default } => {
-                self.spend(path.bytes());
-                Cow::Borrowed(self.follow(path.steps()).filter(|found| !found.is_null()).unwrap_or(default))
-            }
-            _ => self.operation(step)?,
-        };
+    pub(crate) fn evaluate<'v>(&'v self, step: &'v RuleStep, slot: &'v mut ValueSlot) -> StepValue<'v> {
+        let value = if let RuleStep::Constant(value) = step { value } else { self.operation(step, slot)? };
         if self.spend(value.bytes()) { Ok(value) } else { Err(too_much_work()) }
     }
 
-    fn operation<'v>(&'v self, step: &'v RuleStep) -> StepValue<'v> {
-        let named = |name: &str, cause| FlagFailure::new(format!("the operator \"{name}\" {cause}"));
-        Ok(match step {
-            RuleStep::Constant(_) | RuleStep::Attribute { .. } => return self.evaluate(step),
-            RuleStep::List(items) => {
-                let values = items.iter().map(|item| self.evaluate(item).map(Cow::into_owned));
-                Cow::Owned(RuleValue::list(values.collect::<Result<_, _>>()?))
-            }
-            RuleStep::If(operands) => return self.branch(operands),
-            RuleStep::Junction { decisive, operands } => return self.junction(*decisive, operands),
-            RuleStep::Test { name, test, operands } => {
-                let (first, second) = (self.evaluate(&operands[0])?, self.evaluate(&operands[1])?);
-                Cow::Owned(tested(*test, &[&first, &second]).map_err(|cause| named(name, cause))?)
-            }
+    fn operation<'v>(&'v self, step: &'v RuleStep, slot: &'v mut ValueSlot) -> StepValue<'v> {
+        match step {
+            RuleStep::Constant(value) => Ok(value),
+            RuleStep::Attribute { path, default } => Ok(self.attribute(path).unwrap_or(default)),
+            RuleStep::If(operands) => self.branch(operands, slot),
+            RuleStep::Junction { decisive, operands } => self.junction(*decisive, operands, slot),
+            RuleStep::Test { name, test, operands } => self.test(name, *test, operands),
             RuleStep::Member { part, list } => {
-                Cow::Owned(RuleValue::Bool(list.contains(&*self.evaluate(part)?)))
+                Ok(truth(Some(list.contains(self.evaluate(part, &mut None)?))))
             }
-            RuleStep::Split(buckets) => Cow::Borrowed(
-                self.hash_of_user().and_then(|hash| buckets.choose(hash)).unwrap_or(&RuleValue::Null),
-            ),
-            RuleStep::Call { name, function, operands } => {
-                let given = self.evaluate(operands)?;
-                Cow::Owned(self.call(*function, &given).map_err(|cause| named(name, cause))?)
+            RuleStep::Split(buckets) => {
+                Ok(self.hash_of_user().and_then(|hash| buckets.choose(hash)).unwrap_or(&RuleValue::Null))
             }
-        })
+            RuleStep::Text(operand) => self.text(operand, slot),
+            RuleStep::List(items) => self.list(items, slot),
+            RuleStep::Call { name, function, operands } => self.general_call(name, *function, operands, slot),
+        }
     }
 
-    fn branch<'v>(&'v self, operands: &'v [RuleStep]) -> StepValue<'v> {
+    fn attribute(&self, path: &AttributePath) -> Option<&RuleValue> {
+        self.spend(path.bytes);
+        self.follow(path.steps()).filter(|found| !found.is_null())
+    }
+
+    fn branch<'v>(&'v self, operands: &'v [RuleStep], slot: &'v mut ValueSlot) -> StepValue<'v> {
         let (branches, otherwise) = operands.as_chunks::<2>();
         for [condition, result] in branches {
-            if is_truthy(&*self.evaluate(condition)?) {
-                return self.evaluate(result);
+            if is_truthy(self.evaluate(condition, slot)?) {
+                return self.evaluate(result, slot);
             }
         }
-        otherwise.first().map_or(Ok(Cow::Owned(RuleValue::Null)), |result| self.evaluate(result))
+        otherwise.first().map_or(Ok(&RuleValue::Null), |result| self.evaluate(result, slot))
     }
 
-    fn junction<'v>(&'v self, decisive: bool, operands: &'v [RuleStep]) -> StepValue<'v> {
-        let mut value = Cow::Owned(RuleValue::Null);
-        for operand in operands {
-            value = self.evaluate(operand)?;
-            if is_truthy(&value) == decisive {
-                break;
+    fn junction<'v>(
+        &'v self,
+        decisive: bool,
+        operands: &'v [RuleStep],
+        slot: &'v mut ValueSlot,
+    ) -> StepValue<'v> {
+        let Some((last, others)) = operands.split_last() else { return Ok(&RuleValue::Null) };
+        for operand in others {
+            let value = self.evaluate(operand, slot)?;
+            if is_truthy(value) == decisive {
+                let kept = value.clone();
+                return Ok(slot.insert(kept));
             }
         }
-        Ok(value)
+        self.evaluate(last, slot)
+    }
+
+    fn test(&self, name: &str, test: RuleTest, [first, second]: &[RuleStep; 2]) -> StepValue<'static> {
+        let (mut first_slot, mut second_slot) = (None, None);
+        let operands = [self.evaluate(first, &mut first_slot)?, self.evaluate(second, &mut second_slot)?];
+        functions::test(test, &operands).map(truth).map_err(|cause| of_operator(name, &cause))
+    }
+
+    fn text<'v>(&'v self, operand: &'v RuleStep, slot: &'v mut ValueSlot) -> StepValue<'v> {
+        if let RuleStep::Attribute { path, .. } = operand
+            && let Some(found @ RuleValue::Text(_)) = self.attribute(path)
+        {
+            return Ok(found);
+        }
+        let joined = functions::concatenate(std::slice::from_ref(self.evaluate(operand, slot)?));
+        Ok(slot.insert(joined.map_err(|cause| of_operator("cat", &cause))?))
+    }
+
+    #[inline(never)]
+    fn list<'v>(&self, items: &[RuleStep], slot: &'v mut ValueSlot) -> StepValue<'v> {
+        let values = items.iter().map(|item| self.evaluate(item, slot).cloned()).collect::<Result<_, _>>()?;
+        Ok(slot.insert(RuleValue::list(values)))
+    }
+
+    #[inline(never)]
+    fn general_call<'v>(
+        &self,
+        name: &str,
+        function: RuleFunction,
+        operands: &RuleStep,
+        slot: &'v mut ValueSlot,
+    ) -> StepValue<'v> {
+        let result = self.call(function, self.evaluate(operands, slot)?);
+        Ok(slot.insert(result.map_err(|cause| of_operator(name, &cause))?))
     }
 
     pub(crate) fn call(&self, function: RuleFunction, given: &RuleValue) -> Result<RuleValue, FlagFailure> {
@@ -148,8 +179,8 @@ impl<'a> RuleEvaluation<'a> {
             }
             RuleFunction::Fractional => self.fractional(operands).unwrap_or(RuleValue::Null),
             RuleFunction::Test(test) => match operands {
-                [only] => tested(test, &[only])?,
-                _ => tested(test, &operands.iter().collect::<Vec<_>>())?,
+                [only] => truth(functions::test(test, &[only])?).clone(),
+                _ => truth(functions::test(test, &operands.iter().collect::<Vec<_>>())?).clone(),
             },
             RuleFunction::Arithmetic(arithmetic) => {
                 RuleValue::Number(functions::calculate(arithmetic, operands)?)
@@ -215,7 +246,7 @@ impl<'a> RuleEvaluation<'a> {
             None => self.whole_context(),
             Some(PROPERTIES) => self.properties(),
             Some(TARGETING_KEY) => self.targeting_key()?,
-            Some(name) => self.context.members.get(name)?,
+            Some(name) => self.context.member(name)?,
         };
         steps.try_fold(start, descend)
     }
@@ -230,7 +261,7 @@ impl<'a> RuleEvaluation<'a> {
 
     fn whole_context(&self) -> &RuleValue {
         self.whole_context.get_or_init(|| {
-            let mut members = self.context.members.clone();
+            let mut members: RuleMembers = self.context.members.iter().cloned().collect();
             members.extend(self.context.targeting_key.clone().map(|key| (TARGETING_KEY.into(), key)));
             members.insert(PROPERTIES.into(), self.properties().clone());
             // `missing` reads it without returning it.
@@ -241,13 +272,25 @@ impl<'a> RuleEvaluation<'a> {
     }
 }
 
-fn tested(test: RuleTest, operands: &[&RuleValue]) -> Result<RuleValue, FlagFailure> {
-    Ok(functions::test(test, operands)?.map_or(RuleValue::Null, RuleValue::Bool))
+/// The result of a test as a value.
+fn truth(result: Option<bool>) -> &'static RuleValue {
+    match result {
+        Some(true) => &RuleValue::Bool(true),
+        Some(false) => &RuleValue::Bool(false),
+        None => &RuleValue::Null,
+    }
 }
 
 #[cold]
-fn too_much_work() -> FlagFailure {
-    FlagFailure::new(format!(
-        "the rule handles more than {WORK_BYTES_MAX} bytes for this context; send a smaller context"
-    ))
+#[expect(clippy::unnecessary_box_returns, reason = "see `StepValue`")]
+fn of_operator(name: &str, cause: &FlagFailure) -> Box<FlagFailure> {
+    Box::new(FlagFailure::new(format!("the operator \"{name}\" {cause}")))
+}
+
+#[cold]
+#[expect(clippy::unnecessary_box_returns, reason = "see `StepValue`")]
+fn too_much_work() -> Box<FlagFailure> {
+    let message =
+        format!("the rule handles more than {WORK_BYTES_MAX} bytes for this context; send a smaller context");
+    Box::new(FlagFailure::new(message))
 }

@@ -16,6 +16,8 @@ use std::sync::Arc;
 const MEMBERS: [&str; 6] = ["state", "variants", "defaultVariant", "targeting", "description", "metadata"];
 /// Maximum length of the targeting rule as compact JSON, in bytes.
 pub(crate) const RULE_BYTES_MAX: usize = 128 * 1024;
+/// Up to so many variants are quicker to scan than to search.
+const FEW_VARIANTS: usize = 8;
 /// The memory of a variant besides its texts, in bytes.
 const VARIANT_OVERHEAD_BYTES: usize = 96;
 /// How much more memory a compiled rule takes than the size of its source.
@@ -128,6 +130,7 @@ impl Flag {
     ///
     /// Fails if the rule returns something that is no variant, if an operator gets an operand that it cannot convert,
     /// if the rule reads a targeting key that is no string, or if the rule handles more than 4 MiB of values.
+    #[inline]
     pub fn evaluate(
         &self,
         key: &str,
@@ -156,8 +159,11 @@ impl Flag {
         };
 
         let evaluation = RuleEvaluation::new(key, context, unix_seconds).within(work_bytes);
-        let result = evaluation.evaluate(&targeting.rule).and_then(|outcome| self.result_of(&outcome));
-        let result = evaluation.check_key().and(result);
+        let result = match (evaluation.evaluate(&targeting.rule, &mut None), evaluation.key_fault()) {
+            (_, Some(fault)) => Err(FlagFailure::new(fault)),
+            (Ok(outcome), None) => self.result_of(outcome),
+            (Err(failure), None) => Err(*failure),
+        };
         (result, evaluation.work_bytes())
     }
 
@@ -172,6 +178,7 @@ impl Flag {
     }
 
     /// Whether the result may depend on the time. If not, a caller need not read a clock.
+    #[inline]
     pub fn reads_time(&self) -> bool {
         self.targeting.as_ref().is_some_and(|targeting| targeting.reads_time)
     }
@@ -196,10 +203,14 @@ impl Flag {
             let default = outcome.is_null().then(|| self.default_result(FlagReason::Default));
             return default.ok_or_else(|| no_variant(outcome.kind()));
         };
-        match self.variants.binary_search_by(|(own, _)| own.as_str().cmp(&name)) {
-            Ok(index) => Ok(self.result(index, FlagReason::TargetingMatch)),
-            Err(_) => Err(no_variant(&quoted(&name))),
-        }
+        // Most flags have two variants, whose names differ in their length.
+        let index = match &self.variants[..] {
+            few if few.len() <= FEW_VARIANTS => few.iter().position(|(own, _)| *own == name),
+            many => many.binary_search_by(|(own, _)| own.as_str().cmp(&name)).ok(),
+        };
+        index
+            .map(|index| self.result(index, FlagReason::TargetingMatch))
+            .ok_or_else(|| no_variant(&quoted(&name)))
     }
 
     fn default_result(&self, reason: FlagReason) -> FlagResult<'_> {

@@ -9,26 +9,26 @@ const STEPS_MAX: usize = 6;
 
 /// A path that is split into its steps. Without steps, it is the whole context.
 #[derive(Debug)]
-pub(crate) struct AttributePath(Box<[Arc<str>]>);
+pub(crate) struct AttributePath {
+    steps: Box<[Arc<str>]>,
+    /// The work of following it, in bytes.
+    pub(crate) bytes: usize,
+}
 
 impl AttributePath {
     /// `None` if it has very many steps.
     pub(crate) fn new(path: &str) -> Option<Self> {
-        steps_of(path).nth(STEPS_MAX).is_none().then(|| Self(steps_of(path).map(Arc::from).collect()))
+        let steps: Box<[_]> = steps_of(path).take(STEPS_MAX + 1).map(Arc::from).collect();
+        (steps.len() <= STEPS_MAX).then(|| Self { bytes: steps.len() * VALUE_BYTES + path.len(), steps })
     }
 
     /// The member of the context in which the path begins.
     pub(crate) fn member(&self) -> Option<&Arc<str>> {
-        self.0.first()
-    }
-
-    /// The work of following the path, in bytes.
-    pub(crate) fn bytes(&self) -> usize {
-        self.steps().map(|step| VALUE_BYTES + step.len()).sum()
+        self.steps.first()
     }
 
     pub(crate) fn steps(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().map(|step| &**step)
+        self.steps.iter().map(|step| &**step)
     }
 }
 

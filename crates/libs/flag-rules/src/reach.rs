@@ -13,13 +13,13 @@ use crate::evaluation::RuleEvaluation;
 use crate::operator::{RuleFunction, RuleTest};
 use crate::rule::TargetingRule;
 use crate::segment::SEGMENT_MARK;
-use crate::value::{RuleMembers, RuleValue, VALUE_BYTES};
+use crate::value::{RuleValue, VALUE_BYTES};
 use std::collections::BTreeSet;
 
 /// Maximum number of results of one part, and of combinations of operands. Beyond it, only their truth is known.
 const RESULTS_MAX: usize = 32;
 
-static NO_CONTEXT: FlagContext = FlagContext { targeting_key: None, members: RuleMembers::new() };
+static NO_CONTEXT: FlagContext = FlagContext { targeting_key: None, members: Vec::new() };
 
 /// A condition with the truth that it is to have.
 pub(crate) type TruthDemand<'r> = (&'r TargetingRule, bool);

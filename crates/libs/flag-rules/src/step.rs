@@ -36,6 +36,8 @@ pub(crate) enum RuleStep {
         part: Box<RuleStep>,
         list: Box<TextSet>,
     },
+    /// `cat` of one operand, with which the list of a segment reads its attribute.
+    Text(Box<RuleStep>),
     /// `fractional` with only constant buckets, which hashes the flag's key and the targeting key.
     Split(SplitBuckets),
     /// If `operands` evaluates to an array, its items are the operands.
@@ -84,7 +86,7 @@ impl RuleStep {
                 path.member().is_some()
             }
             Self::Test { operands, .. } => operands.iter().all(|part| part.list_attributes(names)),
-            Self::Member { part, .. } => part.list_attributes(names),
+            Self::Member { part, .. } | Self::Text(part) => part.list_attributes(names),
             Self::Call {
                 function: RuleFunction::Var | RuleFunction::Missing | RuleFunction::MissingSome,
                 ..
@@ -119,6 +121,9 @@ impl RuleStep {
                 Ok(pair) => return Self::test(name, test, pair),
                 Err(items) => Self::List(items),
             },
+            (RuleFunction::Cat, Self::List(mut items)) if items.len() == 1 => {
+                return Self::Text(Box::new(items.remove(0)));
+            }
             (_, operands) => operands,
         };
         Self::Call { name, function, operands: Box::new(operands) }
