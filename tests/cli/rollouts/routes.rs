@@ -35,6 +35,15 @@ async fn the_option_that_a_hold_prints_passes_through_a_shell_into_a_retry() {
         shell.run_line("rollout show 1").ok().contains("the stage bakes").then_some(())
     })
     .await;
+    // The first report may have come before the admission, and the switch then ends only with the next one. A new signal
+    // shows that the leader has read that.
+    until("the leader has read a report of the stage", EVENTUALLY, async || {
+        let mut report = applied("a", 1);
+        report["signals"] = json!({"orders": {"total": 1, "bad": 0}});
+        fleet.report("web-1", report);
+        shell.run_line("rollout show 1 -o json").ok().contains("orders").then_some(())
+    })
+    .await;
     let shown = until("the route holds the rollout", EVENTUALLY, async || {
         fleet.report("web-1", with_failing_route(1));
         let page = shell.run_line(&format!("rollout show 1 --project {project}")).ok();
