@@ -36,6 +36,7 @@ mod problem;
 #[cfg(test)]
 mod query_tests;
 mod reply;
+mod report_groups;
 mod request_info;
 mod resource_path;
 mod router;

@@ -3,6 +3,7 @@
 use crate::limit::RateLimits;
 use crate::operation::Operations;
 use crate::ports::HttpPorts;
+use crate::report_groups::ReportGroups;
 use crate::tenant_limits::{DocumentThreads, RequestSlots, ResponseBudget, TransferSlots};
 use crate::watchers::Watchers;
 use application::Application;
@@ -17,6 +18,7 @@ pub(crate) struct ApiState {
     pub(crate) app: Application,
     pub(crate) ports: HttpPorts,
     pub(crate) watchers: Watchers,
+    pub(crate) report_groups: ReportGroups,
     pub(crate) transfer_slots: TransferSlots,
     pub(crate) document_threads: DocumentThreads,
     pub(crate) response_budget: ResponseBudget,
@@ -33,6 +35,7 @@ impl ApiState {
         let limiters = &ports.edge.limiters;
         Self {
             watchers: Watchers::new(&ports),
+            report_groups: ReportGroups::new(),
             transfer_slots: TransferSlots::new(limiters),
             document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second, limiters),
             response_budget: ResponseBudget::new(ports.edge.response_budget, limiters),

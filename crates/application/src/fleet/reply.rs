@@ -31,6 +31,11 @@ pub struct ReportReply {
     pub asks_all_routes: bool,
 }
 
+impl ReportReply {
+    /// The pause of an instance that nothing waits for.
+    pub const USUAL_PAUSE: Duration = Duration::from_millis(USUAL_MS.unsigned_abs());
+}
+
 impl FleetTable {
     pub(super) fn reply(
         &self,

@@ -132,7 +132,7 @@ async fn report_instance(
     match api.app.fleet.report(&ctx, &environment, report, &uses).await {
         Ok(reply) => {
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();
-            let after = u64::try_from(reply.report_after.as_millis()).unwrap_or(u64::MAX);
+            let after = api.report_groups.pause_ms(reply.report_after);
             response.headers_mut().insert(REPORT_AFTER_HEADER, after.into());
             response.headers_mut().insert(REPORT_VERSION_HEADER, NEWEST_REPORT_VERSION.into());
             if let Some(asked) = routes::asked_header(&reply.asked_routes) {
