@@ -13,6 +13,7 @@ use application::ports::identity::{
 };
 use async_trait::async_trait;
 use domain::{Digest, Revision};
+use std::borrow::Cow;
 
 /// The end of the chain. `projected` is the revision up to which the cluster's changes are in the audit log.
 pub(crate) struct Chain {
@@ -37,8 +38,29 @@ fn replace_nul(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }
 
-fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
-    NewAuditRecord {
+fn storable_record(record: &NewAuditRecord) -> Cow<'_, NewAuditRecord> {
+    let NewAuditRecord {
+        at: _,
+        actor,
+        address,
+        user_agent,
+        action,
+        resource,
+        project,
+        outcome: _,
+        request_id,
+        trace_id,
+        revision: _,
+        detail,
+    } = record;
+    let project = project.as_deref().unwrap_or_default();
+    let texts: [&str; _] =
+        [actor, address, user_agent, action, resource, project, request_id, trace_id, detail];
+    if !texts.iter().any(|text| text.contains('\0')) {
+        return Cow::Borrowed(record);
+    }
+
+    Cow::Owned(NewAuditRecord {
         at: record.at,
         actor: ActorName::stored(replace_nul(&record.actor)),
         address: replace_nul(&record.address),
@@ -51,7 +73,7 @@ fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
         trace_id: replace_nul(&record.trace_id),
         revision: record.revision,
         detail: replace_nul(&record.detail),
-    }
+    })
 }
 
 /// Appends records to the chain and stores its new end.
@@ -70,18 +92,18 @@ async fn write(
             rows.push(values![
                 int(chain.number),
                 record.at,
-                record.actor.to_string(),
-                record.address,
-                record.user_agent,
-                record.action.to_string(),
-                record.resource,
-                record.project,
+                &*record.actor,
+                record.address.as_str(),
+                record.user_agent.as_str(),
+                &*record.action,
+                record.resource.as_str(),
+                record.project.as_deref(),
                 record.outcome.as_str(),
-                record.request_id,
-                record.trace_id,
+                record.request_id.as_str(),
+                record.trace_id.as_str(),
                 record.revision.map(|(revision, _)| int(revision.0)),
                 record.revision.map(|(_, index)| i64::from(index)),
-                record.detail,
+                record.detail.as_str(),
                 chain.head,
             ]);
         }

@@ -9,6 +9,7 @@ use application::ports::identity::{
 };
 use async_trait::async_trait;
 use domain::Revision;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 #[async_trait]
@@ -55,13 +56,13 @@ impl AuditSourceStore for Database {
 
 /// Numbers the records of each revision after those that the log has of it. The log has any only if it has followed
 /// another cluster, whose revisions had the same numbers.
-pub(crate) async fn with_free_indexes(
+pub(crate) async fn with_free_indexes<'a>(
     transaction: &mut PooledConnection,
-    records: &[NewAuditRecord],
-) -> Result<Vec<NewAuditRecord>, SqlError> {
+    records: &'a [NewAuditRecord],
+) -> Result<Cow<'a, [NewAuditRecord]>, SqlError> {
     let revisions = records.iter().filter_map(|record| record.revision).map(|(revision, _)| revision.0);
     let (Some(first), Some(last)) = (revisions.clone().min(), revisions.max()) else {
-        return Ok(records.to_vec());
+        return Ok(records.into());
     };
 
     let select = "SELECT revision, max(revision_index) AS last_index FROM audit
@@ -71,9 +72,12 @@ pub(crate) async fn with_free_indexes(
         last_indexes.insert(Revision(row.count("revision")?), row.count("last_index")?);
     }
 
+    if last_indexes.is_empty() {
+        return Ok(records.into());
+    }
     let mut records = records.to_vec();
     for (revision, index) in records.iter_mut().filter_map(|record| record.revision.as_mut()) {
         *index += last_indexes.get(revision).map_or(0, |last| last + 1);
     }
-    Ok(records)
+    Ok(records.into())
 }

@@ -314,6 +314,8 @@ pub(crate) fn sqlite_options(settings: &DatabaseSettings, path: &Path) -> Sqlite
         .foreign_keys(true)
         // Deleted rows are overwritten, so that an erasure also leaves no earlier version of a row.
         .pragma("secure_delete", "ON")
+        // One batch of the audit log can change more than the default of 1,000 pages, and the next changes the same ones.
+        .pragma("wal_autocheckpoint", "4000")
         .busy_timeout(settings.acquire_timeout)
         .log_statements(log::LevelFilter::Trace)
         .log_slow_statements(log::LevelFilter::Warn, settings.slow_statement)

@@ -1,6 +1,7 @@
 //! Statements and their values.
 
 use domain::{Digest, Timestamp};
+use std::sync::Arc;
 
 /// A statement in both SQL dialects. The two texts are usually the same.
 #[derive(Clone, Copy, Debug)]
@@ -47,7 +48,8 @@ pub(crate) use {for_update, values};
 #[derive(Clone)]
 pub(crate) enum Value {
     Int(Option<i64>),
-    Text(Option<String>),
+    /// The driver of SQLite takes an `Arc` without copying it.
+    Text(Option<Arc<str>>),
     Bytes(Vec<u8>),
     Flag(bool),
 }
@@ -98,25 +100,25 @@ impl From<bool> for Value {
 
 impl From<&str> for Value {
     fn from(value: &str) -> Self {
-        Self::Text(Some(value.to_owned()))
+        Self::Text(Some(value.into()))
     }
 }
 
 impl From<String> for Value {
     fn from(value: String) -> Self {
-        Self::Text(Some(value))
+        Self::Text(Some(value.into()))
     }
 }
 
 impl From<Option<&str>> for Value {
     fn from(value: Option<&str>) -> Self {
-        Self::Text(value.map(str::to_owned))
+        Self::Text(value.map(Arc::from))
     }
 }
 
 impl From<Option<String>> for Value {
     fn from(value: Option<String>) -> Self {
-        Self::Text(value)
+        Self::Text(value.map(Arc::from))
     }
 }
 

@@ -7,7 +7,7 @@
 //! - The newest change before the position must be one of this cluster, and none of its changes may be missing there.
 //!   This also holds for a log of an earlier release, which recorded no use.
 
-use super::projector::rows;
+use super::entry_records::records_of;
 use super::views::newest_view;
 use crate::error::{AuditStop, Error};
 use crate::ports::identity::{AuditLog, CopiedChange, DatabaseUse, UseKind};
@@ -173,7 +173,8 @@ impl AuditSource {
             through = Revision(revision.0 - 1);
             let entry = view.archive.audit_entries(through, 1)?.pop();
             let entry = entry.filter(|entry| entry.revision == revision && header.gaps.has(revision.0));
-            if let Some(record) = entry.as_ref().map(rows).transpose()?.and_then(|mut records| records.pop())
+            if let Some(record) =
+                entry.as_ref().map(records_of).transpose()?.and_then(|mut records| records.pop())
             {
                 let own = CopiedChange { revision, request_id: record.request_id, at: record.at };
                 return Ok(if copied.contains(&own) {
@@ -213,7 +214,7 @@ fn has_change(view: &View, mut after: Revision, through: Revision) -> Result<boo
     while after < through {
         let entries = view.archive.audit_entries(after, ENTRIES_PER_READ)?;
         for entry in entries.iter().filter(|entry| entry.revision <= through && gaps.has(entry.revision.0)) {
-            if !rows(entry)?.is_empty() {
+            if !records_of(entry)?.is_empty() {
                 return Ok(true);
             }
         }

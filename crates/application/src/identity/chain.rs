@@ -11,6 +11,8 @@ use serde::Serialize;
 
 /// Records that the verification reads at a time.
 const VERIFY_BATCH_MAX: u32 = 1000;
+/// The size of the canonical form of one write.
+const RECORD_BYTES_EXPECTED: usize = 640;
 
 /// The canonical form of a record: JSON without white space, members in this (alphabetical) order.
 #[derive(Serialize)]
@@ -47,7 +49,8 @@ pub fn next_head(before: Digest, number: u64, record: &NewAuditRecord) -> Digest
         trace_id: &record.trace_id,
         user_agent: &record.user_agent,
     };
-    let text = serde_json::to_vec(&canonical).expect("strings and integers always serialise");
+    let mut text = Vec::with_capacity(RECORD_BYTES_EXPECTED);
+    serde_json::to_writer(&mut text, &canonical).expect("strings and integers always serialise");
     Digest::of(&[&[1], &before.0, &text])
 }
 

@@ -24,6 +24,7 @@ mod changes;
 mod created_keys;
 mod durations;
 mod emails;
+mod entry_records;
 mod epochs;
 mod erased_account;
 mod external;

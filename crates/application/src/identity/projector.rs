@@ -7,30 +7,25 @@
 use super::audit_progress::AuditProgress;
 use super::audit_source::{AuditLogStatus, AuditSource};
 use super::callers::AuthorizedCaller;
+use super::entry_records::records_of;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
-use super::personal_values::DIGESTS;
 use crate::debug::debug_by_name;
 use crate::error::{AuditStop, Error};
-use crate::ports::identity::{
-    ActionName, ActorName, AuditOutcome, DeletedResource, NewAuditRecord, Observation, OrganisationStore,
-    UseKind,
-};
+use crate::ports::identity::{DeletedResource, NewAuditRecord, Observation, OrganisationStore, UseKind};
 use crate::ports::{Freshness, Overload};
 use crate::replica::LocalReplica;
 use domain::{
-    AuditEntry, ChainAnchor, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, ResourceKind,
-    Revision, State, Timestamp,
+    ChainAnchor, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, ResourceKind, Revision, State,
 };
 use parking_lot::{Mutex, MutexGuard};
-use serde::Deserialize;
-use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// Maximum number of revisions that are copied in one transaction.
-const PROJECTION_BATCH_MAX: usize = 500;
+/// Maximum number of revisions that are copied in one transaction. SQLite writes each changed page of an index once for
+/// each transaction.
+const PROJECTION_BATCH_MAX: usize = 2000;
 /// Maximum number of batches that `wait_for_projection` copies before it gives up.
 const PROJECTION_BATCHES_MAX: usize = 50;
 
@@ -56,14 +51,9 @@ pub(super) struct StoppedAudit {
     complete_through: Revision,
 }
 
-/// An entry of the replicated chain is missing or has an unknown form.
 #[derive(Debug, thiserror::Error)]
-enum BadEntry {
-    #[error("the audit entry of revision {0} cannot be read")]
-    Form(Revision, #[source] serde_json::Error),
-    #[error("the audit entry after revision {0} is missing")]
-    Gap(Revision),
-}
+#[error("the audit entry after revision {0} is missing")]
+struct MissingEntry(Revision);
 
 impl Projector {
     /// The revision up to which the audit log has the chain. Fails while the audit has stopped.
@@ -109,7 +99,7 @@ impl Projector {
         self.stopped.lock()
     }
 
-    /// Copies missing revisions, at most one batch of 500, and returns whether there may be more. Must be
+    /// Copies missing revisions, at most one batch, and returns whether there may be more. Must be
     /// called on some node after each commit or about every second; concurrent calls are harmless. Copies
     /// nothing while the audit has stopped, which [`Self::stop`] then shows.
     pub async fn run(&self) -> Result<bool, Error> {
@@ -139,15 +129,15 @@ impl Projector {
 
         let entries = view.archive.audit_entries(after, PROJECTION_BATCH_MAX)?;
         let Some(through) = entries.last().map(|entry| entry.revision) else { return Ok(false) };
-        let mut records = Vec::new();
+        let mut records = Vec::with_capacity(entries.len());
         let mut before = after;
         let gaps = &view.state.header().gaps;
         for entry in &entries {
             if entry.revision.0 != gaps.after(before.0 + 1, 0) {
-                return Err(Error::Internal(Box::new(BadEntry::Gap(before))));
+                return Err(Error::Internal(Box::new(MissingEntry(before))));
             }
             before = entry.revision;
-            records.extend(rows(entry)?);
+            records.extend(records_of(entry)?);
         }
 
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
@@ -238,89 +228,4 @@ fn gone(record: &NewAuditRecord) -> Option<DeletedResource> {
     let deletions = [ChangeAction::ProjectDelete, ChangeAction::EnvironmentDelete];
     let action = ChangeAction::parse(&record.action).filter(|action| deletions.contains(action))?;
     DeletedResource::parse(action, &record.resource)
-}
-
-/// The record of an entry, in the form of [`domain::audit`].
-#[derive(Deserialize)]
-struct ChainRecord {
-    actor: String,
-    #[serde(default)]
-    address: String,
-    address_digest: Option<String>,
-    at: i64,
-    changes: Vec<Map<String, Value>>,
-    #[serde(default)]
-    message: Option<String>,
-    request_id: String,
-    #[serde(default)]
-    trace_id: String,
-}
-
-/// What the records of a request's changes say about it.
-struct AppliedRequest {
-    author: String,
-    details: Map<String, Value>,
-}
-
-impl AppliedRequest {
-    /// `None` unless the change has `applied_by`. Older entries lack it, and must be copied as their release did: the
-    /// audit log has a chain of its own, which an older copy of the database must reach again.
-    fn of(change: &Map<String, Value>) -> Option<Self> {
-        let author = change.get("author")?.as_str()?.to_owned();
-        let number: u64 = change.get("resource")?.as_str()?.rsplit('/').next()?.parse().ok()?;
-        let details = [
-            ("change_request", number.into()),
-            ("approvers", change.get("approvers")?.clone()),
-            ("applied_by", change.get("applied_by")?.clone()),
-        ];
-        Some(Self {
-            author,
-            details: details.map(|(name, value)| (name.to_owned(), value)).into_iter().collect(),
-        })
-    }
-}
-
-/// One audit record for each change in an entry.
-pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
-    let record: ChainRecord = serde_json::from_str(&entry.record)
-        .map_err(|source| Error::Internal(Box::new(BadEntry::Form(entry.revision, source))))?;
-    let applied = record.changes.iter().rev().find_map(AppliedRequest::of);
-    let rows = record.changes.into_iter().zip(0..).map(|(mut change, index)| {
-        let mut text = |name| match change.remove(name) {
-            Some(Value::String(text)) => text,
-            _ => String::new(),
-        };
-        let action = text("action");
-        let resource = text("resource");
-        if let Some(message) = record.message.clone().filter(|_| !change.contains_key("message")) {
-            change.insert("message".to_owned(), Value::String(message));
-        }
-
-        // Whoever applies a request only carries it out. The address is theirs, so it stays with `change.apply`.
-        let request =
-            applied.as_ref().filter(|_| ChangeAction::parse(&action).is_some_and(ChangeAction::is_by_author));
-        change.extend(request.into_iter().flat_map(|request| request.details.clone()));
-        let actor = request.map_or(&record.actor, |request| &request.author);
-        let is_sender = *actor == record.actor;
-        if let Some(digest) = record.address_digest.as_ref().filter(|_| is_sender) {
-            change.insert(DIGESTS.to_owned(), serde_json::json!({ "address": digest }));
-        }
-
-        NewAuditRecord {
-            at: Timestamp(record.at),
-            actor: ActorName::stored(actor),
-            address: if is_sender { record.address.clone() } else { String::new() },
-            user_agent: String::new(),
-            project: ChangeAction::parse(&action)
-                .and_then(|action| action.project_of(&resource).map(str::to_owned)),
-            action: ActionName::stored(action),
-            resource,
-            outcome: AuditOutcome::Success,
-            request_id: record.request_id.clone(),
-            trace_id: record.trace_id.clone(),
-            revision: Some((entry.revision, index)),
-            detail: Value::Object(change).to_string(),
-        }
-    });
-    Ok(rows.collect())
 }

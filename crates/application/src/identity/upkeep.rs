@@ -5,7 +5,7 @@ use super::Identity;
 use crate::error::{AuditStop, Error};
 use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime, with_causes};
 use async_trait::async_trait;
-use domain::AuditAnchor;
+use domain::{AuditAnchor, Revision};
 use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -16,7 +16,7 @@ const TIDY_INTERVAL: Duration = Duration::from_mins(1);
 const FOLLOWER_EVERY: u64 = 5;
 /// Maximum number of batches of changes that one run copies to the audit log, so that a large backlog does not delay
 /// the other work.
-const PROJECTED_AT_ONCE: u64 = 50;
+const PROJECTED_AT_ONCE: u64 = 25;
 
 /// What the job needs of the node that it runs on.
 #[async_trait]
@@ -36,6 +36,7 @@ impl Identity {
             host,
             anchor: None,
             runs: 0,
+            audited: None,
             tidied: Duration::ZERO,
         })
     }
@@ -47,6 +48,8 @@ struct IdentityUpkeep {
     /// The stored anchor.
     anchor: Option<AuditAnchor>,
     runs: u64,
+    /// How far the audit log was when this node last did the leader's work.
+    audited: Option<Revision>,
     /// The uptime of the last removal of expired records.
     tidied: Duration,
 }
@@ -71,13 +74,22 @@ impl IdentityUpkeep {
         Ok(())
     }
 
-    async fn project(&self, handle: &JobHandle) -> Result<(), Error> {
-        for batches in 1..=PROJECTED_AT_ONCE {
-            if !self.identity.projector.run().await? {
-                break;
-            }
-            handle.report(batches, None, "batches of audit records");
+    /// A follower copies changes only if nobody else has since its last turn. Otherwise it would prepare the same records
+    /// as the leader, and one of the two would discard them.
+    async fn project(&mut self, leads: bool, handle: &JobHandle) -> Result<(), Error> {
+        let projector = &self.identity.projector;
+        if !leads {
+            projector.read_progress().await?;
         }
+        if leads || self.audited.is_none_or(|audited| audited == projector.reached()) {
+            for batches in 1..=PROJECTED_AT_ONCE {
+                if !projector.run().await? {
+                    break;
+                }
+                handle.report(batches, None, "batches of audit records");
+            }
+        }
+        self.audited = Some(projector.reached());
         Ok(())
     }
 }
@@ -94,7 +106,8 @@ impl Job for IdentityUpkeep {
 
     fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
-            let acts = time.term.is_some() || self.runs.is_multiple_of(FOLLOWER_EVERY);
+            let leads = time.term.is_some();
+            let acts = leads || self.runs.is_multiple_of(FOLLOWER_EVERY);
             self.runs += 1;
             if !self.host.is_usable().await {
                 return Err("the identity database is not usable; the log has the cause".into());
@@ -120,10 +133,11 @@ impl Job for IdentityUpkeep {
             steps.push(step("last uses of configs not saved", identity.config_uses.save().await));
             if acts {
                 steps.push(step("token epochs not raised", identity.epochs.drain().await));
-                steps.push(step("audit records of changes not written", self.project(handle).await));
+                steps.push(step("audit records of changes not written", self.project(leads, handle).await));
             } else {
                 steps.push(step("audit position not read", identity.projector.read_progress().await));
             }
+            let identity = &self.identity;
             if time.left(self.tidied, TIDY_INTERVAL).is_zero() {
                 self.tidied = time.uptime;
                 steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
