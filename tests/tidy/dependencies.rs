@@ -249,6 +249,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "serde",
             "serde_json",
             "sha2",
+            "smallvec",
             "thiserror",
             "time",
             "unicode-normalization",

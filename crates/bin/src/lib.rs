@@ -5,6 +5,7 @@ pub mod cli;
 pub mod composition;
 mod consensus_thread;
 pub mod console;
+mod dispatch;
 mod enrolment;
 mod exit_codes;
 mod http_rules;
@@ -15,4 +16,5 @@ pub mod server;
 pub mod temporary_node;
 mod tips;
 
+pub use dispatch::run;
 pub use exit_codes::{EXIT_FATAL, EXIT_INTERRUPTED, EXIT_SETTINGS};

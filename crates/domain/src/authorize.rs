@@ -58,33 +58,42 @@ pub fn authorize(
     resource: Resource<'_>,
     at: Timestamp,
 ) -> Result<(), Denial> {
-    let rights = rights(state, who, at)?;
-    let rights = match &rights {
-        EffectiveRights::All => return Ok(()),
-        EffectiveRights::Key(key) if key.is_monitor() => return Err(Denial::Monitor),
+    match rights(state, who, at)? {
+        EffectiveRights::All => Ok(()),
+        EffectiveRights::Key(key) if key.is_monitor() => Err(Denial::Monitor),
         EffectiveRights::Key(key)
             if matches!(permission, Permission::DocumentRead | Permission::FlagEvaluate)
                 && is_unnamed(state, key, resource) =>
         {
-            return Err(Denial::OutOfScope);
+            Err(Denial::OutOfScope)
         }
         EffectiveRights::Key(key) if key.is_assistant() && permission.for_proposer() != permission => {
-            return Err(Denial::Assistant);
+            Err(Denial::Assistant)
         }
         EffectiveRights::Key(key) => match &key.assistant {
             Some(grants) if reaches(key.scope(), permission, resource) => {
-                grants.iter().map(|grant| (grant.scope(key), &grant.permissions)).collect()
+                let grants = grants.iter().map(|grant| (grant.scope(key), &grant.permissions));
+                require_grant(grants, permission, resource)
             }
-            Some(_) | None => vec![(key.scope(), &key.permissions)],
+            Some(_) | None => require_grant([(key.scope(), &key.permissions)], permission, resource),
         },
-        EffectiveRights::Grants(grants) => {
-            grants.iter().map(|grant| (grant.scope(), &grant.permissions)).collect()
-        }
-    };
+        EffectiveRights::Grants(grants) => require_grant(
+            grants.iter().map(|grant| (grant.scope(), &grant.permissions)),
+            permission,
+            resource,
+        ),
+    }
+}
 
-    // One grant must have both the scope and the permission. Otherwise a viewer of one project who is an editor of
-    // another could write to both.
-    let mut reached = rights.iter().filter(|(scope, _)| reaches(*scope, permission, resource)).peekable();
+/// One grant must have both the scope and the permission. Otherwise a viewer of one project who is an editor of another
+/// could write to both.
+fn require_grant<'a>(
+    grants: impl IntoIterator<Item = (Scope<'a>, &'a BTreeSet<Permission>)>,
+    permission: Permission,
+    resource: Resource<'_>,
+) -> Result<(), Denial> {
+    let mut reached =
+        grants.into_iter().filter(|(scope, _)| reaches(*scope, permission, resource)).peekable();
     if reached.peek().is_none() {
         return Err(Denial::OutOfScope);
     }

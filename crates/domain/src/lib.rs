@@ -173,7 +173,9 @@ pub use secret_place::{CIPHERTEXT_PREFIX, SecretForm, SecretPlace, is_within};
 pub use state::gate::ReviewCounts;
 pub use state::impact::{ContractResult, Impact, PlanDetection, PlannedOrder, PolicyDemand, Readers};
 pub use state::revocations::{LostRevocations, RepeatedRevocation, Revocation};
-pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
+pub use state::{
+    ApplyResult, ApplyRules, Header, LayerStack, RelatedList, Restore, RestoreError, Row, RowKey, State,
+};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};
 pub use upgrade::thresholds::CohortPlacement;
 pub use upgrade::versions::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};

@@ -297,7 +297,7 @@ macro_rules! least_name {
             /// The smallest name in byte order.
             #[must_use]
             pub fn min() -> Self {
-                Self(ArcStr::from("0"))
+                Self(arcstr::literal!("0"))
             }
         })*
     };

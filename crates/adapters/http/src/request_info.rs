@@ -7,6 +7,7 @@ use crate::problem::Problem;
 use crate::tenant_limits::{RequestSlot, Tenant};
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
 use application::{AddressRefusal, Error, Origin};
+use compact_str::ToCompactString as _;
 use domain::{Actor, Digest, RequestId};
 use guardian_api::{MANAGEMENT, PURPOSE_HEADER};
 use http::header::USER_AGENT;
@@ -35,13 +36,13 @@ pub(crate) struct RequestInfo {
     pub(crate) id: RequestId,
     pub(crate) client: ClientAddress,
     /// The client's address as text, for the audit and the access log.
-    pub(crate) address: Option<String>,
+    pub(crate) address: Option<Arc<str>>,
     /// The `User-Agent` header.
     user_agent: Option<HeaderValue>,
     /// Whether the client manages configs, and does not use them.
     is_management: bool,
     /// The trace that the request belongs to.
-    pub(crate) trace_id: String,
+    pub(crate) trace_id: Arc<str>,
     /// The operation; `None` without a matching route and method.
     pub(crate) operation: Option<&'static OperationInfo>,
     /// The class of rate limit.
@@ -73,7 +74,7 @@ impl RequestInfo {
     ) -> Self {
         let class = Class::of_operation(method, operation);
         let trace = headers.get(TRACEPARENT).and_then(|value| trace_id(value.to_str().ok()?));
-        let trace_id = trace.map_or_else(|| own_trace(&id), str::to_owned);
+        let trace_id = trace.map_or_else(|| own_trace(&id).into(), Arc::from);
         let user_agent = headers.get(USER_AGENT).cloned();
         // The Terraform provider does not send the header.
         let is_management = headers.get(PURPOSE_HEADER).is_some_and(|purpose| purpose == MANAGEMENT)
@@ -81,7 +82,7 @@ impl RequestInfo {
         Self {
             is_management,
             id,
-            address: client.address.map(|address| address.to_string()),
+            address: client.address.map(|address| address.to_compact_string().as_str().into()),
             client,
             user_agent,
             trace_id,
@@ -134,7 +135,7 @@ impl RequestInfo {
         user_agent.truncate(user_agent.floor_char_boundary(CLIENT_TEXT_BYTES_MAX));
         Origin {
             address: self.address.clone().unwrap_or_default(),
-            user_agent,
+            user_agent: if user_agent.is_empty() { Arc::default() } else { user_agent.into() },
             trace_id: self.trace_id.clone(),
             message: None,
             is_management: self.is_management,

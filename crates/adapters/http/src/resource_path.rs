@@ -1,6 +1,7 @@
 //! Resource paths: encoding of names, and a canonical form.
 
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, percent_encode, utf8_percent_encode};
+use std::borrow::Cow;
 
 /// Characters of config keys that need no encoding in a path segment (RFC 3986 section 3.3).
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC
@@ -19,11 +20,12 @@ pub(crate) fn segment(name: &str) -> String {
 
 /// The canonical form of a path: equal for `%2f` and `%2F`, for `%61` and `a`.
 pub(crate) fn canonical(path: &str) -> String {
-    let segments = path.split('/').map(|segment| {
-        let bytes: Vec<u8> = percent_decode_str(segment).collect();
-        percent_encoding::percent_encode(&bytes, SEGMENT).to_string()
-    });
-    segments.collect::<Vec<_>>().join("/")
+    let mut canonical = String::with_capacity(path.len());
+    for (number, segment) in path.split('/').enumerate() {
+        canonical.extend((number > 0).then_some('/'));
+        canonical.extend(percent_encode(&Cow::from(percent_decode_str(segment)), SEGMENT));
+    }
+    canonical
 }
 
 #[cfg(test)]

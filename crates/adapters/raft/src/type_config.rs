@@ -2,6 +2,7 @@
 //! the content of the bytes.
 
 use std::fmt;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use openraft::type_config::alias::{
@@ -9,12 +10,12 @@ use openraft::type_config::alias::{
 };
 
 openraft::declare_raft_types!(
-    /// The type configuration of openraft.
+    /// The type configuration of openraft. It clones the addresses of the leader several times for each message.
     pub TypeConfig:
         D = Payload,
         R = EncodedReply,
         NodeId = u64,
-        Node = PeerInfo,
+        Node = Arc<PeerInfo>,
         AsyncRuntime = openraft_rt_tokio::TokioRuntime,
 );
 
@@ -29,7 +30,7 @@ pub type Vote = VoteOf<TypeConfig>;
 pub type LeaderId = LeaderIdOf<TypeConfig>;
 pub type LogEntry = openraft::type_config::alias::EntryOf<TypeConfig>;
 /// The voters and learners of the cluster.
-pub type RaftMembership = openraft::Membership<NodeId, PeerInfo>;
+pub type RaftMembership = openraft::Membership<NodeId, Arc<PeerInfo>>;
 /// A membership, with the log id of its entry.
 pub type StoredMembership = StoredMembershipOf<TypeConfig>;
 pub type SnapshotMeta = SnapshotMetaOf<TypeConfig>;

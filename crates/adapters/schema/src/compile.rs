@@ -8,6 +8,7 @@ use crate::program::Program;
 use crate::value::Json;
 use crate::violation::in_schema;
 use crate::{cost, dialect, limits, meta};
+use application::ports::SHORT_CHECK_BYTES_MAX;
 use application::ports::{SchemaWarnings, Violation};
 use domain::limits::SCHEMA_NODES_MAX;
 use domain::{Content, Dialect, SchemaUse};
@@ -89,14 +90,11 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
     })))
 }
 
-/// Maximum size of a document for a short check, in bytes.
-const SHORT_BYTES_MAX: usize = 2048;
-
 impl CompiledProgram {
     /// Whether a short check (microseconds) proves that a small document is valid. `false` means invalid or unknown.
     pub(crate) fn passes_short_check(&self, document: &Content) -> bool {
         let text = document.as_str();
-        text.len() <= SHORT_BYTES_MAX
+        text.len() <= SHORT_CHECK_BYTES_MAX
             && Json::read(text).is_ok_and(|value| passes_short_check(&self.program, &value))
     }
 

@@ -3,7 +3,7 @@
 
 use crate::pattern;
 use crate::program::{FormatCheck, KeywordCheck, KeywordRule};
-use crate::value::{Json, member};
+use crate::value::{Json, Member, member};
 use domain::Dialect;
 use jsonschema::Validator;
 use parking_lot::Mutex;
@@ -44,7 +44,7 @@ pub(crate) fn of(name: &str, dialect: Dialect) -> Option<FormatCheck> {
 }
 
 /// The check of `contentEncoding` and `contentMediaType`, in drafts 6 and 7 only.
-pub(crate) fn content(members: &[(Box<str>, Json)], dialect: Dialect) -> Option<KeywordRule> {
+pub(crate) fn content(members: &[Member], dialect: Dialect) -> Option<KeywordRule> {
     if !matches!(dialect, Dialect::Draft6 | Dialect::Draft7) {
         return None;
     }

@@ -1,7 +1,8 @@
 //! Parses JSON text into values. Numbers stay exact, or are refused if they exceed the limits.
 
 use crate::number::{Number, OutOfBounds};
-use crate::value::Json;
+use crate::value::{Json, Member};
+use compact_str::CompactString;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -83,7 +84,7 @@ impl JsonReader<'_> {
     }
 
     fn object(&mut self) -> Result<Json, JsonFault> {
-        let mut members: Vec<(Box<str>, Json)> = Vec::new();
+        let mut members: Vec<Member> = Vec::new();
         self.at += 1;
         while self.peek() != b'}' {
             self.skip(b',');
@@ -112,7 +113,7 @@ impl JsonReader<'_> {
         Ok(Json::Array(items))
     }
 
-    fn string(&mut self) -> Result<Box<str>, JsonFault> {
+    fn string(&mut self) -> Result<CompactString, JsonFault> {
         self.peek();
         let from = self.at;
         let bytes = self.text.as_bytes();
@@ -124,7 +125,7 @@ impl JsonReader<'_> {
         let written = self.text.get(from..self.at).unwrap_or_default();
         if written.contains('\\') {
             return serde_json::from_str::<String>(written)
-                .map(String::into_boxed_str)
+                .map(CompactString::from)
                 .map_err(|error| JsonFault::NotJson(error.to_string()));
         }
         Ok(written.trim_matches('"').into())

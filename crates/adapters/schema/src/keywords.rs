@@ -1,6 +1,6 @@
 //! The keywords of each dialect, and which of them contain sub-schemas.
 
-use crate::value::Json;
+use crate::value::{Json, Member};
 use domain::Dialect;
 
 /// The form of the sub-schemas.
@@ -102,7 +102,7 @@ pub(crate) fn age(dialect: Dialect) -> u8 {
 }
 
 /// The sub-schemas of an object in this dialect, each with its pointer relative to the object.
-pub(crate) fn held(members: &[(Box<str>, Json)], dialect: Dialect) -> Vec<(String, &Json)> {
+pub(crate) fn held(members: &[Member], dialect: Dialect) -> Vec<(String, &Json)> {
     let mut found = Vec::new();
     for (keyword, form, first, last) in HOLDING_SCHEMAS {
         if !(age(first)..=age(last)).contains(&age(dialect)) {

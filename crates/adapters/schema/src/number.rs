@@ -1,5 +1,6 @@
 //! Exact decimal numbers of bounded size: comparison and division without rounding.
 
+use compact_str::CompactString;
 use num_bigint::BigUint;
 use std::cmp::Ordering;
 use std::fmt;
@@ -13,7 +14,7 @@ pub const NUMBER_EXPONENT_MAX: i64 = 1000;
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct Number {
     negative: bool,
-    digits: Box<str>,
+    digits: CompactString,
     exponent: i64,
     /// Written without a fraction and without an exponent.
     plain: bool,
@@ -48,14 +49,14 @@ impl Number {
         {
             return Err(OutOfBounds);
         }
-        let all = [whole, fraction].concat();
+        let all = CompactString::from(whole) + fraction;
         let significant = all.trim_end_matches('0');
         let dropped = i64::try_from(all.len() - significant.len()).unwrap_or_default();
         let scale = i64::try_from(fraction.len()).unwrap_or_default();
         let digits = significant.trim_start_matches('0');
         let plain = rest.bytes().all(|byte| byte.is_ascii_digit());
         if digits.is_empty() {
-            return Ok(Self { negative: false, digits: Box::default(), exponent: 0, plain });
+            return Ok(Self { negative: false, digits: CompactString::default(), exponent: 0, plain });
         }
         Ok(Self { negative, digits: digits.into(), exponent: power - scale + dropped, plain })
     }

@@ -31,11 +31,15 @@ pub(crate) struct CachedValidator {
 impl Validator for CachedValidator {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault> {
         // Try a short check on this thread first: most checks cost less than a switch to the thread pool.
-        if self.compiled.passes_short_check(document) {
+        if self.passes_short_check(document) {
             tokio::task::consume_budget().await;
             return Ok(Vec::new());
         }
         self.check(document.clone(), None).await
+    }
+
+    fn passes_short_check(&self, document: &Content) -> bool {
+        self.compiled.passes_short_check(document)
     }
 
     async fn violations_allowing(

@@ -1,20 +1,24 @@
 //! JSON values with exact numbers.
 
 use crate::number::Number;
+use compact_str::CompactString;
 use serde_json::Value;
 use std::cmp::Ordering;
 use std::fmt;
 
-/// One JSON value.
+/// A name and its value.
+pub(crate) type Member = (CompactString, Json);
+
+/// One JSON value. Most names, strings and numbers of a config are short, and so need no allocation.
 #[derive(Clone, Debug)]
 pub(crate) enum Json {
     Null,
     Bool(bool),
     Number(Number),
-    String(Box<str>),
+    String(CompactString),
     Array(Vec<Json>),
     /// The members, with unique names.
-    Object(Vec<(Box<str>, Json)>),
+    Object(Vec<Member>),
 }
 
 impl Json {
@@ -45,7 +49,7 @@ impl Json {
         member(self.as_object()?, name)
     }
 
-    pub(crate) fn as_object(&self) -> Option<&[(Box<str>, Self)]> {
+    pub(crate) fn as_object(&self) -> Option<&[Member]> {
         if let Self::Object(members) = self { Some(members) } else { None }
     }
 
@@ -146,7 +150,7 @@ impl Json {
 }
 
 /// The member with this name.
-pub(crate) fn member<'a>(members: &'a [(Box<str>, Json)], name: &str) -> Option<&'a Json> {
+pub(crate) fn member<'a>(members: &'a [Member], name: &str) -> Option<&'a Json> {
     let at = members.binary_search_by(|(other, _)| (**other).cmp(name)).ok()?;
     Some(&members[at].1)
 }

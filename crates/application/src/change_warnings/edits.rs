@@ -3,7 +3,7 @@
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{
     BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, EnvironmentId,
-    FLAG_SCHEMA, LayerMode, Operation, State, Version,
+    FLAG_SCHEMA, LayerMode, Operation, RelatedList, State, Version,
 };
 use exact_json::parse;
 use flag_rules::is_killed;
@@ -27,7 +27,7 @@ pub(crate) struct LayerEdits {
     /// The layers that a rollback or an undo writes, each with the version that it returns to.
     pub(super) restored: BTreeMap<ConfigId, Version>,
     /// An environment that gets another base, with the chain of that base.
-    rebased: Option<(EnvironmentId, Vec<EnvironmentId>)>,
+    rebased: Option<(EnvironmentId, RelatedList<EnvironmentId>)>,
     /// An environment that is deleted, with the configs that it inherits.
     pub(super) deleted_heir: Option<EnvironmentId>,
 }
@@ -108,13 +108,13 @@ impl LayerEdits {
     }
 
     /// The environment and its bases after the change.
-    pub(super) fn chain(&self, state: &State, id: &EnvironmentId) -> Vec<EnvironmentId> {
+    pub(super) fn chain(&self, state: &State, id: &EnvironmentId) -> RelatedList<EnvironmentId> {
         let mut chain = state.chain(id);
         if let Some((rebased, bases)) = &self.rebased
             && let Some(at) = chain.iter().position(|environment| environment == rebased)
         {
             chain.truncate(at + 1);
-            chain.extend_from_slice(bases);
+            chain.extend(bases.iter().cloned());
         }
         chain
     }

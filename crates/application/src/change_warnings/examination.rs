@@ -12,7 +12,7 @@ use crate::error::{Error, Hazard};
 use crate::last_use::ConfigUses;
 use crate::ports::View;
 use crate::request::RequestContext;
-use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, Permission, Resource, Timestamp};
+use domain::{Actor, ConfigId, ConfigKey, EnvironmentId, Permission, RelatedList, Resource, Timestamp};
 use exact_json::parse;
 use flag_rules::{has_flag_shape, is_killed};
 use std::collections::{BTreeMap, BTreeSet};
@@ -142,9 +142,9 @@ impl ChangeExamination<'_> {
     fn examine_key(&mut self, key: &ConfigKey, origins: &BTreeSet<EnvironmentId>) -> bool {
         let state = &self.view.state;
         let reached: BTreeSet<_> = origins.iter().flat_map(|origin| state.subtree(origin)).collect();
-        let mut chains: Vec<_> =
+        let mut chains: RelatedList<_> =
             reached.iter().map(|environment| self.edits.chain(state, environment)).collect();
-        chains.sort_by_key(Vec::len);
+        chains.sort_by_key(RelatedList::len);
 
         let mut findings: BTreeMap<&EnvironmentId, ConfigFinding> = BTreeMap::new();
         for (environment, bases) in chains.iter().filter_map(|chain| chain.split_first()) {

@@ -4,7 +4,8 @@ use super::edits::LayerEdits;
 use crate::layers::merged_contents;
 use crate::ports::View;
 use domain::{
-    Binding, BindingChange, Config, ConfigId, Content, FLAG_SCHEMA, LayerMode, SEGMENT_SCHEMA, State,
+    Binding, BindingChange, Config, ConfigId, Content, FLAG_SCHEMA, LayerMode, RelatedList, SEGMENT_SCHEMA,
+    State,
 };
 
 /// A stored layer is gone or unreadable, or the layers do not merge.
@@ -17,7 +18,7 @@ enum LayerSource<'a> {
 
 pub(super) struct EditedStack<'a> {
     /// From the environment down; empty if the config does not exist.
-    layers: Vec<(LayerMode, LayerSource<'a>)>,
+    layers: RelatedList<(LayerMode, LayerSource<'a>)>,
     pub(super) is_bound: bool,
     pub(super) is_flag: bool,
     pub(super) is_segment: bool,
@@ -32,10 +33,10 @@ impl<'a> EditedStack<'a> {
 
     /// Follows the rules of [`State::stack`].
     pub(super) fn after(state: &'a State, id: &ConfigId, edits: &'a LayerEdits) -> Self {
-        let mut layers = Vec::new();
+        let mut layers = RelatedList::new();
         let mut is_complete = false;
         // The bindings of the layers that do not inherit theirs.
-        let mut bindings = Vec::new();
+        let mut bindings = RelatedList::new();
         for environment in edits.chain(state, &id.environment_id()) {
             let at = environment.config(&id.key);
             let stored = state.config(&at);
@@ -73,7 +74,7 @@ impl<'a> EditedStack<'a> {
     fn new(
         state: &State,
         id: &ConfigId,
-        layers: Vec<(LayerMode, LayerSource<'a>)>,
+        layers: RelatedList<(LayerMode, LayerSource<'a>)>,
         binding: Option<&Binding>,
     ) -> Self {
         let is_flag = state.binds_built_in(id, binding, FLAG_SCHEMA);

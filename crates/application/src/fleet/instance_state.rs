@@ -62,7 +62,7 @@ pub(crate) struct InstanceJudge<'a> {
 
 impl<'a> InstanceJudge<'a> {
     pub(crate) fn new(state: &'a State, environment: &'a EnvironmentId) -> Self {
-        let chain = state.chain(environment);
+        let chain = state.chain(environment).into_vec();
         let links = chain.iter().filter_map(|id| state.environment(id)?.links.last());
         let linked = links.map(|link| link.revision).max().unwrap_or_default();
         let newest = chain.iter().map(|id| state.layers_changed(id)).fold(linked, Revision::max);

@@ -142,7 +142,7 @@ impl AuditTrail {
             project: act.project,
             outcome: act.outcome,
             request_id: caller.request_id.to_string(),
-            trace_id: caller.origin.trace_id.clone(),
+            trace_id: caller.origin.trace_id.to_string(),
             revision: None,
             detail: Value::Object(detail).to_string(),
         }

@@ -39,7 +39,7 @@ impl SignInGuard {
 
     /// Raises an alert if an address fails to sign in too often, at most once per window.
     async fn alert_if_suspicious(&self, caller: &AnonymousCaller) -> Result<(), Error> {
-        let address = caller.origin.address.as_str();
+        let address = &*caller.origin.address;
         if !self.throttling.is_suspicious(address).await? {
             return Ok(());
         }

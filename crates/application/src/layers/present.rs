@@ -30,7 +30,7 @@ pub(crate) async fn present(
     merger.effective(id, &revisions).await
 }
 
-/// As [`present`], but merges on this thread, which must not serve requests.
+/// As [`present`], but merges on this thread. Unless the layers are small, that thread must not serve requests.
 pub(crate) fn present_blocking(
     view: &View,
     id: &ConfigId,

@@ -92,7 +92,7 @@ impl AccessProbe<'_> {
 
     /// The environment, and the bases that pass on to it what the permission is about.
     fn layers(&self, permission: Permission, id: &EnvironmentId) -> Vec<EnvironmentId> {
-        let mut chain = self.state.chain(id);
+        let mut chain = self.state.chain(id).into_vec();
         let withholds = |id: &EnvironmentId| {
             self.state.environment(id).is_some_and(|environment| !environment.inherits_secrets())
         };

@@ -45,7 +45,8 @@ impl NewestChanges {
         let mut sources = ChangeSources::new();
         for reach in reaches {
             let Some(keys) = &reach.keys else { continue };
-            let chain = if includes_bases { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
+            let chain =
+                if includes_bases { view.state.chain(&reach.id).into_vec() } else { vec![reach.id.clone()] };
             sources.extend(chain.into_iter().map(|source| (source, keys)));
         }
 

@@ -44,7 +44,7 @@ impl Overview {
     ) -> Result<Page<KeyLastUse, ConfigKey>, Error> {
         let view = self.view_for_walk(page.at, freshness).await?;
         let now = self.replica.now();
-        let column = |reach: Reach| UseColumn { subtree: view.state.subtree(&reach.id), reach };
+        let column = |reach: Reach| UseColumn { subtree: view.state.subtree(&reach.id).into_vec(), reach };
         let columns: Vec<_> = part.reaches(ctx, &view, now)?.into_iter().map(column).collect();
         let heirs: BTreeSet<_> = columns.iter().flat_map(|column| &column.subtree).collect();
         let reaches: BTreeMap<_, _> =

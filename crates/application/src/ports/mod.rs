@@ -46,7 +46,7 @@ pub use metrics::MetricSource;
 pub use overload::Overload;
 pub use root_keys::{KeyReport, KeyService, RootKeyFault, RootKeyNames, RootKeys, SeedState};
 pub use schema_engine::{
-    CheckFault, CompiledSchema, SchemaEngine, SchemaFault, SchemaWarning, SchemaWarnings, Validator,
-    Violation,
+    CheckFault, CompiledSchema, SHORT_CHECK_BYTES_MAX, SchemaEngine, SchemaFault, SchemaWarning,
+    SchemaWarnings, Validator, Violation,
 };
 pub use state_reader::{Archive, ArchiveError, Consistency, Freshness, StateReader, View};

@@ -6,6 +6,9 @@ use domain::{ConfigId, Content, Dialect, SchemaId, SchemaUse, SchemaVersion, Ver
 use std::fmt;
 use std::sync::Arc;
 
+/// Maximum size of a document for [a short check](Validator::passes_short_check), in bytes.
+pub const SHORT_CHECK_BYTES_MAX: usize = 2048;
+
 /// A place where a document breaks its schema, or where a schema itself is invalid.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Violation {
@@ -98,6 +101,11 @@ pub enum SchemaFault {
 pub trait Validator: Send + Sync {
     /// Checks a document. Returns at most 100 violations; none if the document satisfies the schema.
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault>;
+
+    /// Whether a check of microseconds, on this thread, proves that a document is valid. `false` means invalid or unknown.
+    fn passes_short_check(&self, _document: &Content) -> bool {
+        false
+    }
 
     /// As [`Self::violations`], but the numbers that occur in `stored` are not limited. Such a number counts as the
     /// nearest double if it is beyond the limits. A flag may keep the misread constants of `stored`, and a

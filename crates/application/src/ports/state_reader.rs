@@ -80,6 +80,12 @@ pub trait StateReader: Send + Sync {
     /// - Fails with [`ConsensusError::Behind`] if the node does not reach `min_revision` in time.
     async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError>;
 
+    /// What [`Self::view`] returns for [`Freshness::STALE`], if that needs no wait. A write takes a dozen such views, and
+    /// this method allocates no future.
+    fn stale_view(&self) -> Option<View> {
+        None
+    }
+
     /// A signal for a watcher of an environment. Views taken after this call contain all earlier changes; the signal
     /// reports all later changes.
     fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal>;

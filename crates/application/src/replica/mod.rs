@@ -36,8 +36,13 @@ impl LocalReplica {
     }
 
     /// A view without any check of a caller.
-    pub(crate) fn view(&self, freshness: Freshness) -> impl Future<Output = Result<View, ConsensusError>> {
-        self.state.view(freshness)
+    pub(crate) async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError> {
+        if freshness == Freshness::STALE
+            && let Some(view) = self.state.stale_view()
+        {
+            return Ok(view);
+        }
+        self.state.view(freshness).await
     }
 
     /// A view in which the caller has `permission` on `resource`.
@@ -50,7 +55,7 @@ impl LocalReplica {
         permission: Permission,
         resource: Resource<'_>,
     ) -> Result<View, Error> {
-        let view = self.state.view(freshness).await?;
+        let view = self.view(freshness).await?;
         ctx.require(&view, permission, resource, self.now())?;
         Ok(view)
     }

@@ -19,15 +19,15 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-/// The origin of a request, for the audit.
+/// The origin of a request, for the audit. Clones share its texts, because a write clones its context several times.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Origin {
     /// The client's address, as reported by the trusted proxies; may be empty.
-    pub address: String,
+    pub address: Arc<str>,
     /// The user agent; the audit stores the first 256 bytes.
-    pub user_agent: String,
+    pub user_agent: Arc<str>,
     /// The trace (W3C trace context, 32 hexadecimal digits); may be empty.
-    pub trace_id: String,
+    pub trace_id: Arc<str>,
     /// The change message, if the request passed it outside the body.
     pub message: Option<Message>,
     /// Whether the client is a tool that manages configs, so that its reads are no use of them.

@@ -68,7 +68,7 @@ pub(crate) fn unchanged_since(
     to: Option<&ConfigId>,
     expected: Revision,
 ) -> Result<(), Error> {
-    let near = to.map_or_else(Vec::new, |to| view.state.near(&to.environment_id()));
+    let near = to.map_or_default(|to| view.state.near(&to.environment_id()));
     let linked = near.iter().filter_map(|id| view.state.environment(id).map(Environment::linked));
     let layers = near.iter().map(|id| id.config(&from.key)).chain([from.clone()]);
     let changed = layers.filter_map(|id| view.state.layer_changed(&id));

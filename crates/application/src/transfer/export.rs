@@ -77,7 +77,7 @@ impl Export {
             // An import needs each base before the environments that inherit from it.
             sorted.sort_by_key(|environment| view.state.chain(&environment.id).len());
             let roots = sorted.iter().filter(|environment| environment.base().is_none());
-            let trees = roots.map(|root| view.state.subtree(&root.id)).collect();
+            let trees = roots.map(|root| view.state.subtree(&root.id).into_vec()).collect();
             (sorted.into_iter().map(EnvironmentRecord::from).collect(), trees)
         };
 

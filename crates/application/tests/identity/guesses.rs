@@ -52,7 +52,7 @@ async fn a_sign_in_opens_a_session_and_is_audited() {
         (format!("user:{}", ann.id), AuditOutcome::Success)
     );
     assert_eq!((record.address.as_str(), record.user_agent.as_str()), ("192.0.2.7", "curl/8"));
-    assert_eq!(record.trace_id, caller().origin.trace_id);
+    assert_eq!(record.trace_id, *caller().origin.trace_id);
     assert!(!format!("{:?}", world.id.store.audited()).contains(PASSWORD));
 }
 
@@ -61,7 +61,7 @@ async fn long_client_texts_are_truncated() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
     let mut caller = caller();
-    caller.origin.user_agent = "ü".repeat(1000);
+    caller.origin.user_agent = "ü".repeat(1000).into();
     let request = Login { device: "ö".repeat(1000), ..login("ann", PASSWORD) };
     world.identity().sign_in.login(&caller, request).await.expect("signed in");
     let client = &world.sessions(&ann.id).await[0].client;

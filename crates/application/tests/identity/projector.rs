@@ -70,9 +70,9 @@ async fn records_contain_the_origin_of_the_request() {
     let world = World::new().await;
     let trace_id = "0af7651916cd43dd8448eb211c80319c".to_owned();
     let origin = application::Origin {
-        address: "2001:db8::7".to_owned(),
-        user_agent: "curl".to_owned(),
-        trace_id,
+        address: "2001:db8::7".into(),
+        user_agent: "curl".into(),
+        trace_id: trace_id.into(),
         message: Some(domain::Message::parse("for the shop").expect("text")),
         is_management: false,
     };
@@ -86,7 +86,7 @@ async fn records_contain_the_origin_of_the_request() {
         let of_project = records.iter().map(|stored| &stored.record).find(|stored| stored.resource == name);
         of_project.map(|record| (record.address.as_str(), record.trace_id.as_str())).expect("exists")
     };
-    assert_eq!(whence("c"), ("2001:db8::7", ctx.origin.trace_id.as_str()));
+    assert_eq!(whence("c"), ("2001:db8::7", &*ctx.origin.trace_id));
     assert_eq!(whence("d"), ("", ""));
     let detail = |name: &str| {
         let of_project = records.iter().map(|stored| &stored.record).find(|stored| stored.resource == name);

@@ -52,9 +52,9 @@ pub fn request_id() -> RequestId {
 
 pub fn from(address: &str) -> AnonymousCaller {
     let origin = Origin {
-        address: address.to_owned(),
-        user_agent: "curl/8".to_owned(),
-        trace_id: "0af7651916cd43dd8448eb211c80319c".to_owned(),
+        address: address.into(),
+        user_agent: "curl/8".into(),
+        trace_id: "0af7651916cd43dd8448eb211c80319c".into(),
         ..Origin::default()
     };
     AnonymousCaller { request_id: request_id(), origin }

@@ -6,6 +6,10 @@ use crate::{
 };
 use serde::Serialize;
 use std::collections::BTreeSet;
+use std::fmt::{Display, Write as _};
+
+/// Enough for the names of most configs.
+const RESOURCE_BYTES_EXPECTED: usize = 64;
 
 /// One change in the record. Large values appear as digests.
 #[derive(Serialize)]
@@ -92,7 +96,9 @@ pub(crate) struct AuditChange<'a> {
 
 impl AuditChange<'_> {
     /// A change without details.
-    pub(crate) fn new(action: ChangeAction, resource: &(impl ToString + ?Sized)) -> Self {
+    pub(crate) fn new(action: ChangeAction, resource: &(impl Display + ?Sized)) -> Self {
+        let mut name = String::with_capacity(RESOURCE_BYTES_EXPECTED);
+        write!(name, "{resource}").expect("a string accepts all text");
         Self {
             r#abstract: false,
             action,
@@ -122,7 +128,7 @@ impl AuditChange<'_> {
             purge_after_ms: None,
             reason: None,
             references: None,
-            resource: resource.to_string(),
+            resource: name,
             root_key: None,
             schema: None,
             secret_max_age_ms: None,

@@ -9,9 +9,11 @@ pub(crate) mod change;
 pub(crate) mod reader;
 
 use crate::upgrade::era::Era;
-use crate::{ChainAnchor, ChangeAction, ChangeEvent, Commit, Digest, Event, Revision, Timestamp, TraceId};
+use crate::{
+    Actor, ChainAnchor, ChangeAction, ChangeEvent, Commit, Digest, Event, Revision, Timestamp, TraceId,
+};
 use change::AuditChange;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use std::net::IpAddr;
 
 /// The prefix that separates chain digests from other uses of SHA-256.
@@ -97,13 +99,14 @@ fn link(previous: Digest, record: &str) -> Digest {
 /// The content of an entry. The fields are in alphabetical order, as canonical JSON requires.
 #[derive(Serialize)]
 struct EntryContent<'a> {
-    actor: String,
+    #[serde(serialize_with = "as_text")]
+    actor: &'a Actor,
     #[serde(skip_serializing_if = "Option::is_none")]
     address: Option<IpAddr>,
     #[serde(skip_serializing_if = "Option::is_none")]
     address_digest: Option<Digest>,
     at: i64,
-    changes: Vec<AuditChange<'a>>,
+    changes: RecordedChanges<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'a str>,
     request_id: &'a str,
@@ -112,15 +115,32 @@ struct EntryContent<'a> {
     trace_id: Option<&'a TraceId>,
 }
 
+fn as_text<S: Serializer>(actor: &Actor, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(actor)
+}
+
+/// The changes of a commit. Each is large, so they are built one at a time while they are written.
+struct RecordedChanges<'a> {
+    committed: &'a Commit,
+    format_version: u32,
+}
+
+impl Serialize for RecordedChanges<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { committed, format_version } = *self;
+        serializer.collect_seq(
+            committed.events.iter().filter_map(|event| recorded_change(event, committed, format_version)),
+        )
+    }
+}
+
 fn canonical(committed: &Commit, format_version: u32) -> String {
-    let changes =
-        committed.events.iter().filter_map(|event| recorded_change(event, committed, format_version));
     let record = EntryContent {
-        actor: committed.actor.to_string(),
+        actor: &committed.actor,
         address: committed.provenance.address,
         address_digest: committed.provenance.address_digest,
         at: committed.at.0,
-        changes: changes.collect(),
+        changes: RecordedChanges { committed, format_version },
         message: committed.provenance.message.as_ref().map(crate::Message::as_str),
         request_id: committed.request_id.as_str(),
         revision: committed.revision.0,

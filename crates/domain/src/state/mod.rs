@@ -17,7 +17,7 @@ pub(crate) mod table;
 #[cfg(test)]
 mod tests;
 
-pub use crate::entities::environment::layers::LayerStack;
+pub use crate::entities::environment::layers::{LayerStack, RelatedList};
 pub use apply::ApplyResult;
 pub use decide::decide;
 pub use evolve::evolve;
@@ -58,8 +58,8 @@ state_tables! {
         retired_configs: 5 RetiredConfig(ConfigId => DeletedConfig) with State::insert_retired;
         /// The last versions of deleted schemas.
         retired_schemas: 6 RetiredSchema(SchemaId => SchemaVersion);
-        /// The stored receipts of idempotency keys.
-        answers: 8 Answer(Digest => StoredReceipt) with State::insert_receipt;
+        /// The stored receipts of idempotency keys, in an `Arc` for the same reason as the configs.
+        answers: 8 Answer(Digest => StoredReceipt) in Arc<StoredReceipt>, with State::insert_receipt;
         /// Removed members, with the revisions of their removal.
         retired_members: 9 RetiredMember(MemberId => Revision);
         /// The current epochs of users.

@@ -84,8 +84,8 @@ table_keys! {
 /// Declares the state, and with it `Row` and `RowKey`.
 ///
 /// A line gives the field, the tag that begins its stored keys, and the variant of `Row`. In `rows`, a value contains
-/// its key, in the field after `by`. In `pairs`, the variant holds both. A table with derived tables names the function
-/// that inserts a row, after `with`.
+/// its key, in the field after `by`. In `pairs`, the variant holds both. The type in memory follows `in`. A table with
+/// derived tables names the function that inserts a row, after `with`.
 macro_rules! state_tables {
     (
         rows { $(
@@ -94,7 +94,7 @@ macro_rules! state_tables {
         )* }
         pairs { $(
             $(#[$pair_meta:meta])*
-            $pairs:ident: $pair_tag:literal $pair:ident($pair_key:ty => $pair_value:ty) $(with $pair_insert:expr)?;
+            $pairs:ident: $pair_tag:literal $pair:ident($pair_key:ty => $pair_value:ty) $(in $pair_stored:ty,)? $(with $pair_insert:expr)?;
         )* }
         derived { $($(#[$derived_meta:meta])* $derived:ident: $derived_type:ty,)* }
     ) => {
@@ -103,7 +103,7 @@ macro_rules! state_tables {
         pub struct State {
             pub(crate) header: Header,
             $($(#[$meta])* pub(crate) $field: StoredTable<$key, $stored>,)*
-            $($(#[$pair_meta])* pub(crate) $pairs: StoredTable<$pair_key, $pair_value>,)*
+            $($(#[$pair_meta])* pub(crate) $pairs: StoredTable<$pair_key, state_tables!(@either $([$pair_stored])? [$pair_value])>,)*
             $($(#[$derived_meta])* pub(crate) $derived: $derived_type,)*
         }
 
@@ -164,7 +164,7 @@ macro_rules! state_tables {
             pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
                 std::iter::once(Row::Header(self.header.clone()))
                     $(.chain(self.$field.values().map(|value| Row::$variant(<$value>::clone(value)))))*
-                    $(.chain(self.$pairs.iter().map(|(key, value)| Row::$pair(key.clone(), value.clone()))))*
+                    $(.chain(self.$pairs.iter().map(|(key, value)| Row::$pair(key.clone(), <$pair_value>::clone(value)))))*
             }
 
             /// The row with this key; `None` if there is none.
@@ -172,7 +172,7 @@ macro_rules! state_tables {
                 Some(match key {
                     RowKey::Header => Row::Header(self.header.clone()),
                     $(RowKey::$variant(key) => Row::$variant(<$value>::clone(self.$field.get(key)?)),)*
-                    $(RowKey::$pair(key) => Row::$pair(key.clone(), self.$pairs.get(key)?.clone()),)*
+                    $(RowKey::$pair(key) => Row::$pair(key.clone(), <$pair_value>::clone(self.$pairs.get(key)?)),)*
                 })
             }
 
@@ -193,15 +193,16 @@ macro_rules! state_tables {
 
             /// The header, and the keys of the rows that were written or removed since the last call.
             pub(crate) fn take_written(&mut self) -> Vec<RowKey> {
-                let mut keys = vec![RowKey::Header];
+                let mut keys = Vec::with_capacity(1 $(+ self.$field.written.len())* $(+ self.$pairs.written.len())*);
+                keys.push(RowKey::Header);
                 $(keys.extend(self.$field.written.drain(..).map(RowKey::$variant));)*
                 $(keys.extend(self.$pairs.written.drain(..).map(RowKey::$pair));)*
                 keys
             }
         }
     };
-    (@either [$chosen:expr] $([$default:expr])?) => {
-        $chosen
+    (@either [$($chosen:tt)*] $($default:tt)?) => {
+        $($chosen)*
     };
 }
 

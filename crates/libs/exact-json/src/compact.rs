@@ -7,6 +7,9 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt;
 
+/// The names of an object that are compared one by one, before a set takes the others.
+const INLINE_NAMES: usize = 12;
+
 /// The reason why a text is not accepted.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum CompactError {
@@ -154,9 +157,15 @@ impl<'de> Visitor<'de> for StrictValue {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
-        let mut seen = BTreeSet::new();
+        // The first names stay on the stack, so that a small object allocates nothing.
+        let mut first = [const { None }; INLINE_NAMES];
+        let mut later = BTreeSet::new();
         while let Some(BorrowedName(key)) = map.next_key()? {
-            if let Some(key) = seen.replace(key) {
+            let repeated = match first.iter_mut().find(|name| name.as_ref().is_none_or(|name| *name == key)) {
+                Some(place) => place.replace(key),
+                None => later.replace(key),
+            };
+            if let Some(key) = repeated {
                 return Err(de::Error::custom(format_args!("member {key:?} appears twice")));
             }
             map.next_value_seed(Self)?;
@@ -227,6 +236,13 @@ mod tests {
         check("{\"a\":1,\"a\":2}", Err("appears twice"));
         check("[{\"b\":{\"a\":1,\"\\u0061\":2}}]", Err("appears twice"));
         check("{\"a\":{\"a\":1}}", Ok("{\"a\":{\"a\":1}}"));
+
+        let names = 0..INLINE_NAMES + 2;
+        let members = names.clone().map(|name| format!("\"{name}\":0")).collect::<Vec<_>>().join(",");
+        assert!(compact(&format!("{{{members}}}"), 64).is_ok());
+        for name in names {
+            check(&format!("{{{members},\"{name}\":1}}"), Err(&format!("member \"{name}\" appears twice")));
+        }
     }
 
     #[test]

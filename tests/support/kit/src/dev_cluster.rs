@@ -38,10 +38,15 @@ impl DevCluster {
 
     /// Starts this number of nodes with further options of `guardian dev`, and waits until they are ready.
     pub async fn with(nodes: usize, options: &[&str]) -> Self {
+        Self::of_program(guardian(), nodes, options).await
+    }
+
+    /// As [`Self::with`], with another program than the one under test.
+    pub async fn of_program(program: &Path, nodes: usize, options: &[&str]) -> Self {
         for _ in 0..ATTEMPTS_MAX {
             let folder = RunFolder::new();
             let port = free_dev_port(nodes);
-            let mut child = start(&folder.path().join("dev"), port, nodes, options);
+            let mut child = start(program, &folder.path().join("dev"), port, nodes, options);
             let record = folder.path().join("dev/dev.json");
             let ready = wait::until("guardian dev is ready", Self::READY_WITHIN, async || {
                 if let Ok(text) = fs::read_to_string(&record) {
@@ -92,9 +97,9 @@ impl DevCluster {
     }
 }
 
-fn start(dir: &Path, port: u16, nodes: usize, options: &[&str]) -> Child {
+fn start(program: &Path, dir: &Path, port: u16, nodes: usize, options: &[&str]) -> Child {
     let log = File::create(dir.with_extension("log")).expect("the folder is writable");
-    let mut command = Command::new(guardian());
+    let mut command = Command::new(program);
     command.arg("dev").arg("--data-dir").arg(dir).args(["--nodes", &nodes.to_string()]).args(options);
     command.args(["--port", &port.to_string(), "--die-with-parent", &std::process::id().to_string()]);
     command.stdin(Stdio::null()).stdout(log.try_clone().expect("a second handle")).stderr(log);

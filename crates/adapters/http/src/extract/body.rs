@@ -57,7 +57,15 @@ impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
     /// As [`Self::parse`], but tracks the path to an error only after a failure, because that copies every member's
     /// name. The parser of `T` is compiled twice, so this is for the most frequent requests.
     pub(crate) async fn parse_frequent<T: DeserializeOwned + Send + 'static>(&self) -> Result<T, Problem> {
-        self.0.read(|bytes| parse_untracked(bytes).map_or_else(|| parse(bytes), Ok)).await
+        self.convert_frequent(Ok).await
+    }
+
+    /// As [`Self::convert`], with the parser of [`Self::parse_frequent`].
+    pub(crate) async fn convert_frequent<T: DeserializeOwned, U: Send + 'static>(
+        &self,
+        convert: impl FnOnce(T) -> Result<U, Problem> + Send + 'static,
+    ) -> Result<U, Problem> {
+        self.0.read(|bytes| convert(parse_untracked(bytes).map_or_else(|| parse(bytes), Ok)?)).await
     }
 
     /// Parses the body as if it lacked these members. `None` unless it is an object that has one of them.

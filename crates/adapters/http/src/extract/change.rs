@@ -94,17 +94,10 @@ fn head(parts: &Parts) -> Vec<u8> {
         target.push_str(query);
     }
 
-    let mut head = Vec::new();
-    let mut add = |text: &[u8]| {
-        head.extend_from_slice(text);
-        head.push(0);
-    };
-    add(parts.method.as_str().as_bytes());
-    add(target.as_bytes());
-    for name in [IF_MATCH, IF_NONE_MATCH, CONTENT_TYPE] {
-        add(parts.headers.get(name).map_or(&[], |value| value.as_bytes()));
-    }
-    head
+    let [if_match, if_none_match, content_type] = [IF_MATCH, IF_NONE_MATCH, CONTENT_TYPE]
+        .map(|name| parts.headers.get(name).map_or_default(http::HeaderValue::as_bytes));
+    // The empty last part ends the one before it with a zero byte too.
+    [parts.method.as_str().as_bytes(), target.as_bytes(), if_match, if_none_match, content_type, b""].join(&0)
 }
 
 fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, Problem> {

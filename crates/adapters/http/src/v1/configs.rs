@@ -162,7 +162,7 @@ async fn put_config(
 ) -> Result<Response, Problem> {
     let project = path.project.clone();
     // Compacting the document is part of the conversion, so that a large one is compacted off the runtime's threads.
-    let converted = bytes.convert(|body: ConfigPut| {
+    let converted = bytes.convert_frequent(|body: ConfigPut| {
         let mode = body.mode.map(layer_mode);
         let content = layer_content("content", mode, Some(&body.content))?;
         Ok((content, mode, binding_change(body.schema, body.inherit_schema)?, body.message))

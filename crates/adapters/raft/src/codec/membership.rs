@@ -1,6 +1,7 @@
 //! Memberships and snapshot metadata.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::{DecodeError, proto, required};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, SnapshotMeta, StoredMembership};
@@ -24,7 +25,7 @@ impl From<&RaftMembership> for proto::Membership {
             .iter()
             .map(|set| proto::NodeSet { node_ids: set.iter().copied().collect() })
             .collect();
-        let nodes = membership.nodes().map(|(id, info)| (*id, info.into())).collect();
+        let nodes = membership.nodes().map(|(id, info)| (*id, info.as_ref().into())).collect();
         Self { configs, nodes }
     }
 }
@@ -39,8 +40,8 @@ impl TryFrom<proto::Membership> for RaftMembership {
         }
         let configs: Vec<BTreeSet<NodeId>> =
             membership.configs.into_iter().map(|set| set.node_ids.into_iter().collect()).collect();
-        let nodes: std::collections::BTreeMap<NodeId, PeerInfo> =
-            membership.nodes.into_iter().map(|(id, info)| (id, info.into())).collect();
+        let nodes: std::collections::BTreeMap<NodeId, Arc<PeerInfo>> =
+            membership.nodes.into_iter().map(|(id, info)| (id, Arc::new(info.into()))).collect();
         Self::new(configs, nodes).map_err(|cause| DecodeError::Invalid(cause.to_string()))
     }
 }
@@ -92,8 +93,8 @@ mod tests {
         assert_eq!(&back.expect("our own membership"), membership);
     }
 
-    fn nodes(ids: &[NodeId]) -> BTreeMap<NodeId, PeerInfo> {
-        ids.iter().map(|id| (*id, PeerInfo::default())).collect()
+    fn nodes(ids: &[NodeId]) -> BTreeMap<NodeId, Arc<PeerInfo>> {
+        ids.iter().map(|id| (*id, Arc::default())).collect()
     }
 
     #[test]

@@ -10,8 +10,8 @@ use std::io;
 const ROW_VERSION: u8 = 1;
 /// From this format version on, the header of the state begins with the active version instead.
 const MARKED_VERSION_MIN: u32 = 4;
-/// The size of the buffer that a thread retains, in bytes.
-const BUFFER_BYTES: usize = 16 * 1024;
+/// Maximum size of the buffer that a thread retains, in bytes.
+const BUFFER_BYTES: usize = 64 * 1024;
 
 thread_local! {
     /// Rows are encoded into this reusable buffer first, so that each row needs only one allocation, of its exact size.

@@ -79,7 +79,7 @@ impl Pair {
         let observer = Arc::new(crate::observe::NoRaftObserver);
         let lease = Duration::from_mins(1);
         let mut peers = Peers::with_observer(Arc::new(Tcp), ca.tls(LEADER), Arc::default(), observer, lease);
-        let mut pair = Self { follower, network: peers.new_client(1, &info).await, replies_pass };
+        let mut pair = Self { follower, network: peers.new_client(1, &info.into()).await, replies_pass };
         assert_eq!(responses(&mut pair.network, vec![entry(0)]).await, [Ok(Some(id(0)))]);
         pair
     }

@@ -2,6 +2,7 @@
 //! `append_pipeline.rs` sends.
 
 use std::future::Future;
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::stream::{self, BoxStream, Stream, StreamExt as _};
@@ -25,19 +26,19 @@ use crate::type_config::{NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
 impl RaftNetworkFactory<TypeConfig> for Peers {
     type Network = PeerNetwork;
 
-    async fn new_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
+    async fn new_client(&mut self, target: NodeId, node: &Arc<PeerInfo>) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.append.clone();
         PeerNetwork::new(self.clone(), target, &node.name, append, channels)
     }
 
-    async fn new_heartbeat_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
+    async fn new_heartbeat_client(&mut self, target: NodeId, node: &Arc<PeerInfo>) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.control.clone();
         PeerNetwork::new(self.clone(), target, &node.name, append, channels)
     }
 
-    async fn new_snapshot_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
+    async fn new_snapshot_client(&mut self, target: NodeId, node: &Arc<PeerInfo>) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.snapshot.clone();
         PeerNetwork::new(self.clone(), target, &node.name, append, channels)

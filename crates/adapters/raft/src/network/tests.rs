@@ -33,9 +33,9 @@ async fn a_member_with_an_outdated_release_is_named_even_beside_a_silent_one() {
     use crate::node::upgrade::ask_versions;
     let (ca, node, peers) = pair().await;
     let outdated = Node::start(&ca, super::fixture::OUTDATED_NODE).await;
-    let [current, outdated] = [&node, &outdated].map(|node| (node.id, node.info()));
+    let [current, outdated] = [&node, &outdated].map(|node| (node.id, node.info().into()));
     // Its certificate has another name, so no request reaches it.
-    let silent = (9, crate::type_config::PeerInfo { name: "member-9".to_owned(), ..node.info() });
+    let silent = (9, crate::type_config::PeerInfo { name: "member-9".to_owned(), ..node.info() }.into());
     // A busy machine makes a member look silent.
     let first_answer = async |members: &[_]| {
         let deadline = soon();
@@ -289,7 +289,7 @@ async fn a_restarted_peer_is_reached_again() {
 async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     let ca = Ca::new();
     let mut nodes = join_all([1, 2, 3, 4].map(|id| Node::start(&ca, id))).await;
-    let members: BTreeMap<_, _> = nodes[..3].iter().map(|n| (n.id, n.info())).collect();
+    let members: BTreeMap<_, _> = nodes[..3].iter().map(|n| (n.id, Arc::new(n.info()))).collect();
     // Otherwise a pause of the machine could move the leadership.
     for node in &nodes[1..] {
         node.raft.runtime_config().elect(false);
@@ -326,7 +326,7 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     nodes[0].raft.trigger().snapshot().await.expect("triggered");
     wait(&nodes[0]).snapshot(barrier, "built").await.expect("a snapshot");
     nodes[0].raft.trigger().purge_log(u64::MAX).await.expect("triggered");
-    let joined = nodes[0].raft.add_learner(4, nodes[3].info(), true).await;
+    let joined = nodes[0].raft.add_learner(4, nodes[3].info().into(), true).await;
     let index = joined.expect("joined").log_id.index;
     wait(&nodes[3]).applied_index_at_least(Some(index), "caught up").await.expect("applied");
     assert_eq!(nodes[3].machine.count(), 10);
@@ -385,10 +385,10 @@ async fn an_entry_that_takes_longer_than_a_heartbeat_is_replicated() {
     let ca = Ca::new();
     let leader = Node::start(&ca, 1).await;
     let follower = Node::start(&ca, 2).await;
-    leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
+    leader.raft.initialize(BTreeMap::from([(1, Arc::new(leader.info()))])).await.expect("a new cluster");
     write(&leader, "small".to_owned()).await;
     let behind_link = PeerInfo { peer_addr: slow_link(follower.info().peer_addr).await, ..follower.info() };
-    leader.raft.add_learner(2, behind_link, true).await.expect("a learner");
+    leader.raft.add_learner(2, behind_link.into(), true).await.expect("a learner");
     let written = leader.raft.client_write(Bytes::from(vec![b'x'; 4_000_000]).into()).await;
     let last = Some(written.expect("committed by the only voter").log_id.index);
     let is_acknowledged = |metrics: &openraft::RaftMetrics<TypeConfig>| {
@@ -408,9 +408,9 @@ async fn a_member_whose_round_trip_is_longer_than_a_heartbeat_gets_entries() {
     let ca = Ca::new();
     let leader = Node::start(&ca, 1).await;
     let distant = Node::start(&ca, DISTANT_NODE).await;
-    leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
+    leader.raft.initialize(BTreeMap::from([(1, Arc::new(leader.info()))])).await.expect("a new cluster");
     write(&leader, "first".to_owned()).await;
-    leader.raft.add_learner(DISTANT_NODE, distant.info(), false).await.expect("a learner");
+    leader.raft.add_learner(DISTANT_NODE, distant.info().into(), false).await.expect("a learner");
     let applied = Some(leader.machine.applied_index());
     wait(&distant).applied_index_at_least(applied, "caught up").await.expect("applied");
     assert_eq!(distant.machine.count(), 1);

@@ -67,7 +67,7 @@ impl Job for MemberReplacement {
 pub(super) struct SilentMembers(BTreeMap<NodeId, SilentMember>);
 
 struct SilentMember {
-    info: PeerInfo,
+    info: Arc<PeerInfo>,
     votes: bool,
     since: Instant,
 }
@@ -86,7 +86,7 @@ impl SilentMembers {
             return;
         }
 
-        let members: Vec<(NodeId, PeerInfo, bool)> = {
+        let members: Vec<(NodeId, Arc<PeerInfo>, bool)> = {
             let metrics = shared.raft.server_metrics();
             let now = metrics.borrow_watched();
             let membership = now.membership_config.membership();

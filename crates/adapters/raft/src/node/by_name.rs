@@ -89,7 +89,7 @@ pub(super) async fn form(
     let initializes = !identity.joins() && members.others.iter().all(|other| members.own.name < other.name);
     while initializes && !shared.is_initialized() {
         if let Some(mut all) = participants(shared, &members.others).await {
-            all.insert(shared.node_id, members.own.clone());
+            all.insert(shared.node_id, Arc::new(members.own.clone()));
             if let Err(error) = shared.raft.initialize(all).await {
                 tracing::info!(%error, "cluster not initialised");
             }
@@ -154,12 +154,16 @@ async fn cluster_exists(shared: &NodeState, others: &[PeerInfo]) -> bool {
 }
 
 /// The other members, by their current ids; `None` if any of them does not participate yet.
-async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMap<NodeId, PeerInfo>> {
+async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMap<NodeId, Arc<PeerInfo>>> {
     let answers = ask(shared, others).await;
     // If a member already has state, it was restored from a backup. That member will add this node.
     let is_new = |status: &NodeStatus| status.takes_part && status.revision == 0;
     let id = |status: Option<NodeStatus>| status.filter(is_new).map(|status| status.node_id);
-    answers.into_iter().zip(others).map(|(status, info)| Some((id(status)?, info.clone()))).collect()
+    answers
+        .into_iter()
+        .zip(others)
+        .map(|(status, info)| Some((id(status)?, Arc::new(info.clone()))))
+        .collect()
 }
 
 /// The status of each member; `None` for a member that did not respond. Records the names of the unresponsive members,
@@ -177,7 +181,7 @@ async fn ask(shared: &NodeState, others: &[PeerInfo]) -> Vec<Option<NodeStatus>>
 
 /// The named members. Their ids come from the stored membership, and their addresses from the settings.
 pub(super) fn with_ids(named: &[PeerInfo], stored: &StoredMembership) -> Vec<NodeMember> {
-    let member = |(id, known): (&u64, &PeerInfo)| {
+    let member = |(id, known): (&u64, &Arc<PeerInfo>)| {
         let info = named.iter().find(|info| info.name == known.name)?.clone();
         Some(NodeMember { id: *id, name: info.name, peer_addr: info.peer_addr, api_url: info.api_url })
     };

@@ -81,6 +81,6 @@ pub(super) fn peer_info(member: &NodeMember) -> PeerInfo {
     }
 }
 
-pub(super) fn declared(members: &[NodeMember]) -> BTreeMap<NodeId, PeerInfo> {
-    members.iter().map(|member| (member.id, peer_info(member))).collect()
+pub(super) fn declared(members: &[NodeMember]) -> BTreeMap<NodeId, Arc<PeerInfo>> {
+    members.iter().map(|member| (member.id, Arc::new(peer_info(member)))).collect()
 }

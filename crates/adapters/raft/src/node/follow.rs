@@ -82,13 +82,13 @@ fn report_maintenance(shared: &NodeState, known: &mut bool) {
 /// One warning for each name or address in the settings that differs from the stored membership.
 pub(super) fn differences(stored: &StoredMembership, members: &[NodeMember]) -> Vec<String> {
     let differing = |member: &NodeMember| {
-        let known = stored.membership().get_node(&member.id)?.clone();
+        let known = stored.membership().get_node(&member.id)?;
         let fields = [
-            ("name", &member.name, known.name),
-            ("peer_addr", &member.peer_addr, known.peer_addr),
-            ("api_url", &member.api_url, known.api_url),
+            ("name", &member.name, &known.name),
+            ("peer_addr", &member.peer_addr, &known.peer_addr),
+            ("api_url", &member.api_url, &known.api_url),
         ];
-        let differing = fields.into_iter().filter(|(_, declared, known)| *declared != known);
+        let differing = fields.into_iter().filter(|(_, declared, known)| declared != known);
         let warnings = differing.map(|(field, declared, known)| {
             format!(
                 "cluster.members: {field} {declared:?} of member {} is ignored: the cluster uses {known:?}. The setting \

@@ -3,7 +3,7 @@
 use super::{NodeState, RaftNode};
 use crate::store::backup::BackupOrigin;
 use crate::store::increment::IncrementWriter;
-use crate::store::{IncrementOrigin, LiveArchive, PublishedState};
+use crate::store::{IncrementOrigin, PublishedState};
 use application::ports::{Archive as _, ArchiveError, BackupContent, BackupLog, BackupName, Increment};
 use async_trait::async_trait;
 use domain::{LogPosition, Revision, Timestamp};
@@ -41,7 +41,7 @@ impl BackupLog for RaftNode {
         }
 
         let before = Revision(position.revision.0.saturating_sub(1));
-        let entries = LiveArchive(published).audit_entries(before, 1)?;
+        let entries = published.audit_entries(before, 1)?;
         Ok(entries
             .iter()
             .any(|entry| entry.revision == position.revision && entry.head != position.audit_head))
@@ -90,7 +90,7 @@ fn is_in_history(published: &Arc<PublishedState>, position: &LogPosition) -> Res
     }
 
     let before = Revision(position.revision.0.saturating_sub(1));
-    let entries = LiveArchive(published.clone()).audit_entries(before, 1)?;
+    let entries = published.audit_entries(before, 1)?;
     Ok(entries
         .first()
         .is_some_and(|entry| (entry.revision, entry.head) == (position.revision, position.audit_head)))

@@ -44,6 +44,7 @@ use application::ports::{Consensus, ConsensusError, Overload};
 use async_trait::async_trait;
 use bytes::Bytes;
 use domain::{Command, Outcome, Proposal};
+use std::pin::pin;
 use std::sync::atomic::Ordering;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
@@ -171,8 +172,9 @@ impl NodeState {
 
         // Before the command is sent, `lost` alone ends the attempt, which can then be repeated with the next leader.
         // Afterwards giving up costs the outcome, so the attempt waits for `grace` too.
-        let lost = self.leader_lost(leader, deadline);
-        let grace = self.hand_over_grace(leader, deadline);
+        // Both are pinned here, because each function that takes a future by value makes room for another copy.
+        let lost = pin!(self.leader_lost(leader, deadline));
+        let grace = pin!(self.hand_over_grace(leader, deadline));
         match self.peers.forward(leader, payload.clone(), lost, grace).await {
             Ok(reply) => Ok(Some(reply)),
             Err(ForwardError::NotSent { why, .. }) => {

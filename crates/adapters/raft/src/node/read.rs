@@ -6,13 +6,11 @@
 use super::RaftNode;
 use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
 use crate::observe::child_span;
-use crate::store::LiveArchive;
 use application::KeyFilter;
 use application::ports::{ChangeSignal, ConsensusError, Consistency, Freshness, StateReader, View};
 use async_trait::async_trait;
 use domain::EnvironmentId;
 use domain::Revision;
-use std::sync::Arc;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
 
@@ -37,19 +35,15 @@ impl StateReader for RaftNode {
 
         // The state must be taken after the waits. It may be newer than they demand, which is harmless: it contains
         // only committed entries.
-        let mut published = self.shared.store.published();
-        if published.state.needs_upgrade() {
-            self.shared.await_upgrade().await?;
-            published = self.shared.store.published();
+        if let Some(view) = self.applied_view(freshness.consistency, confirmed) {
+            return Ok(view);
         }
-        let stale_for_ms = match freshness.consistency {
-            _ if confirmed => None,
-            Consistency::Stale => self.shared.age_of_state_ms(),
-            // The read fell back to the local state. It always gets an age, because `None` would look like a
-            // confirmed read.
-            _ => Some(self.shared.stale_for_ms().unwrap_or_else(|| self.shared.elapsed_ms())),
-        };
-        Ok(View { state: published.state.clone(), archive: Arc::new(LiveArchive(published)), stale_for_ms })
+        self.shared.await_upgrade().await?;
+        self.applied_view(freshness.consistency, confirmed).ok_or(ConsensusError::NoLeader)
+    }
+
+    fn stale_view(&self) -> Option<View> {
+        self.applied_view(Consistency::Stale, false)
     }
 
     fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal> {
@@ -76,6 +70,22 @@ async fn planted(mut freshness: Freshness) -> Freshness {
 }
 
 impl RaftNode {
+    /// The state that this node has applied; `None` while it waits for its upgrade.
+    fn applied_view(&self, consistency: Consistency, is_confirmed: bool) -> Option<View> {
+        let published = self.shared.store.published();
+        if published.state.needs_upgrade() {
+            return None;
+        }
+        let stale_for_ms = match consistency {
+            _ if is_confirmed => None,
+            Consistency::Stale => self.shared.age_of_state_ms(),
+            // The read fell back to the local state. It always gets an age, because `None` would look like a
+            // confirmed read.
+            _ => Some(self.shared.stale_for_ms().unwrap_or_else(|| self.shared.elapsed_ms())),
+        };
+        Some(View { state: published.state.clone(), archive: published, stale_for_ms })
+    }
+
     /// Waits up to 3 s until a restarted node has received the changes that it missed. Does not wait for an election.
     pub async fn catch_up(&self) {
         let shared = &self.shared;

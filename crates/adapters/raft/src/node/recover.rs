@@ -48,7 +48,7 @@ pub struct Survivor {
     state: Arc<State>,
     /// The membership after applying the whole log.
     membership: RaftMembership,
-    own: PeerInfo,
+    own: Arc<PeerInfo>,
     last: LogId,
     unconfirmed: u64,
     confirmed_revision: Revision,
@@ -165,7 +165,7 @@ impl Survivor {
 
     fn other_members(&self) -> impl Iterator<Item = (u64, &PeerInfo)> {
         let own = self.config.node_id;
-        self.membership.nodes().filter(move |(id, _)| **id != own).map(|(id, info)| (*id, info))
+        self.membership.nodes().filter(move |(id, _)| **id != own).map(|(id, info)| (*id, &**info))
     }
 
     /// The names of the other members that respond. They must be stopped before a recovery, or two clusters would serve

@@ -61,5 +61,5 @@ fn marker(members: &[NodeMember]) -> io::Result<Marker> {
     let voters: BTreeSet<NodeId> = members.iter().map(|member| member.id).collect();
     let membership = RaftMembership::new(vec![voters], declared(members));
     let membership = membership.map_err(|error| io::Error::other(error.to_string()))?;
-    Ok(Marker { applied: Some(log_id), membership: StoredMembership::new(Some(log_id), membership) })
+    Ok(Marker { applied: Some(log_id), membership: StoredMembership::new(Some(log_id), membership).into() })
 }

@@ -5,7 +5,6 @@ use super::upgrade::RELEASE;
 use super::{NodeState, RaftNode};
 use crate::network::NodeStatus;
 use crate::space::{Level, SpaceStats};
-use crate::store::LiveArchive;
 use crate::type_config::{LogId, NodeId, TypeConfig};
 use application::ports::{Archive as _, ArchiveError, ClusterMember, ClusterStatus, ClusterView, MemberRole};
 use async_trait::async_trait;
@@ -132,7 +131,7 @@ impl RaftNode {
 
     /// The retained entries of this node's audit chain after a revision, at most `limit`. Blocks on disk I/O.
     pub fn audit_entries(&self, after: Revision, limit: usize) -> Result<Vec<AuditEntry>, ArchiveError> {
-        LiveArchive(self.shared.store.published()).audit_entries(after, limit)
+        self.shared.store.published().audit_entries(after, limit)
     }
 
     /// The values of the cluster as a whole, as this node has applied them.
@@ -356,7 +355,7 @@ impl ClusterView for RaftNode {
             .into_iter()
             .map(|(id, info, status)| ClusterMember {
                 id: member_id(id),
-                name: info.name,
+                name: info.name.clone(),
                 role: if metrics.current_leader == Some(id) {
                     MemberRole::Leader
                 } else if voters.contains(&id) {
@@ -374,8 +373,8 @@ impl ClusterView for RaftNode {
                 jobs: status.as_ref().and_then(|status| status.jobs.clone()),
                 disk_low: status.as_ref().and_then(|status| status.disk_low),
                 release: status.map(|status| status.release).filter(|release| !release.is_empty()),
-                peer_addr: info.peer_addr,
-                api_url: info.api_url,
+                peer_addr: info.peer_addr.clone(),
+                api_url: info.api_url.clone(),
             })
             .collect();
 

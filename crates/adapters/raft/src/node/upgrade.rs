@@ -14,6 +14,7 @@ use bytes::Bytes;
 use domain::{Actor, Command, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, Proposal, Provenance};
 use futures::future::join_all;
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -35,7 +36,7 @@ pub(crate) struct OutdatedMember(String);
 /// The newest format version of each of these members; `None` if one does not respond.
 pub(crate) async fn ask_versions(
     peers: &Peers,
-    members: &[(NodeId, PeerInfo)],
+    members: &[(NodeId, Arc<PeerInfo>)],
 ) -> Result<Option<Vec<u32>>, OutdatedMember> {
     let deadline = Instant::now() + CONNECT_TIMEOUT;
     let asked = members.iter().map(|(id, info)| async move {

@@ -170,7 +170,7 @@ impl StateMachine {
         if bytes > INLINE_BYTES_MAX {
             return self.blocking(move |store| store.apply(items)).await;
         }
-        let items = items.into_iter().map(ApplyItem::decode).collect::<io::Result<Vec<_>>>()?;
+        let items = ApplyItem::decode_all(items)?;
         if items.iter().all(ApplyItem::is_put) {
             return Ok(self.store.apply_decoded(items));
         }
@@ -271,7 +271,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), io::Error> {
         let published = self.store.published();
-        Ok((published.marker.applied, published.marker.membership.clone()))
+        Ok((published.marker.applied, StoredMembership::clone(&published.marker.membership)))
     }
 
     async fn apply<Strm>(&mut self, entries: Strm) -> Result<(), io::Error>
@@ -397,7 +397,7 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
 }
 
 fn described(marker: Marker) -> SnapshotMeta {
-    SnapshotMeta { last_log_id: marker.applied, last_membership: marker.membership }
+    SnapshotMeta { last_log_id: marker.applied, last_membership: Arc::unwrap_or_clone(marker.membership) }
 }
 
 /// Removes a file if it exists.

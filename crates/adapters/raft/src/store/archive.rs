@@ -24,14 +24,10 @@ use std::sync::Arc;
 /// have several megabytes.
 const AUDIT_READ_BYTES_MAX: usize = 1024 * 1024;
 
-/// The archive of a published state.
-#[derive(Debug)]
-pub struct LiveArchive(pub Arc<PublishedState>);
-
-impl LiveArchive {
+impl PublishedState {
     /// The backlogs, the newer one first.
     fn backlogs(&self) -> [&Backlog; 2] {
-        [&self.0.active, &self.0.sealed]
+        [&self.active, &self.sealed]
     }
 
     fn read_config(&self, id: &ConfigId, version: Version) -> io::Result<Option<ConfigRevision>> {
@@ -42,11 +38,11 @@ impl LiveArchive {
         }
 
         let load = || {
-            let bytes = self.0.engine.view()?.get(Table::Configs, &config_key(id, version))?;
+            let bytes = self.engine.view()?.get(Table::Configs, &config_key(id, version))?;
             bytes.map(|bytes| row::decode(&bytes)).transpose()
         };
-        match self.0.state.config(id) {
-            Some(config) if config.version == version => self.0.current_versions.get(config, load),
+        match self.state.config(id) {
+            Some(config) if config.version == version => self.current_versions.get(config, load),
             _ => load(),
         }
     }
@@ -71,7 +67,7 @@ impl LiveArchive {
         let range = (Bound::Included(low.as_slice()), Bound::Excluded(high.as_slice()));
         let mut read = 0;
         if limit > 0 {
-            self.0.engine.view()?.scan(Table::Configs, range, true, &mut |_, value| {
+            self.engine.view()?.scan(Table::Configs, range, true, &mut |_, value| {
                 let revision: ConfigRevision = row::decode(value)?;
                 versions.entry(revision.version).or_insert(revision);
                 read += 1;
@@ -84,7 +80,7 @@ impl LiveArchive {
     /// A later checkpoint may have removed changes that this state still retains.
     fn changes_retained_from(&self, view: &dyn EngineView) -> io::Result<Revision> {
         let on_disk = tables::header(view)?.map_or_default(|header| changes_from(&header));
-        Ok(changes_from(self.0.state.header()).max(on_disk))
+        Ok(changes_from(self.state.header()).max(on_disk))
     }
 
     /// Reads backwards: first from the backlogs, then from the disk. A change may be in both, so each source continues
@@ -99,7 +95,7 @@ impl LiveArchive {
             }
         }
 
-        let view = self.0.engine.view()?;
+        let view = self.engine.view()?;
         if changes.len() < limit {
             let high = change_key(end);
             view.scan(
@@ -121,7 +117,7 @@ impl LiveArchive {
 
     /// Reads changes that are too old for the in-memory change ring: first from the disk, then from the backlogs.
     fn read_changes(&self, wanted: &ChangeQuery<'_>) -> io::Result<Changes> {
-        let view = self.0.engine.view()?;
+        let view = self.engine.view()?;
         let last_pruned = self.changes_retained_from(&*view)?.0.checked_sub(1).map(Revision);
         if last_pruned.is_some_and(|pruned| wanted.after < ChangePosition::end_of(pruned)) {
             return Ok(Changes::Gone);
@@ -162,7 +158,7 @@ impl LiveArchive {
                 return Ok(Some(SchemaRevision::clone(schema)));
             }
         }
-        let bytes = self.0.engine.view()?.get(Table::Schemas, &schema_key(id, version))?;
+        let bytes = self.engine.view()?.get(Table::Schemas, &schema_key(id, version))?;
         bytes.map(|bytes| row::decode(&bytes)).transpose()
     }
 
@@ -172,14 +168,14 @@ impl LiveArchive {
                 return Ok(body.clone());
             }
         }
-        let bytes = self.0.engine.view()?.get(Table::Requests, &request_key(id))?;
+        let bytes = self.engine.view()?.get(Table::Requests, &request_key(id))?;
         bytes.map(|bytes| row::decode(&bytes)).transpose()
     }
 
     /// Reads audit entries: first from the disk, then from the backlogs. An entry may be in both.
     fn read_audit(&self, after: Revision, limit: usize) -> io::Result<Vec<AuditEntry>> {
         // Pruned entries stay on disk and in the backlogs until the next checkpoint.
-        let after = after.max(self.0.state.header().audit_pruned());
+        let after = after.max(self.state.header().audit_pruned());
         let mut entries = Vec::<AuditEntry>::new();
         let mut bytes = 0;
         // Returns whether there is room for another entry.
@@ -195,7 +191,7 @@ impl LiveArchive {
         let mut has_room = limit > 0;
         if has_room {
             let range = (Bound::Excluded(low.as_slice()), Bound::Unbounded);
-            self.0.engine.view()?.scan(Table::Audit, range, false, &mut |_, value| {
+            self.engine.view()?.scan(Table::Audit, range, false, &mut |_, value| {
                 has_room = add(row::decode(value)?);
                 Ok(has_room)
             })?;
@@ -210,7 +206,7 @@ impl LiveArchive {
     }
 }
 
-impl Archive for LiveArchive {
+impl Archive for PublishedState {
     fn config_revision(
         &self,
         id: &ConfigId,
@@ -229,7 +225,7 @@ impl Archive for LiveArchive {
     }
 
     fn config_changes(&self, wanted: &ChangeQuery<'_>) -> Result<Changes, ArchiveError> {
-        self.0.change_ring.read(wanted).map_or_else(|| self.read_changes(wanted).map_err(fault), Ok)
+        self.change_ring.read(wanted).map_or_else(|| self.read_changes(wanted).map_err(fault), Ok)
     }
 
     fn changes_before(&self, position: ChangePosition, limit: usize) -> Result<LoggedChanges, ArchiveError> {

@@ -31,7 +31,16 @@ pub(crate) struct DecodedCommand {
 }
 
 impl ApplyItem {
-    pub(crate) fn decode(self) -> io::Result<ApplyItem<DecodedCommand>> {
+    pub(crate) fn decode_all(items: Vec<Self>) -> io::Result<Vec<ApplyItem<DecodedCommand>>> {
+        // Collecting results would grow the vector step by step, and move these large items each time.
+        let mut decoded = Vec::with_capacity(items.len());
+        for item in items {
+            decoded.push(item.decode()?);
+        }
+        Ok(decoded)
+    }
+
+    fn decode(self) -> io::Result<ApplyItem<DecodedCommand>> {
         let content = match self.content {
             LogContent::Blank => LogContent::Blank,
             LogContent::Membership(membership) => LogContent::Membership(membership),
@@ -45,10 +54,15 @@ impl ApplyItem {
 }
 
 impl ApplyItem<DecodedCommand> {
-    /// Whether it writes one config.
+    /// Whether it writes one config, and its decision reads only the layers of that key. With segments, it would read all
+    /// flags of the project.
     pub(crate) fn is_put(&self) -> bool {
         let LogContent::Command(decoded) = &self.content else { return false };
-        matches!(decoded.command.command, Command::PutConfig { .. })
+        let command = match &decoded.command.command {
+            Command::Layered { command, segments: None, .. } => command,
+            command => command,
+        };
+        matches!(command, Command::PutConfig { .. })
     }
 }
 

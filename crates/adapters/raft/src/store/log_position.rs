@@ -20,6 +20,6 @@ impl Marker {
     /// A marker at this position, without a real term or membership. Only for replaying increments.
     pub(super) fn at(position: &LogPosition) -> Self {
         let log_id = proto::LogId { term: 0, node_id: 0, index: position.index }.into();
-        Self { applied: Some(log_id), membership: StoredMembership::default() }
+        Self { applied: Some(log_id), membership: StoredMembership::default().into() }
     }
 }

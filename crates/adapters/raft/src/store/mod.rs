@@ -30,7 +30,6 @@ pub(crate) mod tables;
 #[cfg(test)]
 mod tests;
 
-pub use archive::LiveArchive;
 pub use change_ring::{RECENT_BYTES_MAX, RECENT_CHANGES_MAX};
 pub use disk_engine::DiskEngine;
 pub use engine::{Batch, Engine, EngineView, Table};
@@ -172,7 +171,7 @@ impl Store {
     /// Applies entries in order and publishes the result. Returns one outcome for each entry, `None` for
     /// those that are not commands. Fails only if an entry cannot be decoded, and then changes nothing.
     pub fn apply(&self, items: Vec<ApplyItem>) -> io::Result<Vec<Option<Outcome>>> {
-        Ok(self.apply_decoded(items.into_iter().map(ApplyItem::decode).collect::<io::Result<_>>()?))
+        Ok(self.apply_decoded(ApplyItem::decode_all(items)?))
     }
 
     pub(crate) fn apply_decoded(&self, items: Vec<ApplyItem<DecodedCommand>>) -> Vec<Option<Outcome>> {
@@ -190,7 +189,7 @@ impl Store {
             let outcome = match item.content {
                 LogContent::Blank => None,
                 LogContent::Membership(membership) => {
-                    marker.membership = StoredMembership::new(Some(item.log_id), membership);
+                    marker.membership = Arc::new(StoredMembership::new(Some(item.log_id), membership));
                     None
                 }
                 LogContent::Command(DecodedCommand { command, encoded_bytes }) => {

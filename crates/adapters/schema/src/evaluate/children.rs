@@ -2,7 +2,7 @@
 
 use super::{EvaluatedItems, Evaluation, Stop};
 use crate::program::{KeywordCheck, KeywordRule, MemberRules, SubSchemaContent};
-use crate::value::Json;
+use crate::value::{Json, Member};
 
 /// Maximum number of member names in one message.
 const NAMED_MAX: usize = 5;
@@ -69,7 +69,7 @@ impl<'a> Evaluation<'a> {
         for (position, (name, value)) in members.iter().enumerate() {
             self.spend(1)?;
             let mut matched = false;
-            if let Some(schema) = rule.named.get(name) {
+            if let Some(schema) = rule.named.get(name.as_str()) {
                 matched = true;
                 valid &= self.at(position, *schema, value)?;
             }
@@ -201,7 +201,7 @@ impl<'a> Evaluation<'a> {
         schema: usize,
         values: impl Iterator<Item = &'v Json>,
         seen: Option<&mut EvaluatedItems>,
-        members: &[(Box<str>, Json)],
+        members: &[Member],
     ) -> Result<bool, Stop> {
         let Some(seen) = seen else { return Ok(true) };
 

@@ -30,7 +30,7 @@ impl<'a> Evaluation<'a> {
             }
             KeywordCheck::Enum { all, texts } => {
                 let valid = match value {
-                    Json::String(text) => texts.contains(text),
+                    Json::String(text) => texts.contains(text.as_str()),
                     _ => self.is_one_of(value, all)?,
                 };
                 if !valid {

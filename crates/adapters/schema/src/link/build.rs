@@ -8,12 +8,12 @@ use crate::program::{
     Bound, Count, KeywordCheck, KeywordRule, MemberRules, SubSchemaContent, TypeName, ValuePart,
 };
 use crate::uri;
-use crate::value::{Json, member};
+use crate::value::{Json, Member, member};
 use application::ports::Violation;
 use domain::Dialect;
 use std::collections::BTreeSet;
 
-type Object<'v> = &'v [(Box<str>, Json)];
+type Object<'v> = &'v [Member];
 
 /// The sub-schema to build.
 #[derive(Clone, Copy)]
@@ -229,17 +229,17 @@ impl Linker<'_> {
         }
 
         for keyword in ["dependentSchemas", "dependencies"] {
-            let names: Vec<&Box<str>> = at
+            let names: Vec<&str> = at
                 .get(keyword)
                 .and_then(Json::as_object)
                 .into_iter()
                 .flatten()
-                .map(|(name, _)| name)
+                .map(|(name, _)| name.as_str())
                 .collect();
             let mut schemas = Vec::new();
             for name in names {
                 if let Some(node) = self.in_place(at, &uri::join(&format!("/{keyword}"), name)) {
-                    schemas.push((name.clone(), node));
+                    schemas.push((name.into(), node));
                 }
             }
             if !schemas.is_empty() {
@@ -253,7 +253,7 @@ impl Linker<'_> {
         for (name, _) in at.get("properties").and_then(Json::as_object).unwrap_or_default() {
             let slot = ValuePart::Member(name.to_string());
             if let Some(node) = self.inner(at, &uri::join("/properties", name), slot) {
-                found.named.insert(name.clone(), node);
+                found.named.insert(name.as_str().into(), node);
             }
         }
         for (text, _) in at.get("patternProperties").and_then(Json::as_object).unwrap_or_default() {
@@ -318,7 +318,8 @@ fn required(at: At<'_, '_>, rules: &mut Vec<KeywordRule>) {
     for keyword in ["dependentRequired", "dependencies"] {
         let known = keyword == "dependencies" || at.since(Dialect::Draft201909);
         let Some(all) = at.get(keyword).and_then(Json::as_object).filter(|_| known) else { continue };
-        let lists = all.iter().filter_map(|(name, value)| Some((name.clone(), texts(value.as_array()?))));
+        let lists =
+            all.iter().filter_map(|(name, value)| Some((name.as_str().into(), texts(value.as_array()?))));
         let lists: Vec<_> = lists.collect();
         if !lists.is_empty() {
             rules.push(KeywordRule { keyword, check: KeywordCheck::RequiredWith(lists) });

@@ -1,7 +1,7 @@
 //! Finds the sub-schemas of a document, their URIs and anchors.
 
 use super::{Linker, LocatedSchema, Location, hides_siblings, id_keyword};
-use crate::value::{Json, member};
+use crate::value::{Json, Member, member};
 use crate::{dialect, keywords, reference, uri};
 use application::ports::Violation;
 use domain::Dialect;
@@ -56,7 +56,7 @@ impl<'v> Linker<'v> {
     /// Registers the URI and the anchors of a schema. Returns the schema resource that the schema belongs to.
     fn identify(
         &mut self,
-        members: &'v [(Box<str>, Json)],
+        members: &'v [Member],
         location: &Location,
         mut part: usize,
         own: Dialect,

@@ -13,7 +13,9 @@ use super::schema::DocumentChecks;
 use crate::error::{BrokenDocuments, DocumentFailure, Error, FAILURES_LISTED_MAX};
 use crate::layer_ref::LayerRef;
 use crate::layers::{EffectiveFault, MergeCache, MergeFault, Merger, present};
-use crate::ports::{ArchiveError, CheckFault, View, Violation};
+use crate::ports::{
+    Archive as _, ArchiveError, CheckFault, SHORT_CHECK_BYTES_MAX, Validator, View, Violation,
+};
 use crate::request::{RequestContext, yield_now};
 use domain::{
     Commit, ConfigId, ConfigKey, ConfigTombstone, Content, EnvironmentId, EnvironmentName, Event,
@@ -26,6 +28,8 @@ use std::sync::Arc;
 
 /// Number of documents that are checked in one batch.
 const BATCH_DOCUMENTS: usize = 512;
+/// Up to this many documents of one schema are first tried on the thread of the request.
+const SHORT_CHECKS_MAX: usize = 4;
 
 /// A schema version by name and number.
 type SchemaKey = (SchemaName, SchemaVersion);
@@ -279,13 +283,18 @@ impl<'a> Comparison<'a> {
 
     async fn check_pending(&mut self) -> Result<(), Error> {
         self.count = 0;
-        for ((name, version), documents) in std::mem::take(&mut self.pending) {
+        for ((name, version), mut documents) in std::mem::take(&mut self.pending) {
             let Some(first) = documents.first().and_then(|ids| ids.first()) else { continue };
             let schema = SchemaRef { name, version };
             let id = first.schema_id(&schema.name);
             let validator = self.checks.engine.committed(&id, schema.version, &*self.after.archive).await?;
             let opener = self.checks.secrets.opener(&self.after.state, &id.project).await;
             let effective = EffectiveArchive::new(self.after.clone(), self.cache.clone(), opener);
+
+            // A survey switches threads twice, which costs more than the checks of a few small documents.
+            if documents.len() <= SHORT_CHECKS_MAX {
+                documents.retain(|ids| !self.passes_short_check(&*validator, &effective, &ids[0]));
+            }
 
             let firsts = documents.iter().filter_map(|ids| ids.first());
             let firsts: Vec<_> = firsts.map(|id| (id.clone(), Version::default())).collect();
@@ -316,6 +325,19 @@ impl<'a> Comparison<'a> {
             }
         }
         Ok(())
+    }
+
+    /// `false` leaves the document to the survey, which also reports why it cannot be merged.
+    fn passes_short_check(
+        &self,
+        validator: &dyn Validator,
+        effective: &EffectiveArchive,
+        id: &ConfigId,
+    ) -> bool {
+        let bytes: usize = self.after.state.stack(id).layers.iter().map(|layer| layer.bytes as usize).sum();
+        let document = || effective.config_revision(id, Version::default()).ok()??.content;
+        bytes <= SHORT_CHECK_BYTES_MAX
+            && document().is_some_and(|document| validator.passes_short_check(&document))
     }
 
     /// Counts a broken document, and lists it if the caller may read it. The permission is needed because violations

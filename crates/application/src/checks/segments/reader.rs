@@ -23,7 +23,7 @@ pub(crate) async fn segment_users(
     let sees_segment = |environment: &EnvironmentId| {
         state.stack(&environment.config(&segment.key)).layers.iter().any(|layer| Some(&layer.id) == top)
     };
-    let mut environments = state.subtree(&segment.environment_id());
+    let mut environments = state.subtree(&segment.environment_id()).into_vec();
     environments.retain(sees_segment);
     let flags = flags_in(state, &environments);
     let layers: BTreeSet<_> =

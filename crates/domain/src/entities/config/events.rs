@@ -68,15 +68,14 @@ impl<'a> EntityEvent<'a> for ConfigEvents<'a> {
     }
 
     fn receipt(&self, after: &State, events: &[Event]) -> Option<Receipt> {
-        let writes: Vec<WriteReceipt> = events.iter().filter_map(written).collect();
+        let writes = events.iter().filter_map(written);
+        let has_several = writes.clone().nth(1).is_some();
         match *self {
             // A transaction's receipt has only the versions, not the rows.
-            _ if writes.len() > 1 && writes.iter().any(|write| write.unchanged) => {
-                Some(Receipt::Writes(writes))
+            _ if has_several && writes.clone().any(|write| write.unchanged) => {
+                Some(Receipt::Writes(writes.collect()))
             }
-            _ if writes.len() > 1 => {
-                Some(Receipt::Versions(writes.iter().map(|write| write.version).collect()))
-            }
+            _ if has_several => Some(Receipt::Versions(writes.map(|write| write.version).collect())),
             Self::ConfigPut(new) => after.config(&new.id).cloned().map(Receipt::Config),
             Self::ConfigDeleted(tombstone) => Some(Receipt::ConfigDeleted(tombstone.version)),
             Self::ConfigUnchanged { id, version } => after

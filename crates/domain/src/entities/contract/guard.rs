@@ -3,6 +3,7 @@
 
 use super::commands::ContractCommand;
 use super::events::ContractEvent;
+use crate::RelatedList;
 use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
@@ -86,7 +87,7 @@ impl State {
     }
 
     /// The environments whose layers make the documents that a contract of this config checks.
-    fn sources_of(&self, id: &ConfigId, is_permanent: bool) -> Vec<EnvironmentId> {
+    fn sources_of(&self, id: &ConfigId, is_permanent: bool) -> RelatedList<EnvironmentId> {
         let environment = id.environment_id();
         if self.is_inherited(is_permanent) { self.near(&environment) } else { self.chain(&environment) }
     }
@@ -138,7 +139,7 @@ impl State {
         }
         let is_outdated = |contract: &&Contract| {
             let config = &contract.id.config;
-            let chain = [self.sources_of(config, contract.is_permanent), new_chain.clone()].concat();
+            let chain = [&self.sources_of(config, contract.is_permanent)[..], &new_chain].concat();
             contract.revision > verdicts.checked
                 || self.has_moved(&chain, config, verdicts.checked, &overwritten)
         };

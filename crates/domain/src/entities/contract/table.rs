@@ -1,5 +1,6 @@
 //! The table of contracts.
 
+use crate::RelatedList;
 use crate::{
     ConfigId, ConfigKey, ConsumerName, Contract, ContractId, EnvironmentId, EnvironmentName, ProjectName,
     State,
@@ -43,8 +44,11 @@ impl State {
     /// The configs whose effective documents a contract of this config checks. The documents of an abstract environment
     /// may be incomplete, so it is left out unless it has no other heirs.
     pub fn configs_under_contract(&self, id: &ConfigId, is_permanent: bool) -> Vec<ConfigId> {
-        let mut environments =
-            if self.is_inherited(is_permanent) { self.subtree(&id.environment_id()) } else { Vec::new() };
+        let mut environments = if self.is_inherited(is_permanent) {
+            self.subtree(&id.environment_id())
+        } else {
+            RelatedList::new()
+        };
         environments.retain(|environment| !self.is_abstract(environment));
         if environments.is_empty() {
             return vec![id.clone()];

@@ -7,13 +7,17 @@ use crate::{
     Binding, Config, ConfigId, ConfigKey, Environment, EnvironmentId, EnvironmentName, LayerMode, LayerTag,
     ProjectName, Revision,
 };
+use smallvec::{SmallVec, smallvec};
 use std::ops::Bound;
+
+/// A list with an item for each of some related environments. It allocates only if there are more than usual.
+pub type RelatedList<T> = SmallVec<[T; 4]>;
 
 /// The layers of an effective document.
 #[derive(Clone, Debug)]
 pub struct LayerStack<'a> {
     /// The layers that make the document, from the environment down; empty if the config does not exist.
-    pub layers: Vec<&'a Config>,
+    pub layers: RelatedList<&'a Config>,
     /// The newest revision that wrote a layer, deleted a layer or changed a base. It considers the config's own
     /// environment and its bases, down to the lowest environment in `layers`. The value increases with every change to
     /// the document.
@@ -97,14 +101,14 @@ impl State {
     }
 
     /// The environment, its base, and so on down to the root.
-    pub fn chain(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
+    pub fn chain(&self, id: &EnvironmentId) -> RelatedList<EnvironmentId> {
         let base = |id: &EnvironmentId| self.environment(id)?.base().map(|base| id.sibling(base));
         std::iter::successors(Some(id.clone()), base).take(ENVIRONMENTS_PER_CHAIN_MAX).collect()
     }
 
     /// The environment and all environments above it, breadth first. The environment itself is always the first.
-    pub fn subtree(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
-        let mut subtree = vec![id.clone()];
+    pub fn subtree(&self, id: &EnvironmentId) -> RelatedList<EnvironmentId> {
+        let mut subtree: RelatedList<_> = smallvec![id.clone()];
         let mut at = 0;
         while let Some(next) = subtree.get(at).filter(|_| subtree.len() <= ENVIRONMENTS_PER_TREE_MAX).cloned()
         {
@@ -116,7 +120,7 @@ impl State {
 
     /// The environments *near* this one: its chain and its subtree. A layer in any of these environments can affect the
     /// effective documents in this environment or above it.
-    pub fn near(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
+    pub fn near(&self, id: &EnvironmentId) -> RelatedList<EnvironmentId> {
         let mut near = self.subtree(id);
         near.extend(self.chain(id).into_iter().skip(1));
         near
@@ -141,7 +145,7 @@ impl State {
 
     /// The layers of the effective document of a config.
     pub fn stack(&self, id: &ConfigId) -> LayerStack<'_> {
-        let mut layers = Vec::new();
+        let mut layers = RelatedList::new();
         let mut revision = Revision::default();
         let mut bound = None;
         let mut at = id.clone();

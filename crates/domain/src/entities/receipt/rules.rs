@@ -47,7 +47,8 @@ impl<'a> EntityEvent<'a> for ReceiptEvents<'a> {
 impl State {
     /// The stored receipt for an idempotency key, unless it has expired at the time `at`.
     pub fn answer(&self, key: &Digest, at: Timestamp) -> Option<&StoredReceipt> {
-        self.answers.get(key).filter(|answer| answer.at.0.saturating_add(RECEIPT_LIFETIME_MS) > at.0)
+        let answer = self.answers.get(key)?;
+        (answer.at.0.saturating_add(RECEIPT_LIFETIME_MS) > at.0).then_some(answer)
     }
 
     /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
@@ -101,7 +102,7 @@ impl State {
         if answer.receipt.is_large() {
             self.large_answers.entry(answer.project.clone()).or_default().insert(answer.revision, key);
         }
-        self.answers.insert(key, answer);
+        self.answers.insert(key, answer.into());
     }
 
     pub(crate) fn remove_receipt(&mut self, key: &Digest) {

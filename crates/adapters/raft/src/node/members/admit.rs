@@ -107,7 +107,7 @@ impl MembershipChange<'_> {
                 let joined = self.shared.peers.join(id, self.deadline).await;
                 joined.map_err(|error| refused(MemberFault::NotJoining, format!("member {id}: {error}")))?;
             }
-            index = self.alter(ChangeMembers::AddNodes(BTreeMap::from([(id, info)]))).await?;
+            index = self.alter(ChangeMembers::AddNodes(BTreeMap::from([(id, info.into())]))).await?;
         }
 
         // A voter counts towards the majority at once, so one that is far behind could hold up every commit.

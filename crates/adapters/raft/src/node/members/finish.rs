@@ -93,7 +93,7 @@ impl MembershipChange<'_> {
             let id = member.id.get();
             // Prefer the addresses in the membership: they may have changed since the learner was admitted.
             let known = membership.get_node(&id);
-            let info = known.cloned().unwrap_or_else(|| peer_info(member));
+            let info = known.map_or_else(|| peer_info(member), |known| known.as_ref().clone());
             check_free(membership, id, &info, None)?;
             let takes_part = self.meet(id, &info, known.is_some()).await?;
             self.add(id, info, *learner, takes_part).await?;

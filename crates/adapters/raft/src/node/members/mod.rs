@@ -303,7 +303,7 @@ impl MembershipChange<'_> {
     }
 
     /// Changes the membership, in two log entries if voters change. Returns the index of the last entry.
-    async fn alter(&self, change: ChangeMembers<u64, PeerInfo>) -> Result<u64, ChangeError> {
+    async fn alter(&self, change: ChangeMembers<u64, Arc<PeerInfo>>) -> Result<u64, ChangeError> {
         match timeout_at(self.deadline, self.shared.raft.change_membership(change, false)).await {
             Ok(Ok(written)) => Ok(written.log_id.index),
             Ok(Err(RaftError::APIError(ClientWriteError::ChangeMembershipError(error)))) => {

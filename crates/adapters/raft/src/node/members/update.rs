@@ -52,7 +52,7 @@ impl MembershipChange<'_> {
         }
 
         let index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
-        if known == info {
+        if *known == info {
             let revision = shared.store.published().state.revision().0;
             return Ok(CompletedMembershipChange { revision, index, ..CompletedMembershipChange::default() });
         }
@@ -64,7 +64,7 @@ impl MembershipChange<'_> {
         }
 
         let revision = self.decide().await?;
-        let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
+        let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info.into())]))).await?;
         let NewMember { name, peer_addr, api_url, .. } = new;
         tracing::info!(member = %name, %peer_addr, %api_url, "member addresses changed");
         Ok(CompletedMembershipChange { revision, changed: true, index, leader: 0 })

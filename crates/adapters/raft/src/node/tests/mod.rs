@@ -299,7 +299,7 @@ async fn a_new_node_does_not_vote() {
     until("the missing members", || trio.node(0).health().missing == ["node22", "node33"]).await;
     let mut peers = Peers::new(Arc::new(Tcp), trio.tls[1].clone());
     let info = super::config::peer_info(&trio.members[0]);
-    let mut network = peers.new_client(trio.members[0].id, &info).await;
+    let mut network = peers.new_client(trio.members[0].id, &info.into()).await;
     let vote = Vote { leader_id: LeaderId::new(9, trio.members[1].id), committed: false };
     let option = RPCOption::new(DEADLINE);
     let answer = network.vote(VoteRequest::new(vote, None), option).await;

@@ -46,8 +46,7 @@ impl Chain {
 }
 
 pub(super) fn anchor(store: &Store, revision: u64) -> ChainAnchor {
-    let entry =
-        LiveArchive(store.published()).audit_entries(Revision(revision - 1), 1).expect("reads").remove(0);
+    let entry = store.published().audit_entries(Revision(revision - 1), 1).expect("reads").remove(0);
     ChainAnchor { revision: entry.revision, head: entry.head, at: entry.at().expect("a time") }
 }
 
@@ -124,7 +123,7 @@ fn a_watch_does_not_resume_across_pruned_changes() {
     drop(chain.store);
     // After a restart, the changes come from the disk.
     chain.store = open(dir.path());
-    let older = LiveArchive(chain.store.published());
+    let older = chain.store.published();
     chain.prune(9);
     chain.store.checkpoint().expect("writes");
     assert_eq!(changes::read(&chain.store, 8), None);

@@ -10,7 +10,7 @@ pub(super) fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
     let published = store.published();
     let environment = config_id(1).environment_id();
     let through = published.state.revision();
-    let archive = LiveArchive(published);
+    let archive = published;
     let mut after = ChangePosition::end_of(Revision(after));
     let mut found = Vec::new();
     while after < ChangePosition::end_of(through) {
@@ -71,7 +71,7 @@ fn the_log_is_read_backwards_from_the_backlog_and_the_disk() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());
     written(&store, 30, 7);
-    let archive = LiveArchive(store.published());
+    let archive = store.published();
     for (before, limit) in [(33, 100), (33, 1), (33, 5), (31, 4), (10, 3), (3, 5)] {
         let log = archive.changes_before(ChangePosition { revision: Revision(before), index: 0 }, limit);
         let changes = log.expect("readable").changes;
@@ -304,7 +304,7 @@ fn watchers_are_notified_when_the_node_stops() {
 
 /// The revisions of the audit entries after `after`, read in batches of `limit`.
 fn read_audit(store: &Store, after: u64, limit: usize) -> Vec<u64> {
-    let archive = LiveArchive(store.published());
+    let archive = store.published();
     let mut after = Revision(after);
     let mut found = Vec::new();
     loop {
@@ -325,7 +325,7 @@ fn audit_entries_are_the_same_from_the_disk_and_from_what_waits_for_a_checkpoint
     for (after, limit) in [(0, 1000), (0, 1), (0, 5), (17, 3), (35, 100), (41, 5), (42, 5), (100, 5)] {
         assert_eq!(read_audit(&store, after, limit), expected(after, 42), "after {after}, {limit} at a time");
     }
-    assert!(LiveArchive(store.published()).audit_entries(Revision(0), 0).expect("readable").is_empty());
+    assert!(store.published().audit_entries(Revision(0), 0).expect("readable").is_empty());
     store.checkpoint().expect("writes");
     drop(store);
     let store = open(dir.path());
@@ -335,7 +335,7 @@ fn audit_entries_are_the_same_from_the_disk_and_from_what_waits_for_a_checkpoint
     }
     assert_eq!(read_audit(&store, 3, 9), expected(3, 52), "from both");
     let mut head = domain::Digest::default();
-    for entry in LiveArchive(store.published()).audit_entries(Revision(0), 1000).expect("readable") {
+    for entry in store.published().audit_entries(Revision(0), 1000).expect("readable") {
         assert!(entry.follows(head), "revision {}", entry.revision);
         head = entry.head;
     }
@@ -361,7 +361,7 @@ fn a_read_of_large_audit_entries_ends_early_and_skips_none() {
         }
     }
     for after in [2, 9, 12] {
-        let entries = LiveArchive(store.published()).audit_entries(Revision(after), 500).expect("readable");
+        let entries = store.published().audit_entries(Revision(after), 500).expect("readable");
         let bytes = |count: usize| entries[..count].iter().map(|entry| entry.record.len()).sum::<usize>();
         let without_last = bytes(entries.len() - 1);
         let all = bytes(entries.len());

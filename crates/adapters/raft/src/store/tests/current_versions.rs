@@ -12,7 +12,7 @@ proptest! {
         for item in items(&[first_commands(), commands].concat(), 1) {
             store.apply(vec![item]).expect("applies");
             store.checkpoint().expect("writes");
-            let archive = LiveArchive(store.published());
+            let archive = store.published();
             for id in (0..6).map(config_id) {
                 let stored = archive.config_history(&id, None, 100).expect("reads");
                 for version in (1..10).map(Version) {

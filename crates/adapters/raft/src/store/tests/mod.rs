@@ -280,7 +280,7 @@ fn documents_are_readable_before_during_and_after_a_checkpoint() {
             store.checkpoint().expect("writes");
         }
     }
-    let archive = LiveArchive(store.published());
+    let archive = store.published();
     for n in 1..=9 {
         let read = archive.config_revision(&config_id(1), Version(n)).expect("reads").expect("exists");
         assert_eq!(read.content, Some(content(&n.to_string())));

@@ -65,9 +65,8 @@ fn with_requests(dir: &Path, texts: &[&str]) -> Store {
 fn check(store: &Store, texts: &[&str]) {
     let expected: Vec<Command> = texts.iter().map(|text| proposed(text)).collect();
     let read = || {
-        let bodies = (1..9).filter_map(|number| {
-            LiveArchive(store.published()).change_body(&id(number).body()).expect("reads")
-        });
+        let bodies =
+            (1..9).filter_map(|number| store.published().change_body(&id(number).body()).expect("reads"));
         bodies.map(|body| body.command).collect::<Vec<_>>()
     };
     assert_eq!(read(), expected, "before a checkpoint");
