@@ -7,6 +7,7 @@ from pathlib import Path
 ALLOCATIONS, ALLOCATED, SWITCHES, FAULTS, WRITTEN, CPU = (
     "allocations", "allocated bytes", "context switches", "page faults", "bytes to disk", "CPU µs")
 type Counts = dict[str, float]
+switches_by_thread: dict[int, dict[str, int]] = {}
 
 
 def fields(file: Path) -> dict[str, str]:
@@ -26,13 +27,13 @@ def allocations(pid: int) -> Counts:
 
 
 def context_switches(pid: int) -> int:
-    """Only those for which a thread had to wait, because the others depend on what else the machine runs. The kernel
-    forgets the switches of a thread that has ended."""
-    switches = 0
+    """Only those for which a thread had to wait, because the others depend on what else the machine runs. A thread that
+    has ended keeps the count that it had at the last call."""
+    threads = switches_by_thread.setdefault(pid, {})
     for thread in Path(f"/proc/{pid}/task").iterdir():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            switches += int(fields(thread / "status")["voluntary_ctxt_switches"])
-    return switches
+            threads[thread.name] = int(fields(thread / "status")["voluntary_ctxt_switches"])
+    return sum(threads.values())
 
 
 def counts(pid: int) -> Counts:

@@ -4,8 +4,10 @@ wrk sends requests for 1,000 configs with a schema to the leader of three nodes,
 include the background work until the nodes have settled, less what idle nodes use in the same time. They hardly depend on
 the machine, except for the CPU time, and for the size of the batches that many clients cause.
 
-Only `counting-guardian` counts allocations. Its quick build is enough for that, but not for the rates. With --before,
-both programs take turns, and a ratio is the median of the ratios of the turns. The last lines have the leader's memory.
+Only `counting-guardian` counts allocations. Its quick build is enough for that, but not for the rates. Its page
+faults and its memory are those of another allocator. The bytes to disk include the access log, and count a page each time
+that it is written. With --before, both programs take turns, and a ratio is the median of the ratios of the turns. The last
+lines have the leader's memory.
 
 examples:
   scripts/build counting-guardian && scripts/bench writes target/debug/counting-guardian

@@ -1,7 +1,7 @@
 //! Schedules the routine reports of a large fleet so that they arrive in small groups.
 //!
 //! A lone report wakes a thread whose caches are cold, and costs several times as much as one that follows another.
-//! An instance is only ever asked to report sooner, and by at most as much as the SDKs vary their pause by themselves.
+//! An instance is only ever asked to report sooner, and by at most as much as some SDKs vary their pause by themselves.
 
 use application::fleet::ReportReply;
 use parking_lot::Mutex;
@@ -53,7 +53,7 @@ impl ReportSchedule {
             self.due -= past.remove();
         }
 
-        // An SDK varies a pause that is not shorter than the usual one.
+        // Some SDKs vary a pause that is not shorter than the usual one.
         let end_ms = now_ms + pause_ms;
         let numbers = (end_ms - pause_ms / 5).div_ceil(GROUP_INTERVAL_MS)..end_ms.div_ceil(GROUP_INTERVAL_MS);
         let mut times = numbers.rev().map(|number| number * GROUP_INTERVAL_MS);

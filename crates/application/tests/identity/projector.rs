@@ -1,8 +1,11 @@
 //! The projector records each change of the replicated state in the audit log, exactly once.
 
 use crate::world::*;
+use application::identity::IdentityHost;
+use application::jobs::{JobBoard, JobError, JobTime};
 use application::ports::identity::AuditRecord;
 use domain::{Command, DisplayName, ProjectUpdate, Proposal, Revision};
+use std::time::Duration;
 
 /// The records projected from the replicated state, by revision and index.
 fn projected(world: &World) -> Vec<AuditRecord> {
@@ -40,7 +43,7 @@ fn commit(world: &World, command: Command) {
 #[tokio::test]
 async fn every_change_is_copied_once() {
     let world = World::new().await;
-    change(&world, 1100);
+    change(&world, 4100);
     let revision = world.test.node.state().revision();
     let projector = &world.identity().projector;
     projector.read_progress().await.expect("readable");
@@ -61,8 +64,46 @@ async fn every_change_is_copied_once() {
     let last = &records.last().expect("a record").record;
     assert_eq!((&*last.action, last.project.as_deref()), ("project.update", Some("a")));
     assert_eq!((&*last.actor, last.request_id.as_str()), ("api-key:ak-admin", "req-test"));
-    assert_eq!(last.detail, "{\"display_name\":\"number 1099\"}");
+    assert_eq!(last.detail, "{\"display_name\":\"number 4099\"}");
     assert_eq!(world.identity().audit.verify(&world.test.admin).await.expect("permitted").first_bad, None);
+}
+
+struct UsableHost;
+
+#[async_trait::async_trait]
+impl IdentityHost for UsableHost {
+    async fn is_usable(&mut self) -> bool {
+        true
+    }
+
+    fn store_anchor(&self, _: &domain::AuditAnchor) -> Result<(), JobError> {
+        Ok(())
+    }
+}
+
+#[tokio::test]
+async fn a_follower_copies_changes_only_while_the_leader_does_not() {
+    let world = World::new().await;
+    let mut job = world.identity().job(Box::new(UsableHost));
+    let handle = JobBoard::default().add("identity");
+    let time = JobTime { now: world.now(), uptime: Duration::ZERO, rested: Duration::ZERO, term: None };
+    // A follower does the leader's work in every fifth run.
+    let mut changes_copied_in_a_turn = async || {
+        let before = projected(&world).len();
+        for _ in 0..5 {
+            job.run(time, &handle).await.expect("runs");
+        }
+        projected(&world).len() - before
+    };
+    changes_copied_in_a_turn().await;
+
+    change(&world, 1);
+    world.identity().projector.run().await.expect("the leader copies");
+    change(&world, 2);
+    assert_eq!(changes_copied_in_a_turn().await, 0, "the log has moved");
+    assert_eq!(changes_copied_in_a_turn().await, 2, "the log has not moved for a turn");
+    change(&world, 3);
+    assert_eq!(changes_copied_in_a_turn().await, 3, "only this node has moved it");
 }
 
 #[tokio::test]
@@ -130,7 +171,7 @@ async fn records_of_each_kind_of_change_name_their_project() {
 #[tokio::test]
 async fn concurrent_projectors_copy_each_change_once() {
     let world = std::sync::Arc::new(World::new().await);
-    change(&world, 1200);
+    change(&world, 4200);
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..8 {
         let world = world.clone();

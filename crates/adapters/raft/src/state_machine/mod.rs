@@ -165,13 +165,14 @@ impl StateMachine {
         Ok(())
     }
 
-    /// Only small puts are applied on this thread. Other commands can take longer than a heartbeat may wait.
+    /// Only small and simple puts are applied on this thread. Other commands can take longer than a heartbeat may wait.
     async fn apply_items(&self, items: Vec<ApplyItem>, bytes: u64) -> io::Result<Vec<Option<Outcome>>> {
         if bytes > INLINE_BYTES_MAX {
             return self.blocking(move |store| store.apply(items)).await;
         }
         let items = ApplyItem::decode_all(items)?;
-        if items.iter().all(ApplyItem::is_put) {
+        let state = self.store.published().state.clone();
+        if items.iter().all(|item| item.is_simple_put(&state)) {
             return Ok(self.store.apply_decoded(items));
         }
         self.blocking(move |store| Ok(store.apply_decoded(items))).await

@@ -3,7 +3,7 @@
 use crate::codec::command::decode_command;
 use crate::type_config::{LogId, RaftMembership};
 use bytes::Bytes;
-use domain::{Command, Proposal};
+use domain::{Command, Proposal, State};
 use std::io;
 
 /// An entry to apply.
@@ -55,14 +55,16 @@ impl ApplyItem {
 
 impl ApplyItem<DecodedCommand> {
     /// Whether it writes one config, and its decision reads only the layers of that key. With segments, it would read all
-    /// flags of the project.
-    pub(crate) fn is_put(&self) -> bool {
+    /// flags of the project. With a rollout or a guard in the project, it would read all keys that these lock.
+    pub(crate) fn is_simple_put(&self, state: &State) -> bool {
         let LogContent::Command(decoded) = &self.content else { return false };
         let command = match &decoded.command.command {
             Command::Layered { command, segments: None, .. } => command,
             command => command,
         };
-        matches!(command, Command::PutConfig { .. })
+        let Command::PutConfig { write, .. } = command else { return false };
+        let project = &write.id.project;
+        state.rollouts_of(project).chain(state.guards_of(project)).next().is_none()
     }
 }
 

@@ -283,7 +283,13 @@ impl<'a> Comparison<'a> {
 
     async fn check_pending(&mut self) -> Result<(), Error> {
         self.count = 0;
-        for ((name, version), mut documents) in std::mem::take(&mut self.pending) {
+        for (turn, ((name, version), mut documents)) in
+            std::mem::take(&mut self.pending).into_iter().enumerate()
+        {
+            // The short checks below do not yield, and each document may have a schema of its own.
+            if turn > 0 {
+                yield_now().await;
+            }
             let Some(first) = documents.first().and_then(|ids| ids.first()) else { continue };
             let schema = SchemaRef { name, version };
             let id = first.schema_id(&schema.name);
@@ -334,7 +340,10 @@ impl<'a> Comparison<'a> {
         effective: &EffectiveArchive,
         id: &ConfigId,
     ) -> bool {
-        let bytes: usize = self.after.state.stack(id).layers.iter().map(|layer| layer.bytes as usize).sum();
+        let stack = self.after.state.stack(id);
+        // The layer of the binding is read too, even if another one replaces its document.
+        let bound = stack.bound.filter(|bound| stack.layers.iter().all(|layer| layer.id != bound.id));
+        let bytes: usize = stack.layers.iter().copied().chain(bound).map(|layer| layer.bytes as usize).sum();
         let document = || effective.config_revision(id, Version::default()).ok()??.content;
         bytes <= SHORT_CHECK_BYTES_MAX
             && document().is_some_and(|document| validator.passes_short_check(&document))

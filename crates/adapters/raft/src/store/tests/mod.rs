@@ -304,6 +304,27 @@ fn a_checkpoint_that_fails_for_a_backup_makes_the_next_one_due() {
 }
 
 #[test]
+fn a_put_is_not_simple_while_its_project_has_a_guard() {
+    let guarded = include_bytes!("../../../fixtures/rows/request_watching_start.bin");
+    let row = crate::codec::row::decode(guarded).expect("a row");
+    let domain::Row::ChangeRequest(request) = &row else { panic!("not a request: {row:?}") };
+    let project = request.id.project.clone();
+    let mut state = State::default();
+    state.insert(row);
+
+    let are_simple = |project: &ProjectName| {
+        let mut plain = put(1, "1", Precondition::Any);
+        plain.writes_mut()[0].id.project = project.clone();
+        let command = Box::new(plain.clone());
+        let layered = Command::Layered { checked: Revision(1), command, overwrites: None, segments: None };
+        let items = ApplyItem::decode_all(items(&[plain, layered], 1)).expect("they decode");
+        items.iter().map(|item| item.is_simple_put(&state)).collect::<Vec<_>>()
+    };
+    assert_eq!(are_simple(&project), [false, false]);
+    assert_eq!(are_simple(&ProjectName::parse("other").expect("a name")), [true, true]);
+}
+
+#[test]
 fn a_checkpoint_is_due_when_much_waits_for_it() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());
