@@ -1,12 +1,12 @@
 """What one write or read costs the node that takes it, and a replica.
 
 wrk sends requests for 1,000 configs with a schema to the leader of three nodes, and checks every response. The counts
-include the background work until the nodes have settled, less what idle nodes use in the same time. They hardly depend on
-the machine, except for the CPU time, and for the size of the batches that many clients cause.
+include the background work until the nodes have settled, less what idle nodes use in the same time. They hardly depend
+on the machine, except for the CPU time, and for the size of the batches that many clients cause.
 
-Only `counting-guardian` counts allocations. Its quick build is enough for that, but not for the rates. Its page
-faults and its memory are those of another allocator. The bytes to disk include the access log, and count a page each time
-that it is written. With --before, both programs take turns, and a ratio is the median of the ratios of the turns. The last
+Only `counting-guardian` counts allocations. Its quick build is enough for that, but not for the rates. Its page faults
+and its memory are those of another allocator. The bytes to disk include the access log, and count a page each time that
+it is written. With --before, both programs take turns, and a ratio is the median of the ratios of the turns. The last
 lines have the leader's memory.
 
 examples:
@@ -38,9 +38,10 @@ RATE = "requests/s"
 SETTINGS = SERVER_DEFAULTS | {"GUARDIAN__LIMITS__READ_PER_SECOND": "0", "GUARDIAN__LIMITS__WRITE_PER_SECOND": "0",
                               "GUARDIAN__HTTP__CONNECTIONS_PER_ADDRESS": "0",
                               "GUARDIAN__RAFT__ELECTION_TIMEOUT_MS": "2000"}
+LIMIT = {"type": "object", "properties": {"burst": {"type": "integer", "minimum": 0}}}
 SCHEMA = {"type": "object", "required": ["sequence", "limits"], "additionalProperties": False, "properties": {
     "sequence": {"type": "string", "maxLength": 16},
-    "limits": {"type": "array", "items": {"type": "object", "properties": {"burst": {"type": "integer", "minimum": 0}}}},
+    "limits": {"type": "array", "items": LIMIT},
 }}
 
 
@@ -200,7 +201,8 @@ def measure(harness: Harness, options: Namespace) -> None:
     contenders = [Contender(harness, options, program) for program in programs]
     measure_idle(contenders, options.settling)
 
-    print(f"{'case':<18}{'node':<9}{'for each request':<17}{'now':>12}" + (f"{'before':>12}   ratio" * (len(programs) - 1)))
+    compared = f"{'before':>12}   ratio" if options.before else ""
+    print(f"{'case':<18}{'node':<9}{'for each request':<17}{'now':>12}{compared}")
     for name in (name for name in CASES if name in options.cases):
         turns: list[list[dict[str, Counts]]] = [[] for _ in contenders]
         for turn in range(options.turns):

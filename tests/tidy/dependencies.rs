@@ -196,6 +196,8 @@ const INSIDE: &[(&str, &[&str])] = &[
             "operating-system",
         ],
     ),
+    // The program with an allocator that counts.
+    ("allocations", &["guardian"]),
     // The load generator, and probes of single parts of the write path.
     ("bench", &["guardian-api", "testkit"]),
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose

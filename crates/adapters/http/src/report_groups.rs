@@ -47,7 +47,7 @@ impl ReportGroups {
 
 impl ReportSchedule {
     /// Returns the time until the last group with room in the last fifth of the pause. If all are full, reports are so
-    /// frequent that they need no groups.
+    /// frequent that they need no groups, and the pause stays as it is.
     fn add(&mut self, now_ms: u64, pause_ms: u64) -> u64 {
         while let Some(past) = self.groups.first_entry().filter(|group| *group.key() <= now_ms) {
             self.due -= past.remove();
@@ -93,14 +93,20 @@ mod tests {
     }
 
     #[test]
-    fn a_large_fleet_reports_in_bounded_groups_however_it_started() {
-        for gap_ms in [0, 5] {
-            let arrivals = arrivals((0..3000).map(|instance| instance * gap_ms));
-            assert!(
-                arrivals.len() <= 100 && arrivals.iter().all(|reports| *reports <= GROUP_MAX),
-                "{arrivals:?}"
-            );
-        }
+    fn a_large_fleet_reports_in_bounded_groups() {
+        let arrivals = arrivals((0..3000).map(|instance| instance * 5));
+        assert!(
+            arrivals.len() <= 100 && arrivals.iter().all(|reports| *reports <= GROUP_MAX),
+            "{arrivals:?}"
+        );
+    }
+
+    #[test]
+    fn reports_that_find_no_room_in_a_group_keep_the_usual_pause() {
+        let mut schedule = ReportSchedule::default();
+        let pauses: Vec<u64> = (0..3000).map(|_| schedule.add(0, PAUSE_MS)).collect();
+        assert_eq!(schedule.groups.values().copied().collect::<Vec<_>>(), [GROUP_MAX; 20]);
+        assert!(pauses[20 * GROUP_MAX..].iter().all(|pause| *pause == PAUSE_MS));
     }
 
     #[test]
