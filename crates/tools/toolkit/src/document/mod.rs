@@ -49,7 +49,11 @@ pub fn convert_argument(value: &str, syntax: Option<Syntax>, has_secrets: bool) 
         None if value == "-" => (standard_input()?, STANDARD_INPUT.to_owned()),
         None if known.is_some() => (value.to_owned(), "the value".to_owned()),
         None => {
-            let advice = "put quotes around a string, as in '\"blue\"', or use --string; a file is @FILE";
+            let advice = if value.starts_with(['{', '[']) {
+                "correct the JSON, or use --string if it is meant as text; a file is @FILE"
+            } else {
+                "put quotes around a string, as in '\"blue\"', or use --string; a file is @FILE"
+            };
             let refused = |error: ReadError| Failure::from(shown(error).in_file("the value")).advise(advice);
             return user_files::json::strict(value).map(Conversion::from).map_err(refused);
         }
