@@ -35,8 +35,12 @@ pub async fn watch(
     random: &mut StdRng,
     end: impl Fn() -> Option<u64>,
 ) {
+    let mut node = 0;
     loop {
-        let caller = &callers[random.random_range(0..callers.len())];
+        // At the end, the nodes take turns. By chance, a watcher could draw only removed members until its time is up.
+        let drawn = random.random_range(0..callers.len());
+        node = if end().is_some() { (node + 1) % callers.len() } else { drawn };
+        let caller = &callers[node];
         if random.random_bool(FORGETS) && end().is_none() {
             watcher.borrow_mut().forget();
         }
