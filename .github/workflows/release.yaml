@@ -1,5 +1,5 @@
 # Publishes a release for a tag vVERSION: the archives, the image and the chart, for Linux on x86-64 and arm64.
-# docs/release.md lists the settings that the repository needs.
+# docs/development/release.md lists the settings that the repository needs.
 name: release
 
 on:

@@ -1,11 +1,11 @@
-"""This version and the last release, from the table in docs/upgrades.md. As a program, it prints that commit."""
+"""This version and the last release, from the table in docs/operations.md#upgrades. As a program, it prints that commit."""
 
 import re
 import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/upgrades.md"
+PAGE = ROOT / "docs/operations.md"
 HEADING = "| Release | Commit | Format version |"
 
 

@@ -1,4 +1,4 @@
-// Runs the health check, and finds the change that is to blame for a failure. See "Health" in docs/fleet.md.
+// Runs the health check, and finds the change that is to blame for a failure. See "Health" in docs/rollouts.md#the-fleet.
 
 package guardian
 

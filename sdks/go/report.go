@@ -1,4 +1,4 @@
-// The body of a report, within the limits of docs/fleet.md.
+// The body of a report, within the limits of docs/rollouts.md#the-fleet.
 
 package guardian
 

@@ -1,5 +1,5 @@
 //! Runs the shell sessions in the documentation, and compares their output with the documented output.
-//! `every_command.md` must contain every client command. Its commands, plus those of `docs/enrolment.md` and a sign-in
+//! `every_command.md` must contain every client command. Its commands, plus those of `docs/access.md#enrolment` and a sign-in
 //! with a second factor, must call every API operation that is not in `EXCEPTIONS`.
 
 use crate::dev_cluster::cluster;
@@ -39,10 +39,14 @@ fn read(page: &str) -> String {
     fs::read_to_string(workspace().join(page)).unwrap_or_else(|error| panic!("{page}: {error}"))
 }
 
-/// The commands of a page with their expected output.
+/// The commands of a session with their expected output. `PAGE#NAME` is the session with that name, and `PAGE` is the one
+/// without a name.
 fn steps(page: &str) -> Vec<(String, Option<String>)> {
-    let page = read(page);
-    let page = page.split("<!-- session -->").nth(1).and_then(|rest| rest.split("<!-- end").next());
+    let (page, marker) = match page.split_once('#') {
+        Some((page, name)) => (read(page), format!("<!-- session {name} -->")),
+        None => (read(page), "<!-- session -->".to_owned()),
+    };
+    let page = page.split(&marker).nth(1).and_then(|rest| rest.split("<!-- end").next());
     let mut steps: Vec<(String, Option<String>)> = Vec::new();
     for block in page.expect("the page has a session").split("\n```\n") {
         if let Some((_, commands)) = block.split_once("```sh\n") {
@@ -193,7 +197,7 @@ async fn the_page_about_the_agent_is_correct() {
 
 #[tokio::test]
 async fn the_page_about_segments_is_correct() {
-    check("docs/segments.md", cluster().await, reader);
+    check("docs/flags.md#segments", cluster().await, reader);
 }
 
 #[tokio::test]
@@ -239,7 +243,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     let shell = reader(&cluster);
     let mut operations = run(EVERY_COMMAND, &cluster, &shell);
     split(&fs::read_to_string(shell.path("a.log")).expect("the log of an agent"), &mut operations);
-    operations.extend(run("docs/enrolment.md", &cluster, &reader(&cluster)));
+    operations.extend(run("docs/access.md#enrolment", &cluster, &reader(&cluster)));
     // Call the operations that the page mentions but does not run. They need a device, an identity provider or a new
     // cluster.
     split(&second_factor(&reader(&cluster)), &mut operations);
@@ -301,7 +305,7 @@ async fn the_page_about_monitoring_is_correct() {
 
 #[tokio::test]
 async fn the_page_about_a_lost_majority_is_correct() {
-    check("docs/incidents/majority-lost.md", &DevCluster::start().await, operator);
+    check("docs/incidents/writes-fail.md#majority-lost", &DevCluster::start().await, operator);
 }
 
 #[tokio::test]
@@ -311,7 +315,7 @@ async fn the_page_about_a_bad_config_is_correct() {
 
 #[tokio::test]
 async fn the_page_about_a_stuck_rollout_is_correct() {
-    check("docs/incidents/stuck-rollout.md", cluster().await, reader);
+    check("docs/incidents/bad-config.md#stuck-rollout", cluster().await, reader);
 }
 
 #[tokio::test]
@@ -321,12 +325,12 @@ async fn the_page_about_a_leaked_secret_is_correct() {
 
 #[tokio::test]
 async fn the_page_about_a_missing_approver_is_correct() {
-    check("docs/incidents/no-approver.md", &DevCluster::single().await, reader);
+    check("docs/incidents/bad-config.md#no-approver", &DevCluster::single().await, reader);
 }
 
 #[tokio::test]
 async fn the_page_about_a_lost_database_is_correct() {
-    check("docs/incidents/database-down.md", cluster().await, reader);
+    check("docs/incidents/writes-fail.md#database-down", cluster().await, reader);
 }
 
 /// Runs a session in which `command` is documented to exit with 5.

@@ -162,7 +162,7 @@ fn the_files_for_a_cluster_behind_a_proxy_cause_no_warning() {
     let path = format!("{}:{}", shell.path("").display(), std::env::var("PATH").unwrap_or_default());
     std::os::unix::fs::symlink(guardian(), shell.path("guardian")).expect("a link");
     let shell = shell.with("PATH", &path);
-    run_at("docs/proxies.md", "", &shell);
+    run_at("docs/production.md#proxies", "", &shell);
     let settings = fs::read_to_string(shell.path("prod/node1/guardian.toml")).expect("the settings");
     assert!(settings.contains("listen = \"0.0.0.0:8080\""), "the example for nginx connects to this port");
 }

@@ -21,7 +21,7 @@ fn write_large_folder(shell: &Shell) {
 }
 
 fn nginx_example() -> &'static str {
-    let page = include_str!("../../docs/proxies.md");
+    let page = include_str!("../../docs/production.md");
     page.split("```nginx\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")
 }
 

@@ -1,4 +1,4 @@
-# Settings for the Go client of openapi-generator; see docs/rest-clients.md. It names the constructor of `Project`
+# Settings for the Go client of openapi-generator; see docs/api.md#generate-a-client. It names the constructor of `Project`
 # `NewProject`, so a schema with such a name needs another one in Go.
 modelNameMappings:
   NewApiKey: ApiKeyCreation

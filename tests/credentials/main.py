@@ -1,4 +1,4 @@
-"""Runs the blocks of docs/incidents/everything-leaked.md, and does what its prose says."""
+"""Runs the blocks of docs/incidents/leaked-secret.md#everything-has-leaked, and does what its prose says."""
 import json
 import os
 import shutil
@@ -13,7 +13,7 @@ from programs import ROOT, current_program, former_program
 
 HOME = ROOT / "target/everything-leaked"
 (DATABASE, AUTHORITIES, NEW_KEYS, OLD_KEYS, PLATFORM, NEW_API_KEYS, OLD_API_KEYS, SECRET_VALUES, FINISH, RESTORE,
- AFTER_RESTORE) = blocks_of(ROOT / "docs/incidents/everything-leaked.md")
+ AFTER_RESTORE) = blocks_of(ROOT / "docs/incidents/leaked-secret.md")
 
 
 def set_up(installation, database):

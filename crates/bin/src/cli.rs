@@ -96,13 +96,13 @@ pub enum ProgramCommand {
     /// Make a cluster from the data of one member, after the loss of a majority.
     ///
     /// The node must be stopped. Without `--unsafe`, the command only prints what the data contains. First read
-    /// docs/incidents/majority-lost.md.
+    /// docs/incidents/writes-fail.md#a-majority-is-lost.
     #[command(after_help = "Example: guardian recover --config guardian.toml --unsafe")]
     Recover(RecoverArgs),
     /// Get back in after the loss of all credentials.
     ///
     /// Run it on the machine of a running member. It prints a platform API key that is valid for an hour, and that can
-    /// replace the administrator key. The audit records it. See docs/incidents/locked-out.md.
+    /// replace the administrator key. The audit records it. See docs/incidents/leaked-secret.md#all-credentials-are-lost.
     #[command(after_help = "Example: guardian recover-access --config guardian.toml > recovery.key")]
     RecoverAccess(SettingsArgs),
     /// Restart the outdated pods of a cluster on Kubernetes, one at a time. Runs in a pod.

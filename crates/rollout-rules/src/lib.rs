@@ -44,7 +44,7 @@
 //! # Why did a rollout abort?
 //!
 //! Look up its `reason_code` in [`AbortReason::code`]. Each reason names its rule. Search for ``Rule `name` `` to find the
-//! one place of that rule. Its table of cases is the test of the same name, and `docs/rollout-rules.md` explains it to
+//! one place of that rule. Its table of cases is the test of the same name, and `docs/development/rollout-rules.md` explains it to
 //! users.
 //!
 //! # Adding a measure

@@ -103,7 +103,7 @@ backup:
   restoreFrom: ""
   # The incarnation of that cluster, if several have written backups. The log of the container `restore` lists them.
   restoreIncarnation: ""
-  # Restores although the root key of the backup is lost. See docs/secret-keys.md.
+  # Restores although the root key of the backup is lost. See docs/credentials.md#root-keys.
   restoreWithoutRootKey: false
   # Does not repeat the revocations after the backup. Only if the identity database is lost, or for undoing those of an
   # intruder. See docs/backups.md.
@@ -175,7 +175,7 @@ ingress:
   host: ""
   tlsSecretName: ""
   # Settings of ingress-nginx for imports, which are large requests, and for watches, which are long responses. See
-  # docs/proxies.md. If the pods serve https, the chart adds backend-protocol.
+  # docs/production.md#proxies. If the pods serve https, the chart adds backend-protocol.
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: 256m
     nginx.ingress.kubernetes.io/proxy-buffering: "off"

@@ -1,6 +1,6 @@
 """Random targeting rules that the server accepts, and random contexts, of which many do not fit the rules.
 
-The classes of input that are left out on purpose are listed in docs/openfeature.md.
+The classes of input that are left out on purpose are listed in docs/flags.md#openfeature.
 """
 
 import random

@@ -58,7 +58,7 @@ class Proxy(Framework, ABC):
 
 
 class Nginx(Proxy):
-    """Has the settings of docs/nginx.md. As on Debian, the main file includes the sites by their absolute path."""
+    """Has the settings of docs/pipeline.md#nginx-from-git. As on Debian, the main file includes the sites by their absolute path."""
 
     def install(self, place: Place, site: Site) -> list[str]:
         folder = place.folder
@@ -171,7 +171,7 @@ class Caddy(Proxy):
 
     def text(self, site: Site) -> str:
         # The taken port replaces the site's own. Beside it, Caddy 2.6 may go on serving the config that it has refused,
-        # which no reload ends; see "What still gets through" in docs/drill.md.
+        # which no reload ends; see "What still gets through" in docs/development/drill.md.
         port = site.taken_port or "{$PORT}"
         return lines(
             "{",

@@ -1,4 +1,4 @@
-/** Calls the application's health function, and decides which change is to blame for a failure (docs/fleet.md). */
+/** Calls the application's health function, and decides which change is to blame for a failure (docs/rollouts.md#the-fleet). */
 
 import type { Instance, RunningCandidate } from './instance.js';
 import { messageOf } from './log.js';

@@ -2,7 +2,7 @@ module guardian.test/etcd
 
 go 1.27
 
-// The figures in docs/benchmarks.md are of this release.
+// The figures in docs/development/benchmarks.md are of this release.
 require go.etcd.io/etcd/server/v3 v3.7.4
 
 require (

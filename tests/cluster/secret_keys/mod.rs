@@ -1,4 +1,4 @@
-//! The root keys of secret values through their life, as `docs/secret-keys.md` describes it.
+//! The root keys of secret values through their life, as `docs/credentials.md#root-keys` describes it.
 
 mod backups;
 mod files;

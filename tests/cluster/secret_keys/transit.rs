@@ -7,7 +7,7 @@ use std::fs;
 
 /// Writes a new token into the file of the nodes, and returns it. Its policy is the documented one without `left_out`.
 async fn new_token(cluster: &TestCluster, vault: &RealVault, left_out: &str) -> String {
-    let page = fs::read_to_string(testkit::workspace().join("docs/secret-keys.md")).expect("the page");
+    let page = fs::read_to_string(testkit::workspace().join("docs/credentials.md")).expect("the page");
     let rules: Vec<_> =
         page.lines().filter(|line| line.starts_with("path ") && !line.contains(left_out)).collect();
     let policy = rules.join("\n").replace("transit/", "team/keys/");

@@ -119,7 +119,7 @@ def provider():
 
 def stores(project, environment="default"):
     """A file with the stores of the documentation."""
-    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/external-secrets.md").read_text(), re.DOTALL)
+    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/configmaps.md").read_text(), re.DOTALL)
     [text] = [block for block in blocks if "kind: SecretStore\nmetadata" in block]
     file = project.bed.folder() / "stores.yaml"
     own = f"{project.bed.url}/compat/eso/{project.name}/{environment}/"

@@ -46,7 +46,7 @@ pub enum RestoreError {
     #[error(
         "the administrator key in bootstrap.admin_key_sha256 was rotated or revoked, and must not become valid again. \
          Set the SHA-256 of the current administrator key there, or create the cluster's files with `guardian init`, \
-         which prints a new key. See docs/platform-keys.md"
+         which prints a new key. See docs/access.md#platform-keys"
     )]
     ReplacedAdminKey,
 }

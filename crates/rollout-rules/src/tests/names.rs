@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-const MANUAL: &str = "../../docs/rollout-rules.md";
+const MANUAL: &str = "../../docs/development/rollout-rules.md";
 const STOP_CODES: &str = "../domain/src/entities/rollout/stop_code.rs";
 
 /// The words of a file, or of all files below a folder except its tests, with one space between them.

@@ -1,8 +1,8 @@
-//! The numbers by which the rules decide, by subject. `docs/rollout-rules.md` states most of them, so change both.
+//! The numbers by which the rules decide, by subject. `docs/development/rollout-rules.md` states most of them, so change both.
 //!
 //! Each comment says what its threshold is for. Where it gives no figures, the value is a judgement, which only the fleet
 //! simulation checks. Figures of a *model* come from simplified versions of the rules, with which they were designed;
-//! `docs/testing.md` has those of the real controller.
+//! `docs/development/testing.md` has those of the real controller.
 //!
 //! Bounds that only limit what is shown or kept stand with their code.
 

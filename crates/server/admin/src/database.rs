@@ -63,7 +63,7 @@ async fn verify(identity: &IdentitySettings, data_dir: &Path, cluster: &ClusterI
     if has_stopped(&database, cluster).await {
         bail!(
             "the records are unchanged, but the audit of cluster {cluster} has stopped, because another cluster has \
-             used its identity database; see docs/database.md"
+             used its identity database; see docs/backups.md#the-identity-database"
         );
     }
 

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The [root keys](secret-keys.md) that protect secret values. Every member needs the same keys.
+/// The [root keys](credentials.md#root-keys) that protect secret values. Every member needs the same keys.
 #[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SecretsSection {

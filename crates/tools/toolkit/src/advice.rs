@@ -16,7 +16,7 @@ pub fn of(error: &Error) -> Option<String> {
         Error::SignedOut => "sign in again: guardian login",
         Error::InvalidAnswer { status, .. } => of_foreign_status(*status),
         Error::DecodedSlash { .. } => {
-            "make the proxy pass paths unchanged. nginx: end proxy_pass with the host, without a path or a slash (docs/proxies.md)"
+            "make the proxy pass paths unchanged. nginx: end proxy_pass with the host, without a path or a slash (docs/production.md#proxies)"
         }
         Error::Refused(problem) if problem.case.as_deref() == Some("token_expired") => {
             "the token of the job must last as long as the job: in GitLab, give the job a `timeout`. For a token that \
@@ -30,7 +30,7 @@ pub fn of(error: &Error) -> Option<String> {
                 && !problem.other.contains_key("configured") =>
         {
             "the nodes run, but cannot use their database. API keys still work for configs: put the emergency key \
-             into GUARDIAN_TOKEN (docs/incidents/database-down.md)"
+             into GUARDIAN_TOKEN (docs/incidents/writes-fail.md#the-identity-database-is-down)"
         }
         Error::Refused(problem) if error.code() == Some(Code::Frozen) => {
             let until = problem.other.get("until").and_then(|until| until.as_str()).unwrap_or("TIME");
@@ -163,12 +163,12 @@ fn of_foreign_status(status: u16) -> &'static str {
             "check that the address points to a Guardian node, and that a proxy lets /api/ pass without its own sign-in"
         }
         413 => {
-            "raise the proxy's limit for request bodies. nginx: client_max_body_size 256m (docs/proxies.md)"
+            "raise the proxy's limit for request bodies. nginx: client_max_body_size 256m (docs/production.md#proxies)"
         }
         429 => "try again later, or raise the proxy's rate limit",
         502 | 503 => "check that the nodes run, and that the proxy has their addresses",
         408 | 504 => {
-            "check that the nodes respond, and raise the proxy's timeouts. nginx: proxy_read_timeout (docs/proxies.md)"
+            "check that the nodes respond, and raise the proxy's timeouts. nginx: proxy_read_timeout (docs/production.md#proxies)"
         }
         _ => "check that the address points to a Guardian node",
     }
@@ -250,9 +250,9 @@ fn of_code(code: Code) -> Option<&'static str> {
             "a pointer must name a value outside of lists, and ciphertext is valid only where it was sealed. To enter \
              a value: guardian set KEY --secret POINTER"
         }
-        Code::SecretsNotConfigured => "an operator must give the nodes a root key (docs/secret-keys.md)",
+        Code::SecretsNotConfigured => "an operator must give the nodes a root key (docs/credentials.md#root-keys)",
         Code::SecretKeyUnavailable => {
-            "an operator must check the root key of the nodes (docs/secret-keys.md)"
+            "an operator must check the root key of the nodes (docs/credentials.md#root-keys)"
         }
         Code::SecretLost => "enter the value again: guardian set KEY --secret POINTER",
         Code::DiskFull => "free up disk space on that member; deletes still work",

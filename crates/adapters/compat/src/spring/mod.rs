@@ -1,5 +1,5 @@
 //! The protocol of Spring Cloud Config's server. An application is a config, a profile is an environment, and each
-//! layer is a property source. `docs/spring.md` has the rules for users.
+//! layer is a property source. `docs/drop-in.md#spring-cloud-config` has the rules for users.
 
 mod budget;
 mod entries;

@@ -29,13 +29,10 @@ fn the_commands_are_up_to_date() {
 }
 
 #[test]
-fn the_permissions_are_up_to_date() {
-    check("permissions.md", "Permissions", &markdown::code(permissions::SOURCE), &permissions::page());
-}
-
-#[test]
-fn the_limits_are_up_to_date() {
-    check("limits.md", "Limits", &markdown::code(limits::SOURCE), &limits::page());
+fn the_limits_and_permissions_are_up_to_date() {
+    let origin = format!("{} and {}", markdown::code(limits::SOURCE), markdown::code(permissions::SOURCE));
+    let blocks = [limits::page(), vec!["## Permissions".to_owned()], permissions::page()].concat();
+    check("limits.md", "Limits and permissions", &origin, &blocks);
 }
 
 #[test]

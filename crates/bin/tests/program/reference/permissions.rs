@@ -1,4 +1,4 @@
-//! The page of the permissions.
+//! The section on the permissions.
 
 use super::markdown::{code, table};
 use super::source::{body, read};

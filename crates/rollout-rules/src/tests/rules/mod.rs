@@ -1,4 +1,4 @@
-//! One test for each rule, with the rule's name. The expected values come from `docs/rollout-rules.md`.
+//! One test for each rule, with the rule's name. The expected values come from `docs/development/rollout-rules.md`.
 
 mod cohort;
 mod control;

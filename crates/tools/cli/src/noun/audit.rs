@@ -33,7 +33,7 @@ pub enum AuditCommand {
     /// Resume the audit after another cluster has used the identity database
     ///
     /// Stop the other cluster first. The audit then gets every change that it lacks and that this cluster still has.
-    /// The roles in projects and environments that this cluster lacks are removed. See docs/database.md.
+    /// The roles in projects and environments that this cluster lacks are removed. See docs/backups.md#the-identity-database.
     #[command(after_help = "Example: guardian audit resume")]
     Resume,
 }

@@ -45,7 +45,7 @@ pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Resul
     let erased: UpdatedUserBody =
         call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
     invocation.out.value(&erased, id, || {
-        let done = format!("Erased {user}. The id stays: {id}. For what else remains, see docs/personal-data.md");
+        let done = format!("Erased {user}. The id stays: {id}. For what else remains, see docs/access.md#personal-data");
         match erased.api_keys.as_ref().map_or(0, |keys| keys.active.len() as u64 + keys.more) {
             0 => done,
             left => format!(

@@ -173,7 +173,7 @@ fn remarks(members: &[MemberKeysBody]) -> impl Iterator<Item = &'static str> {
     let at_risk = members.iter().any(|member| member.state == "at_risk").then_some(
         "Restart no node: a member that is at_risk may have seeds only in memory. Put the key back. If it is lost, give \
          all members a new one and rotate: the secrets in backups from before that rotation cannot be opened \
-         (docs/secret-keys.md).",
+         (docs/credentials.md#root-keys).",
     );
     differing.into_iter().chain(at_risk)
 }

@@ -36,7 +36,7 @@ var apiKeyKind = kind[apiKey]{
 		"name":        requiredText("The name for people.").replacing(),
 		"permissions": optionalSet("The permissions, such as `config:document:read`. Every key needs them, except that of a monitor.").replacing().growing(),
 		// The state of an earlier release lacks it, which must not revoke the key.
-		"monitor": flag("Whether it is the key of a [monitor](alarms.md), which only sends alarms. " +
+		"monitor": flag("Whether it is the key of a [monitor](rollouts.md#alarms), which only sends alarms. " +
 			"It needs `environments`, and has no `permissions` and no `key_prefixes`.").replacing().unreadable(),
 		"environments": environmentsAttribute.replacing(),
 		"key_prefixes": keyPrefixesAttribute.replacing(),

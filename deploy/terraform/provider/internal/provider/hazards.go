@@ -13,7 +13,7 @@ import (
 // allowAttribute is for a kind whose writes can have these hazards.
 func allowAttribute(hazards ...string) attribute {
 	names := "`" + strings.Join(hazards, "`, `") + "`"
-	return optionalSet("The [hazards](warnings.md#hazards) that must not refuse its changes: " + names + ".").
+	return optionalSet("The [hazards](protection.md#hazards) that must not refuse its changes: " + names + ".").
 		limited(func(hazard string) error {
 			if !slices.Contains(hazards, hazard) {
 				return fmt.Errorf("%q is no hazard of this resource, which can allow %s", hazard, names)

@@ -33,7 +33,7 @@ impl ClusterSecrets<'_> {
         let expiry = Certificate::first(&chain(&trusted)?)?.not_after;
         if expiry.0 - self.now.0 < RENEWED_MS {
             terminal::print_error(format_args!(
-                "warning: the authority in {} expires at {}: see docs/authorities.md",
+                "warning: the authority in {} expires at {}: see docs/credentials.md#certificate-authorities",
                 self.of("http-ca"),
                 certificate::format_time(expiry)
             ));

@@ -74,7 +74,7 @@ fn lost_rotation(owner: &KeyOwnerArg, overlap: Option<u64>) -> String {
     let next = match overlap {
         Some(0) if owner.platform => {
             "Rotate the key again with a credential that still works. If there is none, run `guardian recover-access` \
-             on a member's machine (docs/incidents/locked-out.md)"
+             on a member's machine (docs/incidents/leaked-secret.md#all-credentials-are-lost)"
         }
         Some(0) => "Rotate the key again with a credential that still works",
         // A key has at most two secrets, and the unseen one would be the second.
