@@ -1,4 +1,5 @@
-// Runs the health check, and finds the change that is to blame for a failure. See "Health" in docs/rollouts.md#the-fleet.
+// Runs the health check, and finds the change that is to blame for a failure.
+// See docs/development/rollout-rules.md#health-checks.
 
 package guardian
 

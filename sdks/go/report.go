@@ -1,4 +1,4 @@
-// The body of a report, within the limits of docs/rollouts.md#the-fleet.
+// The body of a report, within the limits of InstanceReport in openapi.yaml.
 
 package guardian
 

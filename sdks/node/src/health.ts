@@ -1,4 +1,7 @@
-/** Calls the application's health function, and decides which change is to blame for a failure (docs/rollouts.md#the-fleet). */
+/**
+ * Calls the application's health function, and decides which change is to blame for a failure
+ * (docs/development/rollout-rules.md#health-checks).
+ */
 
 import type { Instance, RunningCandidate } from './instance.js';
 import { messageOf } from './log.js';

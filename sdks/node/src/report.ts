@@ -1,4 +1,4 @@
-/** The fields of a report that change, within the server's limits (docs/rollouts.md#the-fleet). */
+/** The fields of a report that change, within the server's limits (`InstanceReport` in openapi.yaml). */
 
 import type { Reasons } from './bindings.js';
 import type { HealthMonitor } from './health.js';
