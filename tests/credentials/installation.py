@@ -105,6 +105,7 @@ class Installation:
                    f"a node has not logged `{line}` {times} times")
 
 
-def blocks_of(page):
-    """The shell blocks of a page of the manual."""
-    return re.findall(r"^```sh\n(.*?)^```", page.read_text(), re.M | re.S)
+def blocks_of(page, heading):
+    """The shell blocks of one `##` section of a page of the manual."""
+    section = page.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return re.findall(r"^```sh\n(.*?)^```", section, re.M | re.S)

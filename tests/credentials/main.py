@@ -13,7 +13,7 @@ from programs import ROOT, current_program, former_program
 
 HOME = ROOT / "target/everything-leaked"
 (DATABASE, AUTHORITIES, NEW_KEYS, OLD_KEYS, PLATFORM, NEW_API_KEYS, OLD_API_KEYS, SECRET_VALUES, FINISH, RESTORE,
- AFTER_RESTORE) = blocks_of(ROOT / "docs/incidents/leaked-secret.md")
+ AFTER_RESTORE) = blocks_of(ROOT / "docs/incidents/leaked-secret.md", "Everything has leaked")
 
 
 def set_up(installation, database):
