@@ -26,7 +26,9 @@ pub struct LastUseBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(format = Date))]
     pub unused_since: Option<String>,
-    /// For `unknown`: `bulk`, `new_record`, `segment`, `no_access` or `no_database`. Later releases may add reasons.
+    /// For `unknown`: `bulk` if a program has read the key without saying whether it uses it, `new_record` if uses have
+    /// been recorded for less than 7 days, `segment` for a segment, `no_access` if the caller may not read an inheriting
+    /// environment, or `no_database`. Later releases may add reasons.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown_reason: Option<String>,
 }

@@ -29,6 +29,14 @@ pub struct LimitedPrincipalBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
     /// The name of the limit, such as `read`, `write` or `requests`.
+    ///
+    /// `requests` counts requests in progress, of which a project may use 80 % of `limits.requests_max`.
+    /// `large_commands` follows `limits.large_mib_per_second`, `answer_bytes` follows
+    /// `limits.answer_mib_per_principal`, and `answer_bytes_of_node` follows `limits.answer_mib`. `large_documents`
+    /// allows a project one diff, or one document above 64 KiB, at a time. `imports` allows one for a project and four
+    /// on a node, and `exports` two and eight. `proposals`, `read_barriers`, `password_hashes` and `connections` are
+    /// queues of the node. `identity_database` means that the database has not caught up with the cluster's state, and
+    /// `plan_check` that the check of a plan took too long.
     pub limit: String,
     /// The number of refused requests. A node drops its count after an hour without one.
     pub refused: u64,

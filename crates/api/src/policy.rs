@@ -61,6 +61,9 @@ pub struct FreezeBody {
 }
 
 /// A freeze that is in force whenever the clocks of a time zone show a time from `from` until `until`.
+///
+/// If the clocks skip its start, it begins when they resume, and in a repeated hour it happens twice. The policy stores
+/// the zone's offsets through 2099; storing newer ones counts as loosening it.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[non_exhaustive]

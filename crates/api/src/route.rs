@@ -1,4 +1,4 @@
-//! The part of a report that tells of single routes. `docs/state-stream.md` says how a client counts them.
+//! The part of a report that tells of single routes. `sdks/conformance/routes.md` says how a client counts them.
 
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "openapi")]

@@ -128,6 +128,8 @@ pub enum ProgramCommand {
     ///
     /// The assistant's program starts this command, and talks to it over standard input and output. It needs a key from
     /// `guardian api-key create --for-assistant`, and refuses any other credential. See docs/assistants.md.
+    ///
+    /// It speaks the versions 2025-11-25 and 2026-07-28 of the protocol.
     #[command(
         after_help = "Example: GUARDIAN_TOKEN_FILE=assistant.key guardian mcp --server https://guardian.example.com"
     )]

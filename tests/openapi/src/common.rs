@@ -66,7 +66,7 @@ fn add_headers(response: &mut Response, status: &str, declared: &ApiOperation) {
         add("Idempotent-Replayed", text, Type::String);
         let text = "`true`: nothing was changed; the body has `dry_run` and `effects`";
         add("Guardian-Dry-Run", text, Type::String);
-        let text = "A warning, such as of a scheduled request that the change stops. May be repeated";
+        let text = "A warning, such as of a scheduled request that the change stops. Up to ten are sent";
         add("Guardian-Warning", text, Type::String);
         let text = "The codes of these warnings in their order, separated by commas";
         add("Guardian-Warning-Codes", text, Type::String);

@@ -16,7 +16,8 @@ use utoipa::openapi::security::{ApiKey, ApiKeyValue, Http, HttpAuthScheme, Secur
         description = "A distributed, strongly consistent config service.\n\nEvery error response is a \
             problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query \
             parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for \
-            a body."
+            a body. Lists and exports support gzip and zstd. A single config is never compressed, because its \
+            `ETag` identifies exact bytes."
     ),
     servers((url = "/", description = "The node that serves this document")),
     tags(

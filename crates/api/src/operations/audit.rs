@@ -41,7 +41,9 @@ operations! {
 
     /// Read the audit forwards
     ///
-    /// Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that match.
+    /// Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that
+    /// match. Store `cursor`, and repeat while `has_more` is true, even after an empty page. If a cursor is refused
+    /// after a pruning or a restore, continue with `after=start`, and skip the records whose `head` you have.
     GET "/api/v1/audit/events"
     list_audit_events(InCluster) -> AuditEventsBody {
         parameters: &[AUDIT_START, AUDIT_SEARCH],

@@ -31,7 +31,8 @@ operations! {
 
     /// Create a join token
     ///
-    /// A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`.
+    /// A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`. A project may
+    /// have 1,000 join tokens that can still be used, and 20,000 enrolled instances.
     POST "/api/v1/projects/{project}/join-tokens"
     create_join_token(InProject) takes NewJoinTokenBody -> CreatedJoinTokenBody {
         change: Some(StateChange::Direct),
@@ -73,7 +74,9 @@ operations! {
     /// Create a trust rule
     ///
     /// A pod or a CI job whose own token satisfies the rule can exchange it for a short-lived token. The issuer is not
-    /// contacted before the first exchange.
+    /// contacted before the first exchange. Nodes then cache its keys for ten minutes, or an hour during an outage. A
+    /// rule cannot permit creating API keys, webhooks, join tokens or rules, or granting roles. Its creator cannot
+    /// approve the change requests of its jobs. A project may have 100 trust rules.
     POST "/api/v1/projects/{project}/trust-rules"
     create_trust_rule(InProject) takes NewTrustRuleBody -> TrustRuleBody {
         change: Some(StateChange::Direct),

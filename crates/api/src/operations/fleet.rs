@@ -72,7 +72,9 @@ operations! {
     /// Report the state of an instance
     ///
     /// Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
-    /// memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys.
+    /// memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys. Reports have
+    /// their own rate limit: 60,000 in 10 seconds for each principal and node, or none if `limits.write_per_second` is
+    /// 0.
     PUT "/api/v1/projects/{project}/environments/{environment}/instances/{instance}"
     report_instance(InEnvironment, instance: &str) takes InstanceReportBody -> NoBody {
         responses: &[status(204, "Stored").headers(REPORT_HEADERS)],

@@ -30,7 +30,10 @@ operations! {
 
     /// Create a schema
     ///
-    /// Keywords that check nothing, such as misspelt ones, are accepted and listed in `warnings`.
+    /// A near miss of a keyword or a format is refused as the hazard `unknown_keyword`. Other keywords that check
+    /// nothing are listed in `warnings`. Schemas that refer to each other must have the same draft and different values
+    /// of `$id`, and must not form a cycle. Checking one document may take 20,000,000 steps. Numbers may have 1,000
+    /// digits, and an exponent within ±1,000.
     POST "/api/v1/projects/{project}/schemas"
     create_schema(InProject) takes NewSchema -> SchemaVersionBody {
         change: Some(StateChange::Reviewable),

@@ -64,6 +64,10 @@ operations! {
     /// only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
     /// needs the `end` line. It also deletes items that the file lacks, within the scope of the export. Contracts and
     /// policies are added last, and only where the project has none.
+    ///
+    /// An import may take 9 minutes. Schema versions may get new numbers, and pinned configs follow them. If the
+    /// project has the schema with another history, only the newest version is added, and configs pinned to a skipped
+    /// version are refused. A `$ref` is never rewritten.
     POST "/api/v1/projects/{project}/import"
     import_project(InProject) -> ImportReportBody {
         handling: Handling::Import,

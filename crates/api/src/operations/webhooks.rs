@@ -30,6 +30,9 @@ operations! {
     ///
     /// It receives the events from now on: at least once, in order, signed as in Standard Webhooks. The caller must be
     /// allowed to read all that it covers. Only this response contains the `secret`.
+    ///
+    /// A redirect counts as a failure. Retries pause for 1 s, doubling up to a minute, or as `Retry-After` asks, up to
+    /// an hour. The audit entries of undelivered events are not pruned while the webhook is enabled.
     POST "/api/v1/projects/{project}/webhooks"
     create_webhook(InProject) takes NewWebhookBody -> WebhookBody {
         change: Some(StateChange::Direct),

@@ -354,6 +354,7 @@ change_actions! {
     InstanceEnrol = "instance.enrol",
     JoinTokenCreate = "join_token.create",
     JoinTokenDelete = "join_token.delete",
+    // Changes no config. A write to layers held other writers back, because they had overtaken it several times.
     LayersHold = "layers.hold",
     LayersRelease = "layers.release",
     MemberAdmit = "member.admit",

@@ -14,6 +14,9 @@ pub enum IdentityKeyCommand {
     /// Add a new signing key, pepper or cluster key to a folder.
     ///
     /// Run it once, and copy the file to every member. `guardian cluster keys` shows the further steps.
+    ///
+    /// A secret from an environment variable is used before any file, so name the new key in `identity.secrets_in_use`
+    /// until you unset the variable.
     #[command(after_help = "Example: guardian identity-key new /etc/guardian/secrets --kind cluster")]
     New {
         /// The folder `secrets` of a member. With several folders, each gets the same key.

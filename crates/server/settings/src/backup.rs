@@ -22,7 +22,9 @@ pub struct BackupSection {
     /// The folder or the S3 bucket for backups. Without it, there are no scheduled backups. A folder must be outside
     /// `node.data_dir`, and should be on another disk. If the members do not share the folder, each member has only the
     /// backups that it wrote as the leader. The credentials, the region and the endpoint of a bucket are in the usual
-    /// environment variables, such as `AWS_ACCESS_KEY_ID`.
+    /// environment variables, such as `AWS_ACCESS_KEY_ID`. Below 0.6 Mbit/s, raise `AWS_TIMEOUT` from its default of
+    /// `5min`. For a store that refuses the header `x-amz-checksum-sha256`, set
+    /// `AWS_REQUEST_CHECKSUM_CALCULATION=when_required`.
     #[schemars(extend("format" = PLACE))]
     pub dir: String,
     /// When to write backups, in UTC. If the cluster was down at a scheduled time, the leader writes the missed backup

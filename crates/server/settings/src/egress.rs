@@ -19,7 +19,7 @@ pub struct EgressSection {
     /// every member. In an environment variable or a flag, separate the ranges with commas.
     #[schemars(length(max = 256), extend("items" = { "type": "string", "format": IP_RANGE }))]
     pub allow: Vec<String>,
-    /// The URL that gets [sign-ins, refusals and changes of rights](security.md). An
+    /// The URL that gets [sign-ins, refusals and changes of rights](security.md#the-security-webhook). An
     /// address that is not public needs an entry in `egress.allow`. Use the same URL on every member.
     #[schemars(extend("writeOnly" = true))]
     pub security_webhook_url: String,

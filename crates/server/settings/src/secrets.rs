@@ -19,7 +19,8 @@ use std::time::Duration;
 #[serde(deny_unknown_fields, default)]
 pub struct SecretsSection {
     /// The folder with the root keys, `root-N.key`; if not set, `identity.secrets_dir`. The highest number is the newest
-    /// key. Changed files are used within seconds.
+    /// key. Changed files are used within seconds. A file holds at least 32 random bytes in base64 or hex, and must not
+    /// be world-readable.
     #[schemars(extend("format" = PATH))]
     pub key_dir: String,
     /// Makes the newest file the current root key although there is a transit engine, to rotate away from the engine.
@@ -31,7 +32,8 @@ pub struct SecretsSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct TransitSection {
-    /// The URL of the server, before `/v1`. It needs no entry in `egress.allow`.
+    /// The URL of the server, before `/v1`. It needs no entry in `egress.allow`. Use the same engine on every member,
+    /// because members compare only the key's name. Namespaces and `OpenBao` are untested with real servers.
     #[schemars(extend("format" = HTTP_URL, "writeOnly" = true))]
     pub url: String,
     /// The file with the token. It is read for each request. The node does not renew the token.

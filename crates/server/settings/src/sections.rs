@@ -51,7 +51,9 @@ pub struct Settings {
 #[serde(deny_unknown_fields, default)]
 pub struct NodeSection {
     /// The node id. If it is not set, the node generates a random id and stores it in the data folder. This ensures
-    /// that a node that lost its disk never rejoins with its old id.
+    /// that a node that lost its disk never rejoins with its old id. Without ids, all members can share one settings
+    /// file. To replace a lost disk, start the node with an empty data folder, and pass the field `member` from its log
+    /// to `guardian cluster replace`.
     #[schemars(extend("format" = MEMBER_ID))]
     pub id: String,
     /// The name of this member, as in its certificate.
@@ -104,7 +106,8 @@ pub struct HttpSection {
     pub trusted_proxies: usize,
     /// The [networks](access.md#address-allow-lists) from which this node accepts platform and cluster operations.
     /// Empty means all. Use the same list on every member. In an environment variable or a flag, separate the ranges
-    /// with commas.
+    /// with commas. These operations concern the cluster, users, groups, roles, organisations, quotas, the platform's
+    /// keys and audit, and creating, suspending and deleting projects. No IPv6 range covers an IPv4 client.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256), extend("default" = [], "items" = { "type": "string", "format": IP_RANGE }))]
     pub admin_networks: Vec<String>,
@@ -184,7 +187,7 @@ pub struct PeerSection {
     #[schemars(length(min = 1), extend("format" = PATH))]
     pub ca_file: String,
     /// The certificate of this member, PEM, for `<node.name>.<cluster.id>.guardian.internal`. A certificate for
-    /// `*.<cluster.id>.guardian.internal` is valid for every member.
+    /// `*.<cluster.id>.guardian.internal` is valid for every member. It must permit server and client authentication.
     #[default = "tls/cert.pem"]
     #[schemars(length(min = 1), extend("format" = PATH))]
     pub cert_file: String,
@@ -253,7 +256,9 @@ pub struct LogSection {
     #[default = "info,openraft=error,chunked_wal=warn,raft_log=warn"]
     pub filter: String,
     /// Access log sampling: one line per this many requests. 0 disables the access log. With any other value, responses
-    /// with a status of 500 or higher are always logged, except most `overloaded`. Its module in `log.filter` is `access`.
+    /// with a status of 500 or higher are always logged, except most `overloaded`. Its module in `log.filter` is
+    /// `access`. A line has the fields `request_id`, `trace_id`, `principal`, `client`, `method`, `route`, `status`,
+    /// `code`, `duration_ms`, `bytes` and `node`.
     #[default = 1]
     #[schemars(range(max = 1_000_000))]
     pub access_every: u64,
@@ -319,7 +324,8 @@ pub struct MemberEntry {
 pub struct IdentitySection {
     /// The identity database, without a password: `sqlite:FILE` for one node,
     /// `postgres://user@host/name?sslmode=verify-full` for a cluster. A server on another host needs an `sslmode`
-    /// other than `prefer` and `allow`. Without a database users cannot sign in; API keys still work.
+    /// other than `prefer` and `allow`. Without a database users cannot sign in; API keys still work. The address names
+    /// one host: host lists and `target_session_attrs` are not supported.
     #[schemars(extend("writeOnly" = true))]
     pub database: String,
     /// A file with the address of the database, instead of `identity.database`; it may contain a password. A

@@ -127,9 +127,11 @@ pub struct InstanceSettings {
     /// application is ready. It is also the time in which the workloads of a `ConfigMap` must roll out. Default: 0, but
     /// a minute after the start of the agent, and eight minutes for workloads.
     pub health_start_ms: Option<u64>,
-    /// The access log from which the agent [counts the application's requests](agent.md#counting-requests).
+    /// The access log from which the agent [counts the application's requests](agent.md#counting-requests). Only counts
+    /// and the first two segments of paths leave the host.
     pub access_log: Option<PathBuf>,
-    /// The URL of the application's metrics, from which the agent counts its requests instead.
+    /// The URL of the application's metrics, from which the agent counts its requests instead. It is read once a
+    /// second, and must always lead to the same program.
     pub metrics: Option<String>,
 }
 

@@ -1,5 +1,10 @@
 //! Orders layers as Spring orders its files: for each profile from the last to the first, the application's own and
 //! then the shared one. A base comes once, after all environments above it.
+//!
+//! Three rankings differ from spring-cloud-config-server 5.1.1, and the import warns of each. `web-default.yml` does
+//! not apply while another profile is active. An unconditional section wins over an earlier conditional one, if both
+//! are in the application's files or both in the shared ones. A conditional section of `application.yml` wins over
+//! `web.yml` for all clients, not only for Spring Boot.
 
 use super::budget::{RenderFault, WorkBudget};
 use super::entries::SpringEntries;

@@ -1,4 +1,4 @@
-//! The database can be restored from a `pg_dump` dump, as docs/operations.md describes.
+//! The database can be restored from a `pg_dump` dump, as docs/backups.md describes.
 
 use crate::databases::{DatabaseKind, TestDatabases};
 use crate::sharing::record;

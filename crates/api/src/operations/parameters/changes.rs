@@ -134,6 +134,8 @@ parameters! {
         /// The reason for making the change in spite of approvals, freezes, plans and contracts. Opens an alert.
         text("emergency").pattern("text").min_length(1).max_length(1000),
         /// The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
+        /// A change is judged once, when its author sends it, and only by what it makes new, so a stored document stays
+        /// writable.
         text("allow").pattern("^[a-z_]+(,[a-z_]+)*$").max_length(200).example("in_use"),
         /// `true`: store the values of the written documents that look like credentials as secrets.
         flag("seal").example("false"),

@@ -68,7 +68,8 @@ pub struct RestoreArgs {
     /// The settings of the first member of the new cluster.
     #[command(flatten)]
     pub settings: SettingsArgs,
-    /// Deletes configs whose documents break their schemas instead of refusing the backup. Their history stays.
+    /// Deletes configs whose documents break their schemas instead of refusing the backup. Their history stays. Such a
+    /// config does not fall back to the document of its base.
     #[arg(long)]
     pub delete_invalid: bool,
     /// Restores although a root key of the backup is missing. Its secret values stay sealed, and their documents are

@@ -30,7 +30,8 @@ pub enum PkiCommand {
     /// certificates from the new authority. Third, they stop trusting the former authority. After each step, copy the
     /// folder `tls` of each member to its machine, and wait until all nodes have logged `certificate replaced`.
     ///
-    /// The private keys of the former authorities are not needed.
+    /// The private keys of the former authorities are not needed. If a new key leaks during the rotation, delete
+    /// `ca/ca.key` and `ca/http-ca.key` to start again. Finish the rotation before you add a member.
     #[command(after_help = "Example: guardian pki rotate --cluster cluster")]
     Rotate(PkiRotateArgs),
     /// Create and renew the Secrets of a cluster on Kubernetes. Runs in a pod.

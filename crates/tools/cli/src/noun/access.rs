@@ -11,6 +11,9 @@ use std::collections::BTreeSet;
 #[derive(Debug, Subcommand)]
 pub enum AccessVerb {
     /// List who has a permission in the project or, with --env, in an environment
+    ///
+    /// Documents also change through deletions, proposals and new bases, so leave out the permission to see everyone
+    /// who can change one. Open invitations, webhooks and holders of backups are not listed.
     #[command(after_help = "Example: guardian access who config:document:write --env prod")]
     Who {
         /// A permission, as `guardian can` lists them. Default: any

@@ -22,7 +22,8 @@ const VERSION_BYTES: u64 = 850;
 #[derive(Args, Debug)]
 pub struct BackupArgs {
     /// File to create, or `s3://BUCKET/PREFIX`. In a folder or a bucket, the file is named after the cluster and the
-    /// revision. Use - for standard output
+    /// revision. A bucket needs a link of 3 Mbit/s. Use - for standard output, with `set -o pipefail` to notice an
+    /// incomplete backup
     #[arg(long, value_name = "PATH")]
     to: PathBuf,
     /// Encrypt the backup with the keys in this file

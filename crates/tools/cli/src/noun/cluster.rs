@@ -107,6 +107,9 @@ pub enum ClusterCommand {
     #[command(after_help = "Example: guardian cluster activate")]
     Activate,
     /// Write a file for support, with the status, settings, metrics and newest log lines of every node
+    ///
+    /// It needs `cluster:member:write`, and contacts each node directly. If the nodes serve plain HTTP behind a TLS
+    /// proxy, it gets settings and logs only from a node that --server names.
     #[command(after_help = "Example: guardian cluster bundle support.json")]
     Bundle {
         /// File to create, or - for standard output

@@ -34,12 +34,19 @@ pub enum ProjectCommand {
     #[command(after_help = "Example: guardian project update shop --keep-versions 100 --keep-days 90")]
     Update(UpdateArgs),
     /// Permanently remove deleted configs with their history, to free the history quotas
+    ///
+    /// The environment can then no longer be rolled back, listed or compared at a time before the newest purged
+    /// deletion, and promotions no longer carry the deletion.
     #[command(after_help = "Example: guardian project purge shop --before 30d --only staging")]
     Purge(purge::PurgeArgs),
     /// Show or set after how many days deleted configs are purged
     #[command(after_help = "Example: guardian project purge-policy shop --after-days 30")]
     PurgePolicy(purge::PurgePolicyArgs),
     /// Show or set the maximum age of secret values, and list those that are older
+    ///
+    /// Edits elsewhere in the document, rollbacks and a new root key do not reset a value's age. Sealing or copying it
+    /// does. So does writing the same plaintext without `config:secret:read`, because an unchanged age would confirm a
+    /// guess.
     #[command(after_help = "Example: guardian project secret-policy shop --max-age-days 90")]
     SecretPolicy(secret_policy::SecretPolicyArgs),
     /// Refuse changes and new credentials in a project. Its reads go on

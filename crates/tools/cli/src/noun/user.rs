@@ -52,6 +52,7 @@ pub enum UserCommand {
     /// Shut a user out at once, even while the identity database is unavailable
     ///
     /// It needs every permission. Without the database, name the user by id. `guardian user confirm` removes the lock.
+    /// The user's open change requests and approvals are withdrawn.
     #[command(after_help = "Example: guardian user lock ed@example.org")]
     Lock(UserArg),
     /// List the users who are locked by an administrator, or after a restore of the identity database

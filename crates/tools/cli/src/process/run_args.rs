@@ -50,7 +50,8 @@ pub struct RunArgs {
     /// Service of the instance. Each stage of a rollout takes its share of each service. Implies --restart
     #[arg(long, value_name = "NAME", conflicts_with = "signal")]
     service: Option<String>,
-    /// URL or shell command that says whether the command is ready. It is checked every second. Implies --restart
+    /// URL or shell command that says whether the command is ready. It is checked every second. The command has 5 minutes
+    /// to become ready at first, and after a restart 10 seconds plus three times its slowest start. Implies --restart
     #[arg(long, value_name = "URL|COMMAND", value_parser = RunHealth::parse, conflicts_with = "signal")]
     pub(super) health: Option<RunHealth>,
     /// Access log from which the command's requests are counted for rollouts. Implies --restart

@@ -58,7 +58,7 @@ pub struct CreateArgs {
     /// Limit the API key to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
-    /// Accept requests only from this network, such as 10.1.0.0/16. May be repeated
+    /// Accept requests only from this network, such as 10.1.0.0/16. May be repeated. Cannot be changed later
     #[arg(long = "only-network", value_name = "CIDR")]
     networks: Vec<String>,
     /// Expiry time, such as 2027-01-31T00:00:00Z, 90d or 'in 2 hours'. Default: never, or 30 days with --for-assistant

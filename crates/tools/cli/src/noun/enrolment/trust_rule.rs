@@ -45,7 +45,8 @@ pub struct NewTrustRuleArgs {
     /// Issuer of the tokens: their claim iss
     #[arg(long, value_name = "URL")]
     issuer: String,
-    /// Audience that the tokens must have
+    /// Audience that the tokens must have. For another audience in GitHub Actions, fetch the first token into
+    /// `GUARDIAN_OIDC_TOKEN`
     #[arg(long, value_name = "TEXT", default_value = "guardian")]
     audience: String,
     /// Claim that the tokens must have. A final * matches any rest. May be repeated
