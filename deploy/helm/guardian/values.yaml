@@ -64,6 +64,7 @@ http:
   tls:
     # A Secret with tls.crt and tls.key, and ca.crt for `helm test`. Default: a Job creates and renews the Secret
     # NAME-http-tls, for the names of the Services and the pods. Clients must trust its ca.crt.
+    # Your own certificate must cover NAME.NAMESPACE.svc and *.NAME-peers.NAMESPACE.svc.cluster.local.
     secretName: ""
     # More names and IP addresses for the certificate of that Job, such as those of a load balancer.
     names: []
@@ -176,6 +177,7 @@ ingress:
   tlsSecretName: ""
   # Settings of ingress-nginx for imports, which are large requests, and for watches, which are long responses. See
   # docs/production.md#proxies. If the pods serve https, the chart adds backend-protocol.
+  # Other controllers need their own annotation for HTTPS.
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: 256m
     nginx.ingress.kubernetes.io/proxy-buffering: "off"
@@ -183,6 +185,7 @@ ingress:
 
 gateway:
   # An HTTPRoute without a timeout, because watches are long responses.
+  # It reaches the pods over HTTPS only with a BackendTLSPolicy.
   enabled: false
   parentRefs: []
   hostnames: []

@@ -1,6 +1,13 @@
 """Random targeting rules that the server accepts, and random contexts, of which many do not fit the rules.
 
-The classes of input that are left out on purpose are listed in docs/flags.md#openfeature.
+Inputs on which an SDK and the server may disagree are left out on purpose:
+
+- unusual numerals such as "Inf", "1e999", "1_0" and " 1", and non-ASCII white space;
+- numbers beyond 2^53, tiny or calculated numbers used as text, and division by zero;
+- a `var` path that is calculated, has an empty step, or has an index that is not plain digits;
+- an empty or non-string targeting key, and attributes that are not JSON;
+- variants with a quote, a backslash, <, > or & in their names, or with integers beyond 32 bits;
+- anything beyond the server's limits.
 """
 
 import random

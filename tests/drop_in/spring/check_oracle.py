@@ -17,7 +17,7 @@ JAVA_TIMEOUT_S = 1800
 LISTED = ["", "qa", "prod", "prod,eu"]
 REFUSED = "InvalidConfigDataPropertyException"
 FORMS = ["json", "yml", "properties"]
-# The differences that docs/drop-in.md#spring-cloud-config lists: tree, profiles and name, with the values of Spring and of Guardian.
+# The known differences from Spring's server: tree, profiles and name, with the values of Spring and of Guardian.
 KNOWN = {
     **{("empty", profiles, "nothing"): ("", None) for profiles in LISTED},
     **{("leftover", profiles, "a"): ("default", "base") for profiles in LISTED[1:]},
