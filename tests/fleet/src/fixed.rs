@@ -21,8 +21,9 @@ pub const RARE_SEEDS: &[u64] = &[
     208_278, // A young worker loses its host, and serves again when the cohort opens.
     209_721, // A single recycled worker hangs in the guard, and only its last processes are remembered.
 ];
-/// The same with measures.
+/// The same in scenarios with measures.
 pub const RARE_WORK_SEEDS: &[u64] = &[
+    5_594,   // A single instance gets company that shares its errors, and only its signals show them.
     500_255, // In the guard, all processes exit cleanly and stay away.
     500_403, // Old clients keep exiting before they report the change, and the leader changes.
     501_747, // A single instance gets company, and leaves its pool with more than the share of the rest.

@@ -41,7 +41,8 @@ pub fn find(count: usize, names: &[String]) -> bool {
 
 /// Some faults matter only in rare scenarios, so the search skips the others.
 fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
-    use RolloutFault::{PooledPastForgotten, UnheardRestartReplaced};
+    let rare = RARE_WORK_SEEDS.iter().copied();
+    let likely = (0..FIRST_ROUTE_SEED).filter(move |seed| can_show(&scenario_of(*seed), fault));
 
     if let Some(case) = route_case_of(fault) {
         let has_case = move |seed: &u64| scenario_of(*seed).routes.is_some_and(|routes| routes.case == case);
@@ -53,10 +54,13 @@ fn seeds_for(fault: RolloutFault) -> Box<dyn Iterator<Item = u64>> {
             FIRST_ROUTE_SEED
         };
         Box::new((first..u64::MAX).filter(has_case))
-    } else if matches!(fault, PooledPastForgotten | UnheardRestartReplaced) {
-        Box::new(RARE_WORK_SEEDS.iter().copied())
     } else {
-        Box::new((0..FIRST_ROUTE_SEED).filter(move |seed| can_show(&scenario_of(*seed), fault)))
+        match fault {
+            RolloutFault::UnheardRestartReplaced => Box::new(rare),
+            // The search is slow. It finds a successor when a change of the rules has made the rare seed useless.
+            RolloutFault::PooledPastForgotten => Box::new(rare.chain(likely)),
+            _ => Box::new(likely),
+        }
     }
 }
 
@@ -100,6 +104,24 @@ fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
         }
         RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
         RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),
+        RolloutFault::PooledPastForgotten => may_share_errors_with_company(scenario),
         _ => true,
     }
+}
+
+/// Whether a single instance may get company that shares its errors, with only signals to show them. Measures would
+/// show them without the pool, because each instance has its own history of work.
+fn may_share_errors_with_company(scenario: &Scenario) -> bool {
+    let Some(harm) = scenario.harm.filter(|harm| harm.kind == HarmKind::SharedErrors && !harm.is_in_guard)
+    else {
+        return false;
+    };
+    let gets_company = scenario.has(Disturbance::ScaleOut) || scenario.has(Disturbance::DeployNewNames);
+
+    gets_company
+        && scenario.deployments.iter().enumerate().any(|(at, deployment)| {
+            let is_harmed = harm.target.is_none_or(|target| target == at);
+            let has_only_signals = deployment.work.is_none() && deployment.events_per_second >= 20;
+            deployment.size == 1 && is_harmed && has_only_signals
+        })
 }
