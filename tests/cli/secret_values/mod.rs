@@ -1,6 +1,7 @@
 //! Secret values on the command line.
 
 mod imports;
+mod kills;
 mod moves;
 mod plans;
 mod prompt;

@@ -19,7 +19,7 @@ use crate::layers::{ResolvedConfig, past, present, read_error};
 use crate::ports::{ChangeSignal, Consistency, Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::RequestContext;
-use crate::secrets::{HistoryCover, SecretValues};
+use crate::secrets::{HistoryCover, SecretValues, reduce_killed_flag};
 use domain::access::{Denial, authorize_somewhere};
 use domain::{
     Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource,
@@ -211,6 +211,7 @@ impl ProjectReading<'_> {
             found.filter(|config| reads_all || config.schema.as_ref().is_some_and(SchemaRef::is_flag));
         let Some(mut found) = found else { return Ok(None) };
         self.uses.note_fetch(self.ctx, &self.view.state, &id);
+        reduce_killed_flag(self.ctx, &mut found.config).await?;
         let is_secret = self.reveal(&mut found).await?;
         Ok(Some(FlagConfig { found, is_secret }))
     }

@@ -5,7 +5,8 @@ use super::{KeySelection, ProjectReading};
 use crate::error::Error;
 use crate::layers::ResolvedConfig;
 use crate::request::yield_now;
-use domain::ConfigKey;
+use crate::secrets::reduce_killed_flag;
+use domain::{ConfigKey, Content};
 
 /// A config to evaluate as a flag.
 #[derive(Debug)]
@@ -35,7 +36,20 @@ impl ProjectReading<'_> {
         Ok(configs)
     }
 
-    /// Reveals a config of [`Self::sealed_documents`], also one of an earlier reading with the same version. If it cannot
+    /// The configs of a selection of this reading, to evaluate as flags. They are the same for every caller: a killed flag
+    /// comes without the secrets that it does not need, and all other secrets stay sealed.
+    pub async fn sealed_flags(&self, selection: &KeySelection) -> Result<Vec<ResolvedConfig>, Error> {
+        let mut configs = self.sealed_documents(selection).await?;
+        for found in &mut configs {
+            if found.config.content.as_ref().is_some_and(Content::has_secrets) {
+                reduce_killed_flag(self.ctx, &mut found.config).await?;
+                yield_now().await;
+            }
+        }
+        Ok(configs)
+    }
+
+    /// Reveals a config of [`Self::sealed_flags`], also one of an earlier reading with the same version. If it cannot
     /// be revealed, it fails alone.
     pub async fn revealed_flag(
         &self,

@@ -90,7 +90,10 @@ impl ProjectReading<'_> {
     }
 
     /// The configs of a selection of this reading, with their effective documents as they are stored.
-    pub async fn sealed_documents(&self, selection: &KeySelection) -> Result<Vec<ResolvedConfig>, Error> {
+    pub(super) async fn sealed_documents(
+        &self,
+        selection: &KeySelection,
+    ) -> Result<Vec<ResolvedConfig>, Error> {
         if selection.bytes > SELECTED_BYTES_MAX {
             return Err(too_many(&format!("{SELECTED_BYTES_MAX} bytes")));
         }

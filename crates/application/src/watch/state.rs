@@ -13,7 +13,7 @@ use crate::fleet::WatcherMark;
 use crate::last_use::FollowedKeys;
 use crate::ports::{ChangePosition, ChangeQuery, ChangeSignal, Changes, Consistency, Freshness, View};
 use crate::request::{RequestContext, yield_now};
-use crate::secrets::HistoryCover;
+use crate::secrets::{HistoryCover, reduce_killed_flag};
 use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, KeyFilter, Permission, Revision};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -397,6 +397,8 @@ impl StateWatch {
         if !config.content.as_ref().is_some_and(Content::has_secrets) {
             return Ok(StateEntry::Version(config));
         }
+
+        Box::pin(reduce_killed_flag(&self.ctx, Arc::make_mut(&mut config))).await?;
         match Box::pin(self.watches.secrets.serve(&self.ctx, view, Arc::make_mut(&mut config))).await {
             Ok(()) => Ok(StateEntry::Version(config)),
             Err(error @ (Error::Forbidden(_) | Error::Secret(_))) => {

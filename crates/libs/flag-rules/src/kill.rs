@@ -98,6 +98,30 @@ pub fn without_kill<'text>(layer: &JsonNode<'text>, is_merged: bool) -> JsonNode
     flag
 }
 
+/// The text of a killed flag without the values at the pointers `secrets`. It serves the same variant. `None` if the flag
+/// is not killed, or if its kill or that variant has a secret.
+pub fn public_kill<'a>(flag: &str, secrets: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    let mut flag = exact_json::parse(flag)?;
+    for pointer in secrets {
+        // An object without its secret member would be another value, so the whole variant goes.
+        let variant = pointer.strip_prefix("/variants/").and_then(|rest| rest.split_once('/'));
+        match variant {
+            Some((name, _)) => flag.remove_place(&format!("/variants/{name}")),
+            None => flag.remove_place(pointer),
+        }
+    }
+
+    let served = kill_variant(&flag).filter(|_| is_killed(&flag))?;
+    member(member(&flag, "variants")?, &served)?;
+
+    // The kept rule and the default may name a removed variant, and `Flag::parse` refuses that.
+    let Ok(JsonNode::Array(mut kill)) = flag.place("/targeting/if").cloned() else { return None };
+    kill[2] = JsonNode::null();
+    flag.set_place("/defaultVariant", kill[1].clone());
+    flag.set_place("/targeting/if", JsonNode::Array(kill));
+    Some(flag.text())
+}
+
 /// The text by which two versions of a layer are compared. Its rule has no kill and no copies of segments, and the
 /// variant of the kill is a value of its own, at [`KILL_POINTER`].
 pub fn compared_form(layer: &str, is_merged: bool) -> Option<String> {
@@ -262,6 +286,49 @@ mod tests {
         };
         assert_eq!(keep(layer, r#"{"targeting":{"var":"beta","in":null}}"#, true), merged("killed", other));
         assert_eq!(keep(layer, "{}", true), merged("killed, rule inherited", json!(1)));
+    }
+
+    #[test]
+    fn a_public_kill_is_a_flag_without_the_secrets() {
+        let killed = flag(&[
+            kill("off", &rule()),
+            json!({ "variants": { "on": "sealed", "a/b": { "pin": "sealed" }, "off": {}, "old": {} } }),
+            json!({ "defaultVariant": "on", "description": "sealed" }),
+            json!({ "metadata": { "team": "web", "pin": "sealed" } }),
+        ]);
+        let expected = flag(&[
+            kill("off", &Value::Null),
+            json!({ "variants": { "off": {}, "old": {} }, "metadata": { "team": "web" } }),
+        ]);
+        let value = |text: &str| serde_json::from_str::<Value>(text).expect("JSON");
+        let secrets = ["/variants/on", "/variants/a~1b/pin", "/description", "/metadata/pin"];
+
+        for default in [None, Some("/defaultVariant")] {
+            let public = public_kill(&killed, secrets.into_iter().chain(default)).expect("a public flag");
+            assert_eq!(value(&public), value(&expected));
+            let parsed = crate::Flag::parse(&public).expect("a valid flag");
+            let result = parsed.evaluate("cart", &crate::FlagContext::default(), 0).expect("a result");
+            assert_eq!((result.variant, result.reason), ("off", crate::FlagReason::TargetingMatch));
+        }
+    }
+
+    #[test]
+    fn a_public_kill_needs_a_kill_and_a_variant_without_secrets() {
+        let killed = || kill("off", &rule());
+        let is_public = |edits: &[Value], secret| public_kill(&flag(edits), [secret]).is_some();
+
+        assert!(is_public(&[killed()], "/variants/on"));
+        assert!(is_public(
+            &[json!({ "targeting": { "if": ["killed, rule inherited", "off", 1] } })],
+            "/variants/on"
+        ));
+        assert!(!is_public(&[], "/variants/on"));
+        assert!(!is_public(&[killed(), json!({ "state": "DISABLED" })], "/variants/on"));
+        for secret in
+            ["/variants/off", "/variants/off/pin", "/variants", "/state", "/targeting", "/targeting/if"]
+        {
+            assert!(!is_public(&[killed()], secret), "{secret}");
+        }
     }
 
     #[test]

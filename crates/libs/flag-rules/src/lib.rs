@@ -3,6 +3,9 @@
 //! Targeting follows the evaluator of flagd (the Go module `flagd/core` 0.19.3), also where that departs from the
 //! JavaScript original of `JsonLogic`. `tests/drop_in/flagd` compares the two. The crate knows nothing of configs,
 //! requests or clocks.
+//!
+//! Unlike flagd, it serves variants with a quote, a backslash, `<`, `>` or `&` in their names, and does not read
+//! `"0x1p4"` as a number.
 
 mod branches;
 mod bucketing;
@@ -41,8 +44,8 @@ pub use exact_copy::{current_copy, rehashed_segments};
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
 pub use kill::{
-    KILL_POINTER, begins_kill, compared_form, forces_on, is_plain_kill, overrides_kill, with_kill_of,
-    without_kill,
+    KILL_POINTER, begins_kill, compared_form, forces_on, is_plain_kill, overrides_kill, public_kill,
+    with_kill_of, without_kill,
 };
 pub use rule_doubts::{DoubtfulRule, RuleDoubt, doubtful_rules};
 pub use segment::{

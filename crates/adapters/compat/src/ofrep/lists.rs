@@ -86,7 +86,7 @@ impl FlagList {
         let is_sealed =
             |found: &ResolvedConfig| found.config.content.as_ref().is_some_and(Content::has_secrets);
         let (sealed, public): (Vec<_>, Vec<_>) =
-            reading.sealed_documents(&selection).await?.into_iter().partition(is_sealed);
+            reading.sealed_flags(&selection).await?.into_iter().partition(is_sealed);
 
         let bytes = selection.bytes;
         let cache = cache.clone();
