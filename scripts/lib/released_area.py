@@ -41,17 +41,21 @@ class Area(ABC):
         body = {"operations": [put_operation(key, content)], "message": f"change {key}", **members}
         return int(self.send("POST", "/changes", body, headers)["id"])
 
-    def approve_as(self, headers: Headers, change: int) -> int:
-        digest = self.send("GET", f"/changes/{change}?brief=true")["digest"]
-        self.send("POST", f"/changes/{change}/approvals", {"digest": digest}, headers)
-        return change
+    def change(self, handle: str) -> str:
+        return f"/changes/{self.handles[handle]}"
+
+    def newest_change(self) -> int:
+        return max(int(change["id"]) for change in self.send("GET", "/changes")["items"])
+
+    def step(self, handle: str, step: str) -> None:
+        self.send("POST", f"{self.change(handle)}/{step}")
 
     def wait_for(self, path: str, member: str, value: Any) -> None:
         wait(f"{self.path}{path} has the {member} {value}", lambda: self.send("GET", path).get(member) == value, 0.1)
 
     def record_changes(self) -> None:
         for change in self.send("GET", "/changes")["items"]:
-            is_guarded = (change.get("guard") or {}).get("state") == "watching"
+            is_guarded = (change.get("guard") or {}).get("state") in ("watching", "waiting")
             is_closed = change["state"] not in ("open", "rolling") and not is_guarded
             # The progress of a rollout depends on reports, which are only in memory.
             without = COMPUTED if is_closed else (*COMPUTED, "rollout")

@@ -6,9 +6,10 @@ from typing import Any
 from released_api import wait
 from released_area import Area, put_operation
 
-ZONE_A = {"selector": {"zone": "a"}, "bake_seconds": 0}
 EVERYONE = {"bake_seconds": 0}
 DAY_S = 86400
+# A rollout with this plan stays in its only stage.
+HELD_PLAN: dict[str, Any] = {"stages": [EVERYONE | {"manual": True}], "untested": "allow", "timeout_seconds": DAY_S}
 
 
 class Host:
@@ -17,6 +18,8 @@ class Host:
     def __init__(self, area: Area, environment: str, name: str, bad_percent: int | None = None) -> None:
         self.area, self.path, self.name = area, f"/environments/{environment}", name
         self.health = {"state": "ok"}
+        # What it has last read.
+        self.content: Any = None
         # Further members of its reports.
         self.members: dict[str, Any] = {}
         # With a `bad_percent`, each report counts 100 further events.
@@ -26,7 +29,8 @@ class Host:
         """Reads and reports once. Returns whether it runs a candidate."""
         revision = self.area.api.send("GET", "/cluster")["revision"]
         identity = {"Guardian-Instance": f'"{self.name}";zone="{self.name[0]}"'}
-        change = self.area.send("GET", f"{self.path}/configs/web", None, identity).get("change_request")
+        config = self.area.send("GET", f"{self.path}/configs/web", None, identity)
+        self.content, change = config["content"], config.get("change_request")
         report = {"boot_id": "1", "labels": {"zone": self.name[0]}, "applied_revision": revision, "sdk": "released/1",
                   "pending": [], "health": self.health,
                   "changes": [{"id": change, "state": "applied"}] if change else []}
@@ -36,31 +40,33 @@ class Host:
         self.area.send("PUT", f"{self.path}/instances/{self.name}", report | self.members)
         return bool(change)
 
+    def leave(self) -> None:
+        self.area.send("DELETE", f"{self.path}/instances/{self.name}")
+
 
 class Staged:
     """A rollout that changes the config `web` from 1 to 2, in an environment with the name of its handle."""
 
-    def __init__(self, area: Area, name: str, hosts: str = "", **members: Any) -> None:
+    def __init__(self, area: Area, name: str) -> None:
         self.area, self.name = area, name
         area.send("POST", "/environments", {"name": name})
-        area.put("web", 1, name, **members)
-        self.hosts = {host: Host(area, name, host) for host in hosts.split()}
+        area.put("web", 1, name)
+        self.hosts: dict[str, Host] = {}
 
-    def submit(self, *stages: dict[str, Any], put: dict[str, Any] | None = None, **terms: Any) -> int:
+    def start(self, *stages: dict[str, Any], **terms: Any) -> None:
         # The second report gives the rates of signals.
         for host in 2 * list(self.hosts.values()):
             host.follow()
-        body = {"operations": [put_operation("web", 2, self.name) | (put or {})],
+        body = {"operations": [put_operation("web", 2, self.name)],
                 "plan": {"stages": stages, "timeout_seconds": DAY_S, **terms}}
-        self.area.handles[self.name] = change = int(self.area.send("POST", "/changes", body)["id"])
-        return change
+        self.area.handles[self.name] = self.area.send("POST", "/changes", body)["id"]
+        self.area.step(self.name, "apply")
 
-    def start(self, *stages: dict[str, Any], put: dict[str, Any] | None = None, **terms: Any) -> None:
-        self.submit(*stages, put=put, **terms)
-        self.step("apply")
-
-    def step(self, step: str, headers: dict[str, str] | None = None) -> Any:
-        return self.area.send("POST", f"/changes/{self.area.handles[self.name]}/{step}", None, headers)
+    def report_for(self, seconds: int) -> None:
+        for _ in range(seconds):
+            for host in self.hosts.values():
+                host.follow()
+            time.sleep(1)
 
     def play(self, state: str, pause_s: float = 0.1, *, holds: Callable[[], bool] = lambda: True) -> None:
         """Lets the instances report until the request or its guard has this state, and the condition holds."""
@@ -71,14 +77,15 @@ class Staged:
 
         wait(f"the rollout {self.name} of {self.area.name} is {state}", is_done, pause_s)
 
-    def reach(self, host: str) -> None:
-        """Plays until this instance runs the candidate."""
-        self.play("rolling", holds=self.hosts[host].follow)
+    def remove_hosts(self) -> None:
+        """Otherwise they would be lost, and open an alert."""
+        for host in self.hosts.values():
+            host.leave()
 
 
 def state_of(area: Area, handle: str) -> str:
     """The state of the guard of a request, or else that of the request."""
-    request = area.send("GET", f"/changes/{area.handles[handle]}?brief=true")
+    request = area.send("GET", f"{area.change(handle)}?brief=true")
     return str((request.get("guard") or request)["state"])
 
 
@@ -102,17 +109,8 @@ def with_past(area: Area, name: str, seconds: int) -> Staged:
     """Returns when the workers `a` and `b` have run well for this long."""
     rollout = Staged(area, name)
     rollout.hosts = {host: Worker(area, name, host) for host in "ab"}
-    for _ in range(seconds):
-        for host in rollout.hosts.values():
-            host.follow()
-        time.sleep(1)
+    rollout.report_for(seconds)
     return rollout
-
-
-def remove_hosts(rollout: Staged) -> None:
-    """Otherwise they would be lost, and open an alert."""
-    for host in rollout.hosts.values():
-        rollout.area.send("DELETE", f"{host.path}/instances/{host.name}")
 
 
 def has_alert(area: Area, kind: str) -> bool:

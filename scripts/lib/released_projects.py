@@ -27,13 +27,13 @@ class Keys:
     revoked: str
 
 
-def fill_project(api: Api, name: str) -> Keys:
+def fill_project(api: Api, name: str, **of_prod: bool) -> Keys:
     """Creates a project with each kind of change."""
     project = f"/projects/{name}"
     configs = f"{project}/environments/default/configs"
     api.send("POST", "/projects", {"name": name, "display_name": f"Projekt {name} \u00fc"})
     api.send("PATCH", project, {"quotas": {"documents": 500}})
-    api.send("POST", f"{project}/environments", {"name": "prod"})
+    api.send("POST", f"{project}/environments", {"name": "prod", **of_prod})
     api.send("POST", f"{project}/schemas", {"name": "port", "schema": {"type": "integer", "maximum": 65535}})
     api.send("POST", f"{project}/schemas", {"name": "service", "schema": SERVICE})
     api.send("PUT", f"{configs}/web", {"content": {"port": 80}, "schema": {"name": "service"}}, CREATE)

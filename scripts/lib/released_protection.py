@@ -1,55 +1,58 @@
-"""Automatic policies, changes without stages, and secret fields without a value in the released data."""
-from typing import Any
-
+"""Protection by name, environments in order, inherited contracts and ended secrets in the released data."""
+from released_api import Api, bearer
 from released_area import DEFAULT, Area, put_operation
-from released_cohorts import DAY_S, EVERYONE
-from released_projects import ANY
+from released_cohorts import Host
 
-FLAG = {"state": "ENABLED", "variants": {"on": True, "off": False}, "defaultVariant": "on"}
-PLAN = {"stages": [EVERYONE | {"manual": True}], "untested": "allow", "timeout_seconds": DAY_S}
+ENVIRONMENTS = "staging", "prod", "prod-eu", "prod-us"
 
 
 class Protection(Area):
-    """`default` has an automatic policy. That of `reviewed` also demands an approval."""
+    """`prod` has the policy of its name. `prod-us` follows `prod-eu`, which has an exception that keeps its plan."""
+
+    def __init__(self, api: Api, name: str) -> None:
+        super().__init__(api, name)
+        self.put("web", 1)
+        self.put("limit", 1)
 
     def fill(self) -> None:
-        self.send("POST", "/environments", {"name": "reviewed"})
-        self.put("cart", FLAG, schema={"name": "guardian.flag"})
-        for environment, approvals in (("default", 0), ("reviewed", 1)):
-            for key, value in (("back", 1), ("back", 2), ("web", 1), ("web", 2)):
-                self.put(key, value, environment)
-            policy = {"approvals": approvals, "automatic": True, "min_plan": PLAN}
-            self.send("PUT", f"/environments/{environment}/policy", policy)
+        self.send("PUT", f"{DEFAULT}/configs/limit/contracts/shop", {"schema": {"type": "integer"}})
+        for name in ENVIRONMENTS:
+            self.send("POST", "/environments", {"name": name, "base": "default"})
+        plan = self.send("GET", "/environments/prod/policy")["min_plan"]
+        policy = {"approvals": 0, "automatic": True, "min_plan": plan}
+        exception = {"keys": ["price"], "approvals": 1}
+        self.send("PUT", "/environments/prod-eu/policy", policy | {"exceptions": [exception]})
+        self.send("PUT", "/environments/prod-us/policy", policy | {"after": ["prod-eu"]})
 
-        self.put("cart", FLAG | {"targeting": {"if": ["killed", "off", None]}})
-        self.roll_back("default", "")
-        self.handles["rollback"] = self.roll_back("reviewed", "?propose=true")["id"]
-
-        body = {"operations": [put_operation("new", 1)], "plan": PLAN | {"ignore_routes": ["GET /old"]}}
-        self.handles["ignoring"] = self.send("POST", "/changes", body)["id"]
-        self.send("POST", f"/changes/{self.handles['ignoring']}/apply")
-        self.wait_for(f"/changes/{self.handles['ignoring']}", "stage", 1)
-
-    def roll_back(self, environment: str, query: str) -> Any:
-        return self.send("POST", f"/environments/{environment}/configs/back/rollback{query}", {"to_version": 1}, ANY)
+        hosts = [Host(self, name, "a") for name in ENVIRONMENTS]
+        for host in hosts:
+            host.follow()
+        self.handles["ordered"] = self.send("POST", "/changes", {"operations": [put_operation("web", 2)]})["id"]
+        for host in hosts:
+            host.leave()
 
     def record(self) -> None:
         self.record_changes()
-        for environment in ("default", "reviewed"):
-            self.api.record(f"{self.path}/environments/{environment}/policy")
-        for key in ("cart", "back"):
-            self.api.record_list(f"{self.path}{DEFAULT}/configs/{key}/history")
+        for name in ENVIRONMENTS[1:]:
+            self.api.record(f"{self.path}/environments/{name}/policy")
 
 
-class EmptySeals(Area):
-    """The password of `db` is secret, and has no value. `copied` and `moved` come from it."""
+class EndedSecrets(Area):
+    """An API key has made a request, an assistant and an invitation, and was then rotated without an overlap."""
 
     def fill(self) -> None:
-        self.put("db", {"host": "a", "password": "first"}, secrets=["/password"])
-        self.put("db", {"host": "a"})
-        self.send("POST", "/copies", {"from": "db", "to": "copied"})
-        self.send("POST", "/copies", {"from": "db", "to": "moved", "move": True})
+        permissions = ["config:document:read", "config:document:write", "change:request:propose",
+                       "project:member:write"]
+        self.api.send("PUT", f"/roles/{self.name}", {"description": "Reads", "permissions": permissions[:1]})
+        key = self.send("POST", "/api-keys", {"name": "leaked", "permissions": permissions})
+        leaked, email = bearer(key["key"]), f"{self.name}@example.org"
+        self.handles["request"] = self.propose("web", 1, leaked)
+        assistant = {"name": "assistant", "permissions": [], "assistant": True}
+        self.handles["assistant"] = self.send("POST", "/api-keys", assistant, leaked)["key"]
+        body = {"email": email, "role": {"role": self.name, "project": self.name}}
+        invitation = self.api.send("POST", "/invitations", body, leaked)
+        self.handles |= {"email": email, "invitation": invitation["token"]}
+        self.send("POST", f"/api-keys/{key['id']}/rotate?overlap_seconds=0")
 
     def record(self) -> None:
-        for key in ("copied", "moved"):
-            self.api.record(f"{self.path}{DEFAULT}/configs/{key}?version=1")
+        self.record_changes()

@@ -33,15 +33,6 @@ def create_user(api: Api, email: str) -> str:
     return str(api.send("POST", "/users", {"email": email, "name": "A User", "password": PASSWORD})["id"])
 
 
-class Administrator:
-    """A new user who is an administrator of the platform, and is signed in."""
-
-    def __init__(self, api: Api, name: str) -> None:
-        self.id = create_user(api, f"{name}@example.org")
-        api.send("PUT", f"/members/{self.id}", {"role": "platform-admin"})
-        self.headers = bearer(json.loads(sign_in(api, name).text)["access_token"])
-
-
 def one_time_code(secret: str) -> str:
     """The current code by RFC 6238."""
     mac = hmac.digest(base64.b32decode(secret), (int(time.time()) // 30).to_bytes(8, "big"), "sha1")

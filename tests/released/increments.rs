@@ -75,11 +75,14 @@ chains! {
     increments_of_format_4_are_restored = "0.3.0-plain",
     increments_of_format_5_are_restored = "0.4.0-plain",
     increments_of_format_6_are_restored = "0.5.0-plain",
+    increments_of_format_7_are_restored = "0.6.0-plain",
     encrypted_increments_from_format_2_to_3_are_restored = "0.1.0-encrypted",
     encrypted_increments_from_format_3_to_4_are_restored = "0.2.0-encrypted",
     encrypted_increments_from_format_4_to_5_are_restored = "0.3.0-encrypted",
     encrypted_increments_from_format_5_to_6_are_restored = "0.4.0-encrypted",
     encrypted_increments_of_format_6_are_restored = "0.5.0-encrypted",
+    encrypted_increments_from_format_6_to_7_are_restored = "0.6.0-upgraded-encrypted",
+    encrypted_increments_of_format_7_are_restored = "0.6.0-encrypted",
 }
 
 #[test]

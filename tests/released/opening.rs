@@ -3,7 +3,7 @@
 use crate::archive::{Archive, run};
 use crate::compare::check_responses;
 use crate::node::UpgradedNode;
-use crate::{format_3, format_4, format_5, format_6, users, writes};
+use crate::{format_3, format_4, format_5, format_6, format_7, users, writes};
 use domain::FORMAT_VERSION_MAX;
 use std::collections::BTreeSet;
 use testkit::workspace;
@@ -22,6 +22,7 @@ async fn check_upgrade(node: &UpgradedNode) {
         4 => Box::pin(format_4::use_capabilities(node)).await,
         5 => Box::pin(format_5::use_capabilities(node)).await,
         6 => Box::pin(format_6::use_capabilities(node)).await,
+        7 => Box::pin(format_7::use_capabilities(node)).await,
         _ => {}
     }
     writes::check_writes(node, 1).await;
@@ -92,6 +93,8 @@ archives! {
     format_5_opens_with_postgres = "0.4.0-postgres",
     format_6_opens_with_sqlite = "0.5.0-sqlite",
     format_6_opens_with_postgres = "0.5.0-postgres",
+    format_7_opens_with_sqlite = "0.6.0-sqlite",
+    format_7_opens_with_postgres = "0.6.0-postgres",
 }
 
 async fn check_backup(name: &str) {
@@ -123,6 +126,11 @@ async fn a_backup_of_format_5_is_restored() {
 #[tokio::test]
 async fn a_backup_of_format_6_is_restored() {
     check_backup("0.5.0-sqlite").await;
+}
+
+#[tokio::test]
+async fn a_backup_of_format_7_is_restored() {
+    check_backup("0.6.0-sqlite").await;
 }
 
 #[test]
