@@ -52,7 +52,10 @@ class Instance(ABC):
 
 
 class Agent(Instance):
-    """A process that writes the config to a file. Each reload appends that file to `served`."""
+    """A process that writes the config to a file. Each reload appends that file to `served`.
+
+    Its health check fails for the number of BAD, and for a number in the file `harmful`.
+    """
 
     def __init__(self, stack: ExitStack, program: Path, name: str, servers: list[str], project: str, key: str) -> None:
         folder = HOME / name
@@ -64,7 +67,9 @@ class Agent(Instance):
         (folder / "key").touch(0o600)
         (folder / "key").write_text(key)
         reload = ["sh", "-c", 'cat "$0" >> "$1"', str(self.file), str(self.served)]
-        health = ["grep", "-q", "[1-9]", str(self.file)]
+        self.harmful = folder / "harmful"
+        self.harmful.touch()
+        health = ["sh", "-c", 'grep -q "[1-9]" "$0" && ! grep -qf "$1" "$0"', str(self.file), str(self.harmful)]
         (folder / "agent.toml").write_text(f"""
             [context]
             servers = {json.dumps(servers)}
@@ -132,10 +137,10 @@ class Fleet:
         self.roll_out(STAGED, [*zones, {"bake_seconds": 0, "manual": True}])
         self.enter_stage()
 
-    def roll_out(self, value: int, stages: list[Any]) -> None:
+    def roll_out(self, value: int, stages: list[Any], **terms: Any) -> None:
         put = {"op": "put", "environment": "default", "key": "web", "content": document(value),
                "expected_version": "any"}
-        request = self.call("POST", "/changes", {"operations": [put], "plan": {"stages": stages}}).json()
+        request = self.call("POST", "/changes", {"operations": [put], "plan": {"stages": stages, **terms}}).json()
         self.change = f"/changes/{request['id']}"
         self.call("POST", f"{self.change}/apply")
 
@@ -172,9 +177,10 @@ class Fleet:
         self.check_values()
         self.check_stable(STAGED, 2)
 
-    def roll_out_with_bakes(self) -> None:
+    def roll_out_with_bakes(self, **terms: Any) -> None:
         """A bake ends only if the leader learns of reports in which nothing but counters has changed."""
-        self.roll_out(STAGED, [{"percent": 100 // INSTANCES, "bake_seconds": BAKE_S}, {"bake_seconds": BAKE_S}])
+        stages = [{"percent": 100 // INSTANCES, "bake_seconds": BAKE_S}, {"bake_seconds": BAKE_S}]
+        self.roll_out(STAGED, stages, **terms)
         self.wait_for("it is applied", lambda request: request["state"] == "applied")
         for history in self.histories:
             history.append(STAGED)
