@@ -4,7 +4,7 @@ info:
   description: |-
     A distributed, strongly consistent config service.
 
-    Every error response is a problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for a body.
+    Every error response is a problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for a body. Lists and exports support gzip and zstd. A single config is never compressed, because its `ETag` identifies exact bytes.
 
     Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,
     `RateLimit-Policy` and `traceresponse`.
@@ -245,7 +245,10 @@ paths:
     get:
       tags: [audit]
       summary: Read the audit forwards
-      description: Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that match.
+      description: |-
+        Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that
+        match. Store `cursor`, and repeat while `has_more` is true, even after an empty page. If a cursor is refused
+        after a pruning or a restore, continue with `after=start`, and skip the records whose `head` you have.
       operationId: list_audit_events
       parameters:
       - $ref: '#/components/parameters/AfterQuery'
@@ -2987,7 +2990,9 @@ paths:
       summary: Report the state of an instance
       description: |-
         Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
-        memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys.
+        memory, and needs no leader. Needs `fleet:instance:report` and the permission to read its keys. Reports have
+        their own rate limit: 60,000 in 10 seconds for each principal and node, or none if `limits.write_per_second` is
+        0.
       operationId: report_instance
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3325,6 +3330,10 @@ paths:
         only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
         needs the `end` line. It also deletes items that the file lacks, within the scope of the export. Contracts and
         policies are added last, and only where the project has none.
+
+        An import may take 9 minutes. Schema versions may get new numbers, and pinned configs follow them. If the
+        project has the schema with another history, only the newest version is added, and configs pinned to a skipped
+        version are refused. A `$ref` is never rewritten.
       operationId: import_project
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3398,7 +3407,9 @@ paths:
     post:
       tags: [api-keys]
       summary: Create a join token
-      description: A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`.
+      description: |-
+        A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`. A project may
+        have 1,000 join tokens that can still be used, and 20,000 enrolled instances.
       operationId: create_join_token
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3720,7 +3731,11 @@ paths:
     post:
       tags: [schemas]
       summary: Create a schema
-      description: Keywords that check nothing, such as misspelt ones, are accepted and listed in `warnings`.
+      description: |-
+        A near miss of a keyword or a format is refused as the hazard `unknown_keyword`. Other keywords that check
+        nothing are listed in `warnings`. Schemas that refer to each other must have the same draft and different values
+        of `$id`, and must not form a cycle. Checking one document may take 20,000,000 steps. Numbers may have 1,000
+        digits, and an exponent within ±1,000.
       operationId: create_schema
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -4097,7 +4112,9 @@ paths:
       summary: Create a trust rule
       description: |-
         A pod or a CI job whose own token satisfies the rule can exchange it for a short-lived token. The issuer is not
-        contacted before the first exchange.
+        contacted before the first exchange. Nodes then cache its keys for ten minutes, or an hour during an outage. A
+        rule cannot permit creating API keys, webhooks, join tokens or rules, or granting roles. Its creator cannot
+        approve the change requests of its jobs. A project may have 100 trust rules.
       operationId: create_trust_rule
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -4201,6 +4218,9 @@ paths:
       description: |-
         It receives the events from now on: at least once, in order, signed as in Standard Webhooks. The caller must be
         allowed to read all that it covers. Only this response contains the `secret`.
+
+        A redirect counts as a failure. Retries pause for 1 s, doubling up to a minute, or as `Retry-After` asks, up to
+        an hour. The audit entries of undelivered events are not pruned while the webhook is enabled.
       operationId: create_webhook
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -6803,6 +6823,12 @@ components:
         digest: {type: string, description: The digest of the file that was last applied.}
         key: {type: string, description: The config key.}
         pending: {type: boolean, description: Whether a change from a folder is rolling out or queued for it.}
+        proposed:
+          type: array
+          items: {$ref: '#/components/schemas/ProposedFile'}
+          description: |-
+            The caller's own requests from a folder that will write it by themselves once they are approved, or once a freeze
+            ends. Withdraw those whose file has changed since.
       example:
         digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         key: checkout.limits
@@ -7962,7 +7988,10 @@ components:
           description: '`used` if a program has used it in the last 7 days, or else `unused` or `unknown`.'
         unknown_reason:
           type: string
-          description: 'For `unknown`: `bulk`, `new_record`, `segment`, `no_access` or `no_database`. Later releases may add reasons.'
+          description: |-
+            For `unknown`: `bulk` if a program has read the key without saying whether it uses it, `new_record` if uses have
+            been recorded for less than 7 days, `segment` for a segment, `no_access` if the caller may not read an inheriting
+            environment, or `no_database`. Later releases may add reasons.
         unused_since:
           type: string
           format: date
@@ -8009,7 +8038,18 @@ components:
       required: [principal, limit, refused, last_refused_at]
       properties:
         last_refused_at: {type: string, format: date-time, description: When the last one was refused.}
-        limit: {type: string, description: 'The name of the limit, such as `read`, `write` or `requests`.'}
+        limit:
+          type: string
+          description: |-
+            The name of the limit, such as `read`, `write` or `requests`.
+
+            `requests` counts requests in progress, of which a project may use 80 % of `limits.requests_max`.
+            `large_commands` follows `limits.large_mib_per_second`, `answer_bytes` follows
+            `limits.answer_mib_per_principal`, and `answer_bytes_of_node` follows `limits.answer_mib`. `large_documents`
+            allows a project one diff, or one document above 64 KiB, at a time. `imports` allows one for a project and four
+            on a node, and `exports` two and eight. `proposals`, `read_barriers`, `password_hashes` and `connections` are
+            queues of the node. `identity_database` means that the database has not caught up with the cluster's state, and
+            `plan_check` that the check of a plan took too long.
         principal: {type: string, description: '`user:<id>` or `api-key:<id>`, as in the audit.'}
         project: {type: string, description: The project of an API key.}
         refused:
@@ -9987,6 +10027,14 @@ components:
         The resolution of conflicts in a promotion: `from` takes the values of the source, `to` keeps those of the target,
         and `copy` replaces the whole document.
       enum: [from, to, copy]
+    ProposedFile:
+      type: object
+      description: The file that a change request would apply.
+      required: [change_request]
+      properties:
+        change_request: {type: integer, format: int64, description: The id of the request., minimum: 0}
+        digest: {type: string, description: The digest of the file. Absent if the request deletes the config.}
+      example: {change_request: 7, digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab}
     Provider:
       type: object
       description: An identity provider.
@@ -11798,7 +11846,30 @@ components:
       properties:
         code:
           type: string
-          description: The stable code, such as `kill_ended` or `frozen`. Later releases may add codes.
+          description: |-
+            The stable code. Later releases may add codes.
+
+            - `rollout_aborted`: a kill or a rollback aborts a rollout of its key.
+            - `overtaken`: the change makes an open or scheduled request stale.
+            - `kept`: a write keeps a kill, a rollback keeps a newer secret, or an import keeps a policy or a contract.
+            - `kill_ended`: a killed flag no longer serves the variant of its kill.
+            - `change_missed`: the change alters nothing in an environment that overrides the flag or has the document
+              already.
+            - `partial_rollback`: a rollback restores only some configs of the last change, so it takes stages.
+            - `harm_repeated`: Guardian has aborted or undone a rollout of the same content.
+            - `frozen`: a freeze holds the change, now or at its scheduled time.
+            - `access_changed`: a credential covers only one of the old and the new key of a config.
+            - `key_in_use`: the change removes by name a key that a program has used in the last 7 days.
+            - `untested`: only clients without reports read the change, so only an alarm can undo it.
+            - `unusable_permission`: a permission cannot apply in the scope of an API key or a join token.
+            - `incomplete`: some warnings are not listed, documents beyond 32 MiB were not examined, or an import has left
+              out contracts or policies.
+
+            Only dry runs, plans and change requests have these:
+
+            - `unmatched_exception`: an exception of a policy matches no config.
+            - `schema_missing`: a config has no schema, but another environment has bound its key to one.
+            - `unbound_flag`: a document has the shape of a flag, but no schema.
         environment: {type: string, description: The environment that it is about.}
         key: {type: string, description: The key of the config that it is about.}
         message: {type: string, description: One line for people. Its wording may change.}
@@ -11998,7 +12069,11 @@ components:
     WebhookResult: {allOf: [{$ref: '#/components/schemas/Webhook'}, {$ref: '#/components/schemas/DryRun'}]}
     WeeklyFreeze:
       type: object
-      description: A freeze that is in force whenever the clocks of a time zone show a time from `from` until `until`.
+      description: |-
+        A freeze that is in force whenever the clocks of a time zone show a time from `from` until `until`.
+
+        If the clocks skip its start, it begins when they resume, and in a repeated hour it happens twice. The policy stores
+        the zone's offsets through 2099; storing newer ones counts as loosening it.
       required: [from, until, time_zone, reason]
       properties:
         from:
@@ -12271,7 +12346,10 @@ components:
     AllowQuery:
       name: allow
       in: query
-      description: The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
+      description: |-
+        The hazards that must not refuse the change, separated by commas. The refusal `unsafe_change` names its hazard.
+        A change is judged once, when its author sends it, and only by what it makes new, so a stored document stays
+        writable.
       schema: {type: string, maxLength: 200, pattern: '^[a-z_]+(,[a-z_]+)*$'}
       example: in_use
     ApiKeyPath:
@@ -12802,7 +12880,7 @@ components:
       description: 'For a stale read: milliseconds since this node last heard from a leader'
     Guardian-Warning:
       schema: {type: string}
-      description: A warning, such as of a scheduled request that the change stops. May be repeated
+      description: A warning, such as of a scheduled request that the change stops. Up to ten are sent
     Guardian-Warning-Codes:
       schema: {type: string}
       description: The codes of these warnings in their order, separated by commas

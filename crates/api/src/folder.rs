@@ -53,4 +53,20 @@ pub struct FileMarkBody {
     pub digest: Option<String>,
     /// Whether a change from a folder is rolling out or queued for it.
     pub pending: bool,
+    /// The caller's own requests from a folder that will write it by themselves once they are approved, or once a freeze
+    /// ends. Withdraw those whose file has changed since.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub proposed: Vec<ProposedFileBody>,
+}
+
+/// The file that a change request would apply.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"change_request": 7,
+    "digest": "9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab"})))]
+pub struct ProposedFileBody {
+    /// The id of the request.
+    pub change_request: u64,
+    /// The digest of the file. Absent if the request deletes the config.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub digest: Option<String>,
 }

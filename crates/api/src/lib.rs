@@ -120,7 +120,7 @@ pub use environment::{
     BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, LayerBody, LayerModeBody,
     NewEnvironment,
 };
-pub use folder::{FileMarkBody, FolderChangeBody, FolderFileBody};
+pub use folder::{FileMarkBody, FolderChangeBody, FolderFileBody, ProposedFileBody};
 pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, OrganisationPut, OwnedProjectBody};
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};

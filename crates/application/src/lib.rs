@@ -72,7 +72,7 @@ pub use cohorts::{RolloutPhase, RolloutProgress};
 pub use commit::{ChangeResult, ChangeWarning, CommitMode, Effect, StoppedRequests, WarningCode};
 pub use configs::{
     CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, FileMark,
-    PATCH_OPERATIONS_MAX, Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
+    PATCH_OPERATIONS_MAX, Patch, PatchConfig, ProposedFile, PutConfig, Rollback, WrittenConfig,
 };
 pub use contracts::Contracts;
 pub use documents::{

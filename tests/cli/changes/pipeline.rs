@@ -88,6 +88,44 @@ async fn a_replaced_request_is_withdrawn_and_exits_with_10() {
 }
 
 #[tokio::test]
+async fn a_later_commit_withdraws_the_requests_of_the_files_that_it_changes() {
+    let team = Team::new().await;
+    let commit = |key: &str, content: &str| {
+        team.author.write(&format!("config/prod/{key}.json"), content);
+        team.author.run_line(&format!("{APPLY} --prune --wait-timeout 1s"))
+    };
+    let open = || team.author.run_line("change list -o name").ok();
+    let first = start(&team.author, "").await;
+
+    commit("web", "3").fails(15);
+    assert!(first.end().await.fails(10).contains("the file of prod/web has changed since"));
+    commit("new", "1").fails(15);
+    assert_eq!(open(), "3\n2", "the file of request 2 is unchanged");
+
+    // Both commits are reverted. Requests that are not from the folder, or that do not start by themselves, stay.
+    team.author.run_line("set web 4 --propose --wait --wait-timeout 1s").fails(15);
+    team.author.run_line("apply -f config --propose").ok();
+    std::fs::remove_file(team.author.path("config/prod/new.json")).expect("the file exists");
+    assert_eq!(commit("web", "1").ok(), "No changes.");
+    assert_eq!(open(), "5\n4");
+    assert_eq!(team.web(), "1");
+}
+
+#[tokio::test]
+async fn two_commits_that_are_approved_in_their_order_are_both_applied() {
+    let team = Team::new().await;
+    let first = start(&team.author, "").await;
+    team.author.write("config/prod/new.json", "1");
+    team.author.run_line(&format!("{APPLY} --wait-timeout 1s")).fails(15);
+
+    team.approve("1");
+    first.end().await.ok();
+    team.approve("2");
+    team.author.run_line("change wait 2").ok();
+    assert_eq!([team.web(), team.author.run_line("get new").ok()], ["2", "1"]);
+}
+
+#[tokio::test]
 async fn an_expired_request_exits_with_11() {
     let team = Team::new().await;
     let message = start(&team.author, "--not-after 15s").await.end().await.fails(11);

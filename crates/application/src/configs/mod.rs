@@ -11,7 +11,7 @@ mod rollback;
 mod write;
 
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
-pub use file_marks::FileMark;
+pub use file_marks::{FileMark, ProposedFile};
 pub use patch::{PATCH_OPERATIONS_MAX, Patch, PatchConfig};
 pub use rollback::Rollback;
 pub(crate) use rollback::restored_binding;

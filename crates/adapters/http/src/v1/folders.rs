@@ -11,12 +11,12 @@ use crate::problem::Problem;
 use crate::reply::Reply;
 use crate::routes::routes;
 use crate::state::Api;
-use application::{FileMark, Step, Transact};
+use application::{FileMark, ProposedFile, Step, Transact};
 use axum::Router;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ConfigId, ConfigKey, Digest, EnvironmentName, FileMarkChange, Precondition, ProjectName};
-use guardian_api::{FileMarkBody, FolderChangeBody, FolderFileBody};
+use guardian_api::{FileMarkBody, FolderChangeBody, FolderFileBody, ProposedFileBody};
 use http::StatusCode;
 use std::collections::BTreeSet;
 
@@ -83,10 +83,15 @@ async fn list_file_marks(
     let (request, freshness) = list.request(&page, read.freshness(), |text| ConfigKey::parse(text).ok())?;
     let page = api.app.configs.file_marks(&ctx, &path.id(), request, freshness).await?;
 
+    let proposed = |file: &ProposedFile| ProposedFileBody {
+        change_request: file.request,
+        digest: file.digest.map(|digest| digest.to_string()),
+    };
     let body = |mark: &FileMark| FileMarkBody {
         key: mark.key.to_string(),
         digest: mark.file.map(|digest| digest.to_string()),
         pending: mark.is_pending,
+        proposed: mark.proposed.iter().map(proposed).collect(),
     };
     let next = page.next.as_ref().map(ConfigKey::as_str);
     list.answer(page.items.iter().map(body).collect(), next, page.revision, freshness, page.stale_for_ms)

@@ -59,10 +59,15 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await?;
         plan.add_pins(&project).await;
-        is_behind.set(plan.configs.iter().any(|config| config.is_after_pending));
+        is_behind.set(!plan.outdated.is_empty() || plan.configs.iter().any(|config| config.is_after_pending));
         changes_schemas.set(!plan.schemas.is_empty());
 
         if plan.is_empty() {
+            if !plan.outdated.is_empty() && !yes {
+                plan.outdated.announce();
+                confirm("Withdraw them?", false)?;
+            }
+            plan.outdated.withdraw(&project, None).await?;
             marks::mark_unchanged(&project, plan.marks.as_deref().unwrap_or_default()).await;
             warn_of_rollouts(invocation, &project).await;
             return plan.print(invocation);
@@ -70,6 +75,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
 
         if !yes {
             plan.print(invocation)?;
+            plan.outdated.announce();
         } else if let Some(text) = plan.transactions() {
             note(&text);
         }
@@ -78,6 +84,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         plan.require_stageable(&project, &args.review).await?;
         plan.check_unless_atomic(&project).await?;
         confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
+        plan.outdated.withdraw(&project, args.review.replaces).await?;
 
         let message = args.message.as_deref();
         let review = ReviewArgs { allow: plan.allowed.clone(), ..ReviewArgs::clone(&args.review) };
@@ -88,10 +95,12 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
         .await
     };
 
-    // An earlier commit may have been applied since the comparison.
+    // An earlier commit may have been approved or applied since the comparison.
+    let is_overtaken =
+        |failure: &Failure| matches!(failure.code, Some(Code::VersionConflict | Code::ChangeClosed));
     for _ in 1..COMPARISONS_MAX {
         match Box::pin(attempt()).await {
-            Err(failure) if is_behind.get() && failure.code == Some(Code::VersionConflict) => {}
+            Err(failure) if is_behind.get() && is_overtaken(&failure) => {}
             Err(failure) if changes_schemas.get() && failure.code == Some(Code::RolloutInProgress) => {
                 Box::pin(await_rollout(invocation, &project, &args.review, failure)).await?;
             }

@@ -17,6 +17,7 @@ mod local_edits;
 mod manifest;
 mod marks;
 mod offline;
+mod outdated;
 mod outside;
 mod pins;
 mod plan;

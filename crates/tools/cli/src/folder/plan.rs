@@ -7,6 +7,7 @@ use super::kills::{keep_kills, keeps_layer};
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::marks;
+use super::outdated::OutdatedRequests;
 use super::outside::{self, FolderDrift, OutsideChange, OverwriteArgs};
 use super::prune::{PruneArgs, require_evidence};
 use super::pulled::PulledVersions;
@@ -54,6 +55,7 @@ pub struct Plan {
     pub extra: usize,
     /// The configs that may have been changed outside the folder.
     outside: Vec<OutsideChange>,
+    pub(super) outdated: OutdatedRequests,
     /// The marks of the configs that stay as they are, where they are outdated. `None` unless the plan is that of a folder.
     pub(super) marks: Option<Vec<FolderFileBody>>,
     /// By key, over all environments that were read.
@@ -77,6 +79,7 @@ impl Plan {
             configs: Vec::new(),
             extra: 0,
             outside: Vec::new(),
+            outdated: OutdatedRequests::default(),
             marks: None,
             traces: BTreeMap::new(),
             dry_runs: None,
@@ -179,8 +182,9 @@ impl Plan {
         keep_kills(environment, &mut files, &configs);
 
         let (marks, pulled) = (marks.unwrap_or_default(), PulledVersions::read(&layout.root)?);
-        let pending = marks.values().filter(|mark| mark.pending && prune).map(|mark| &mark.key);
-        let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).chain(pending).collect();
+        let requested = marks.values().filter(|mark| prune && (mark.pending || !mark.proposed.is_empty()));
+        let requested = requested.map(|mark| &mark.key);
+        let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).chain(requested).collect();
         for key in keys {
             let before = configs.own.get(key);
             let file = files.get(key);
@@ -202,6 +206,10 @@ impl Plan {
             sealed.extend(file.iter().flat_map(|file| file.content.secrets()).cloned());
             let stored = before.map(|before| marks::digest(&before.content, before.mode, &sealed));
             let digest = file.map(|file| marks::digest(&file.content, file.mode, &sealed));
+            if let Some(mark) = mark {
+                self.outdated.add(environment, mark, digest.as_deref());
+            }
+
             let drift = FolderDrift::of(marked, stored.as_deref(), digest.as_deref());
             if drift != FolderDrift::None && !outside.overwrite && (before.is_some() || marked.is_some()) {
                 self.outside.push(OutsideChange {

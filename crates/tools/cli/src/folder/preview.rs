@@ -76,6 +76,7 @@ async fn compare(invocation: &Invocation, args: &PlanArgs) -> Result<(ProjectCli
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
     let mut plan = Plan::make(&project, &layout, &manifest, args.comparison, &args.allow).await?;
+    plan.outdated.announce();
     plan.find_secrets(&project, true).await?;
     plan.add_pins(&project).await;
     Ok((project, plan))
