@@ -22,11 +22,16 @@ pub(super) async fn suspects(
     layers.retain(|layer| selects(&layer.id.key));
 
     let mut changes = Vec::new();
+    let mut is_explained = false;
     for layer in layers {
-        changes.extend(suspect(view, layer.id, span).await?);
-        if changes.len() > CHANGES_PER_ALERT_MAX {
+        // A change that came with the harm and was taken back explains it better than those that had run well before.
+        let has_run_well = layer.revision <= span.proven;
+        if changes.len() > CHANGES_PER_ALERT_MAX || (is_explained && has_run_well) {
             break;
         }
+        let found = suspect(view, layer.id, span).await?;
+        is_explained |= found.is_none() && !has_run_well;
+        changes.extend(found);
     }
     Ok(changes)
 }

@@ -115,6 +115,22 @@ async fn a_quick_rollback_is_not_blamed_for_a_hang_that_stays() {
 }
 
 #[tokio::test]
+async fn an_earlier_change_is_not_blamed_for_the_harm_of_one_that_was_taken_back() {
+    for conduct in [Conduct::FailsAFifth, Conduct::Hangs, Conduct::Restarts] {
+        let mut shop = Shop::new().await;
+        shop.world.put("k.innocent", "1").await;
+        shop.pass(150, Conduct::Works).await;
+        shop.world.put("k", "2").await;
+        shop.pass(10, conduct).await;
+        shop.world.put("k", "1").await;
+        shop.pass(30, conduct).await;
+        shop.pass(100, Conduct::Works).await;
+
+        assert_eq!(shop.states().await, [], "{conduct:?}");
+    }
+}
+
+#[tokio::test]
 async fn the_commands_return_to_the_last_versions_that_ran_well() {
     let mut shop = Shop::new().await;
     shop.world.put("k.old", "1").await;
