@@ -250,7 +250,9 @@ fn of_code(code: Code) -> Option<&'static str> {
             "a pointer must name a value outside of lists, and ciphertext is valid only where it was sealed. To enter \
              a value: guardian set KEY --secret POINTER"
         }
-        Code::SecretsNotConfigured => "an operator must give the nodes a root key (docs/credentials.md#root-keys)",
+        Code::SecretsNotConfigured => {
+            "an operator must give the nodes a root key (docs/credentials.md#root-keys)"
+        }
         Code::SecretKeyUnavailable => {
             "an operator must check the root key of the nodes (docs/credentials.md#root-keys)"
         }

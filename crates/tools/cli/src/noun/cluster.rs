@@ -327,8 +327,54 @@ fn status(cluster: &ClusterBody, width: Option<usize>) -> String {
     let members = table().render(&cluster.members, width);
     let numbers = format!("revision {revision}, term {term}{read_only}, format version {active_version}");
     let mut lines = vec![format!("Cluster {cluster_id}: {leader}, {numbers}")];
+    lines.extend(isolation(&cluster.members));
     for member in cluster.members.iter().filter(|member| member.disk_low == Some(true)) {
         lines.push(format!("{} is low on disk space, so changes that need space are refused.", member.name));
     }
     format!("{}\n\n{members}", lines.join("\n"))
+}
+
+/// Why the first line may mislead: a leader goes on calling itself so without a majority, and a new node knows no cluster.
+fn isolation(members: &[MemberBody]) -> Option<String> {
+    let voters = members.iter().filter(|member| member.voter).count();
+    let reached = members.iter().filter(|member| member.voter && member.reachable).count();
+    if voters == 0 {
+        return Some("The node that has answered is not a member yet. Ask another with --server.".to_owned());
+    }
+    (reached <= voters / 2).then(|| {
+        format!(
+            "The node that has answered reaches only {reached} of {voters} voters. Writes need a majority."
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    /// Each member is a voter or a learner, in upper case if it can be reached.
+    fn status_of(members: &str) -> String {
+        let member = |kind: char| {
+            json!({
+                "id": "1", "name": "n", "role": "follower", "peer_addr": "", "api_url": "",
+                "voter": kind.eq_ignore_ascii_case(&'v'), "reachable": kind.is_uppercase(),
+            })
+        };
+        let cluster = json!({
+            "cluster_id": "c", "node_id": "1", "leader_id": "1", "term": 1, "revision": 1, "active_version": 7,
+            "audit_head": "", "members": members.chars().map(member).collect::<Vec<_>>(),
+        });
+        status(&serde_json::from_value(cluster).expect("a cluster"), None)
+    }
+
+    #[test]
+    fn the_status_says_when_its_node_is_cut_off() {
+        assert!(status_of("VvvLL").contains("only 1 of 3 voters"));
+        assert!(status_of("VVvv").contains("only 2 of 4 voters"));
+        assert!(status_of("").contains("not a member yet"));
+        for members in ["V", "VVv", "VVVll"] {
+            assert!(!status_of(members).contains("has answered"), "{members}");
+        }
+    }
 }
