@@ -1,26 +1,27 @@
-// Takes pictures of the console: those of the README, and every page in every look, to be judged by eye.
+// Takes pictures of the console: those of the README and the manual, and every page in every look, to be judged by eye.
 import type { Page } from '@playwright/test';
 import { join } from 'node:path';
 import { ROOT, configPath } from './kit/cluster';
 import { PAGES } from './kit/pages';
 import { button, confirm, expect, field, link, openAs, settled, test } from './kit/test';
 
-test('README', async ({ page, demo }) => {
+test('the manual', async ({ page, own }) => {
+  await own.start(['--demo', '--nodes', '1']);
   await page.setViewportSize({ width: 1440, height: 860 });
-  await openAs(page, demo, 'ana');
+  await openAs(page, own, 'ana');
   await expect(page.getByText('Live', { exact: true })).toBeVisible();
   await page.screenshot({ path: join(ROOT, 'docs/pictures/matrix.png') });
-  await page.goto(`${demo.url}/ui/projects/shop/edit?env=base&key=checkout.service`);
+  await page.goto(`${own.url}/ui/projects/shop/edit?env=base&key=checkout.service`);
   await field(page, 'attempts').fill('2');
-  await button(page, 'Review').click();
+  await button(page, /^Review/).click();
   await field(page, 'Message').fill('Retries doubled the load in the last outage');
   await expect(page.getByText('The server accepts this change.')).toBeVisible();
   await page.screenshot({ path: join(ROOT, 'docs/pictures/review.png') });
-});
 
-test('a flag', async ({ page, demo }) => {
   await page.setViewportSize({ width: 1440, height: 720 });
-  await openAs(page, demo, 'ana', '/projects/shop/flags?env=prod&key=search.typo-tolerance');
+  await page.keyboard.press('Escape');
+  page.on('dialog', (question) => void question.accept());
+  await page.goto(`${own.url}/ui/projects/shop/flags?env=prod&key=search.typo-tolerance`);
   await button(page, 'Evaluate for this context').click();
   await expect(page.getByText('The targeting chose it')).toBeVisible();
   await expect(page.getByText('Live', { exact: true })).toBeVisible();
@@ -94,21 +95,15 @@ test('a change request', async ({ page, otherPage: ben, own }) => {
 });
 
 test('a rollout', async ({ page, own }) => {
-  await own.start(['--demo', '--unprotected', '--nodes', '1']);
+  await own.start(['--demo', '--nodes', '1']);
   const shop = '/projects/shop';
   const propose = async (timeout: string, message: string) => {
     await page.goto(`${own.url}/ui${shop}/edit?env=prod&key=checkout.service`);
     await field(page, 'timeout_ms').fill(timeout);
-    await button(page, 'Review').click();
-    await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
-    await expect(page.getByRole('group', { name: 'Stage 3' })).toContainText('36 instances');
+    await button(page, /^Review/).click();
+    await expect(page.getByText('The server accepts this change.')).toBeVisible();
     await inEveryLook(page, 'rollout-proposal');
-    await field(page, 'As a change request').check();
-    await confirm(page, 'Propose', message);
-    await expect(button(page, 'Start rollout')).toBeVisible();
-    await inEveryLook(page, 'rollout-plan');
-    await button(page, 'Start rollout').click();
-    await button(page.getByRole('dialog'), 'Start rollout').click();
+    await confirm(page, 'Save to prod', message);
   };
   await openAs(page, own, 'ana', `${shop}/fleet`);
   await expect(link(page, /^Current 36/)).toBeVisible();
@@ -125,7 +120,7 @@ test('a rollout', async ({ page, own }) => {
   await page.screenshot({ path: join(ROOT, 'docs/pictures/rollout.png') });
 
   await propose('3000', 'Give up on the bank a little sooner');
-  await expect(page.getByText(/Baking: 4m 5[0-3]s/)).toBeVisible();
+  await expect(page.getByText(/Baking: 4\ds/)).toBeVisible();
   await inEveryLook(page, 'rollout-baking');
   for (const name of ['fleet?key=checkout.service', 'changes?state=all', 'alerts']) {
     await page.goto(`${own.url}/ui${shop}/${name}`);
