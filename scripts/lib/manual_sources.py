@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -16,6 +17,7 @@ from releases import last_release
 
 ROOT = Path(__file__).resolve().parents[2]
 INDEX = Path("docs/README.md")
+DEVELOPERS = Path("docs/development/README.md")
 PRODUCT = ["crates", "deploy", "openapi.yaml", "console/src", "sdks"]
 NOT_PRODUCT = ["*.md", "*/test/*", "*/tests/*", "*tests.rs", "*.test.*", "*_test.go"]
 
@@ -43,6 +45,14 @@ def title(page: Path) -> str:
     return heading[1] if heading else page.stem
 
 
+def descendants(page: Path, files: set[Path], depth: int = 1) -> Iterator[tuple[Path, int]]:
+    """A README is the index of its folder. That for developers also lists the READMEs of other folders."""
+    for child in linked(page, files - {page}) if page.name == "README.md" else []:
+        if child.suffix == ".md" and (child.parent == page.parent or page == DEVELOPERS):
+            yield child, depth
+            yield from descendants(child, files, depth + 1)
+
+
 def copy(folder: Path) -> list[str]:
     """Returns the faults of the index. Files that git ignores are never copied."""
     names = git("ls-files", "--cached", "--others", "--exclude-standard")
@@ -60,11 +70,9 @@ def copy(folder: Path) -> list[str]:
         else:
             pages.append(page)
             summary.append(f"- [{name}]({page})")
-            # A README is the index of its folder, as for the ADRs.
-            for child in linked(page, files - listed) if page.name == "README.md" else []:
-                if child.suffix == ".md" and child.parent == page.parent:
-                    pages.append(child)
-                    summary.append(f"  - [{title(child)}]({child})")
+            for child, depth in descendants(page, files - listed):
+                pages.append(child)
+                summary.append(f"{'  ' * depth}- [{title(child)}]({child})")
     attachments = {path for page in pages for path in linked(page, files) if path.suffix != ".md"}
     for path in attachments.union(pages):
         (folder / path).parent.mkdir(parents=True, exist_ok=True)

@@ -1,4 +1,4 @@
-"""This version and the last release, from the table in docs/operations.md#upgrades. As a program, it prints that commit."""
+"""This version and the last release, from the table in docs/operations.md. As a program, it prints that commit."""
 
 import re
 import subprocess

@@ -58,7 +58,7 @@ class Proxy(Framework, ABC):
 
 
 class Nginx(Proxy):
-    """Has the settings of docs/pipeline.md#nginx-from-git. As on Debian, the main file includes the sites by their absolute path."""
+    """Has the settings of docs/pipeline.md. As on Debian, the main file includes the sites by their absolute path."""
 
     def install(self, place: Place, site: Site) -> list[str]:
         folder = place.folder
