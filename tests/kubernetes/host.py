@@ -142,6 +142,7 @@ class Host(Cluster):
     def last_words(self):
         super().last_words()
         for command in ("get pods,pvc -A -o wide", "get events -n guardian --sort-by=.lastTimestamp",
-                        "logs -n guardian -l app.kubernetes.io/name=guardian --tail=15 --all-containers --prefix"):
+                        "logs -n guardian -l app.kubernetes.io/name=guardian --tail=15 --all-containers --prefix "
+                        "--ignore-errors"):
             done = subprocess.run(["kubectl", *command.split()], capture_output=True, text=True, check=False)
             print("\n".join((done.stdout + done.stderr).splitlines()[-40:]), file=sys.stderr)

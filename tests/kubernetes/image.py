@@ -12,6 +12,8 @@ TYPES = "application/vnd.oci.image"
 MACHINES = {"x86_64": "amd64", "aarch64": "arm64"}
 # Certificates of public authorities, as in the base of deploy/Dockerfile.
 AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
+# Without this file, the loader finds no library outside its default folders, such as that of a newer GCC.
+LIBRARY_INDEX = "/etc/ld.so.cache"
 
 
 def write(path, program, names, arguments=(), tools=()):
@@ -20,7 +22,7 @@ def write(path, program, names, arguments=(), tools=()):
     layer, digests = io.BytesIO(), []
     with tarfile.open(fileobj=layer, mode="w") as files:
         listed = subprocess.run(["ldd", program, *tools], capture_output=True, text=True, check=False).stdout
-        for file in dict.fromkeys([program, *tools, AUTHORITIES, *re.findall(r"(/\S+) \(0x", listed)]):
+        for file in dict.fromkeys([program, *tools, AUTHORITIES, LIBRARY_INDEX, *re.findall(r"(/\S+) \(0x", listed)]):
             with open(file, "rb") as content:
                 entry = tarfile.TarInfo(file.lstrip("/") if file != program else "bin/program")
                 entry.mode, entry.size = 0o755, content.seek(0, io.SEEK_END)
