@@ -92,20 +92,20 @@ func read() {
 }
 
 func leaveUnset() {
-	prod := guardian.NewEnvironment{Name: "prod", Base: ptr("default")}
-	equal(must(client.CreateEnvironmentWithResponse(ctx, project, nil, prod)).StatusCode(), 201)
+	qa := guardian.NewEnvironment{Name: "qa", Base: ptr("default")}
+	equal(must(client.CreateEnvironmentWithResponse(ctx, project, nil, qa)).StatusCode(), 201)
 	anyVersion := &guardian.UpdateEnvironmentParams{IfMatch: "*"}
 	change := guardian.EnvironmentChange{Description: ptr("live")}
-	equal(must(client.UpdateEnvironmentWithResponse(ctx, project, "prod", anyVersion, change)).StatusCode(), 200)
+	equal(must(client.UpdateEnvironmentWithResponse(ctx, project, "qa", anyVersion, change)).StatusCode(), 200)
 	layer := guardian.ConfigPut{Content: object{"max": 2}, Mode: ptr(guardian.LayerMode("merge"))}
-	put("prod", "limits", guardian.PutConfigParams{Overwrite: ptr(true)}, layer)
-	merged := must(client.GetConfigWithResponse(ctx, project, "prod", "limits", nil)).JSON200
+	put("qa", "limits", guardian.PutConfigParams{Overwrite: ptr(true)}, layer)
+	merged := must(client.GetConfigWithResponse(ctx, project, "qa", "limits", nil)).JSON200
 	equal[any](merged.Content, object{"min": 1.0, "max": 2.0})
 
-	hook := guardian.NewWebhook{Url: url + "/healthz", Events: &[]string{"alert.*"}, Environments: &[]string{"prod"}}
+	hook := guardian.NewWebhook{Url: url + "/healthz", Events: &[]string{"alert.*"}, Environments: &[]string{"qa"}}
 	id := must(client.CreateWebhookWithResponse(ctx, project, nil, hook)).JSON201.Id
 	paused := must(client.UpdateWebhookWithResponse(ctx, project, id, nil, guardian.WebhookChange{Enabled: ptr(false)}))
-	equal(paused.JSON200.Environments, []string{"prod"})
+	equal(paused.JSON200.Environments, []string{"qa"})
 }
 
 func request() {
@@ -130,7 +130,7 @@ func transfer() {
 	copied := project + "-copy"
 	equal(must(client.CreateProjectWithResponse(ctx, nil, guardian.NewProject{Name: copied})).StatusCode(), 201)
 	equal(must(client.ImportProjectWithBodyWithResponse(ctx, copied, nil, "application/x-ndjson", export.Body)).StatusCode(), 200)
-	equal(must(client.GetConfigWithResponse(ctx, copied, "prod", "limits", nil)).StatusCode(), 200)
+	equal(must(client.GetConfigWithResponse(ctx, copied, "qa", "limits", nil)).StatusCode(), 200)
 }
 
 func ptr[T any](value T) *T { return &value }

@@ -63,22 +63,22 @@ while True:
 assert keys == ["limits", "other"], keys
 
 # What is not set stays as it is.
-prod = models.NewEnvironment(name="prod", base="default")
-expect(models.EnvironmentResult, create_environment.sync(PROJECT, client=client, body=prod))
+qa = models.NewEnvironment(name="qa", base="default")
+expect(models.EnvironmentResult, create_environment.sync(PROJECT, client=client, body=qa))
 change = models.EnvironmentChange(description="live")
-expect(models.EnvironmentResult, update_environment.sync(PROJECT, "prod", client=client, body=change, if_match="*"))
+expect(models.EnvironmentResult, update_environment.sync(PROJECT, "qa", client=client, body=change, if_match="*"))
 layer = models.ConfigPut(content={"max": 2}, mode=models.LayerMode.MERGE)
-merged = put_config.sync(PROJECT, "prod", "limits", client=client, body=layer, overwrite=True)
+merged = put_config.sync(PROJECT, "qa", "limits", client=client, body=layer, overwrite=True)
 assert expect(models.ConfigResult, merged).content == {"min": 1, "max": 2}, merged
 
-hook = models.NewWebhook(url=f"{URL}/healthz", events=["alert.*"], environments=["prod"])
+hook = models.NewWebhook(url=f"{URL}/healthz", events=["alert.*"], environments=["qa"])
 webhook = expect(models.WebhookResult, create_webhook.sync(PROJECT, client=client, body=hook))
 paused = update_webhook.sync(PROJECT, webhook.id, client=client, body=models.WebhookChange(enabled=False))
-assert expect(models.WebhookResult, paused).environments == ["prod"], paused
+assert expect(models.WebhookResult, paused).environments == ["qa"], paused
 
 # The generated `patch_config` throws, so a patch goes through the HTTP client.
 patched = client.get_httpx_client().patch(
-    f"/api/v1/projects/{PROJECT}/environments/prod/configs/limits",
+    f"/api/v1/projects/{PROJECT}/environments/qa/configs/limits",
     json={"max": 3},
     headers={"Content-Type": "application/merge-patch+json", "If-Match": "*"},
 )
@@ -102,4 +102,4 @@ file = expect(File, export_project.sync(PROJECT, client=client))
 copy = f"{PROJECT}-copy"
 expect(models.ProjectResult, create_project.sync(client=client, body=models.NewProject(name=copy)))
 expect(models.ImportReportResult, import_project.sync(copy, client=client, body=file))
-expect(models.Config, get_config.sync(copy, "prod", "limits", client=client))
+expect(models.Config, get_config.sync(copy, "qa", "limits", client=client))

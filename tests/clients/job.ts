@@ -7,7 +7,7 @@ import type { components, paths } from "./generated/api.js";
 const baseUrl = process.env.GUARDIAN_URL!;
 const project = process.env.GUARDIAN_PROJECT!;
 const path = { project, environment: "default", key: "limits" };
-const prod = { ...path, environment: "prod" };
+const qa = { ...path, environment: "qa" };
 const environment = "/api/v1/projects/{project}/environments/{environment}";
 const config = `${environment}/configs/{key}` as const;
 
@@ -58,20 +58,20 @@ do {
 assert.deepEqual(keys, ["limits", "other"]);
 
 // What is not set stays as it is.
-const inheriting = { name: "prod", base: "default" };
+const inheriting = { name: "qa", base: "default" };
 data(await client.POST("/api/v1/projects/{project}/environments", { params: { path }, body: inheriting }));
-const anyVersion = { path: prod, header: { "If-Match": "*" } };
+const anyVersion = { path: qa, header: { "If-Match": "*" } };
 data(await client.PATCH(environment, { params: anyVersion, body: { description: "live" } }));
-data(await client.PUT(config, { params: { path: prod, query }, body: { content: { max: 2 }, mode: "merge" } }));
-assert.deepEqual(data(await client.GET(config, { params: { path: prod } })).content, { min: 1, max: 2 });
+data(await client.PUT(config, { params: { path: qa, query }, body: { content: { max: 2 }, mode: "merge" } }));
+assert.deepEqual(data(await client.GET(config, { params: { path: qa } })).content, { min: 1, max: 2 });
 
-const hook = { url: `${baseUrl}/healthz`, events: ["alert.*"], environments: ["prod"] };
+const hook = { url: `${baseUrl}/healthz`, events: ["alert.*"], environments: ["qa"] };
 const webhook = data(await client.POST("/api/v1/projects/{project}/webhooks", { params: { path }, body: hook })).id;
 const paused = await client.PATCH("/api/v1/projects/{project}/webhooks/{webhook}", {
   params: { path: { project, webhook } },
   body: { enabled: false },
 });
-assert.deepEqual(data(paused).environments, ["prod"]);
+assert.deepEqual(data(paused).environments, ["qa"]);
 
 // Change requests.
 const submitted = await client.POST("/api/v1/projects/{project}/changes", {
@@ -102,4 +102,4 @@ const report = await client.POST("/api/v1/projects/{project}/import", {
   bodySerializer: (body) => body,
 });
 assert.equal(report.response.status, 200);
-data(await client.GET(config, { params: { path: { ...prod, project: copy } } }));
+data(await client.GET(config, { params: { path: { ...qa, project: copy } } }));

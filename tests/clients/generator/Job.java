@@ -43,7 +43,7 @@ public class Job {
     NewSchema schema = new NewSchema().name("limits")
         .schema(Map.of("properties", Map.of("max", Map.of("type", "integer"))));
     new SchemasApi(client).createSchema(
-        PROJECT, schema, null, null, null, null, null, null, null, null, null, null, null);
+        PROJECT, schema, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
   }
 
   static void write() throws ApiException, IOException {
@@ -62,8 +62,8 @@ public class Job {
     equal(text(read.getData().getContent()), "{\"max\":30}");
     equal(read.getHeaders().get("etag"), List.of("\"2\""));
     equal(configs.listConfigHistory(PROJECT, "default", "limits", null, null, null, null, null).getItems().size(), 2);
-    configs.rollbackConfig(PROJECT, "default", "limits", new Rollback().toVersion(1L), "\"2\"", null, null, null, null,
-        null, null, null, null, null, null, null, null);
+    configs.rollbackConfig(PROJECT, "default", "limits", new Rollback().toVersion(1L), null, "\"2\"", null, null, null,
+        null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     // With the number strategy of `main`, a document keeps its digits when it is read and written back.
     put("default", "other", new ConfigPut().content(List.of(2, 9007199254740993L)), null);
@@ -82,19 +82,20 @@ public class Job {
   }
 
   static void leaveUnset() throws ApiException {
-    NewEnvironment prod = new NewEnvironment().name("prod").base("default");
-    projects.createEnvironment(PROJECT, prod, null, null, null, null, null, null, null, null, null, null, null);
-    projects.updateEnvironment(PROJECT, "prod", "*", new EnvironmentChange().description("live"), null, null, null,
-        null, null, null, null, null, null, null, null);
+    NewEnvironment qa = new NewEnvironment().name("qa").base("default");
+    projects.createEnvironment(
+        PROJECT, qa, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+    projects.updateEnvironment(PROJECT, "qa", "*", new EnvironmentChange().description("live"), null, null, null,
+        null, null, null, null, null, null, null, null, null, null, null, null, null);
     ConfigPut layer = new ConfigPut().content(Map.of("max", 2)).mode(LayerMode.MERGE);
-    Map<?, ?> merged = (Map<?, ?>) put("prod", "limits", layer, null).getContent();
+    Map<?, ?> merged = (Map<?, ?>) put("qa", "limits", layer, null).getContent();
     equal(text(List.of(merged.get("min"), merged.get("max"))), "[1,2]");
 
     WebhooksApi webhooks = new WebhooksApi(client);
-    NewWebhook hook = new NewWebhook().url(URL + "/healthz").events(List.of("alert.*")).environments(List.of("prod"));
+    NewWebhook hook = new NewWebhook().url(URL + "/healthz").events(List.of("alert.*")).environments(List.of("qa"));
     Long id = webhooks.createWebhook(PROJECT, hook, null, null, null).getId();
     WebhookResult paused = webhooks.updateWebhook(PROJECT, id, new WebhookChange().enabled(false), null, null, null);
-    equal(paused.getEnvironments(), List.of("prod"));
+    equal(paused.getEnvironments(), List.of("qa"));
   }
 
   static void request() throws ApiException {
@@ -103,12 +104,14 @@ public class Job {
         .content(Map.of("max", 50));
     NewChangeRequest change = new NewChangeRequest().addOperationsItem(operation)
         .plan(new RolloutPlan().addStagesItem(new Stage().percent(10).bakeSeconds(60)));
-    ChangeRequestResult submitted = new ChangesApi(client).submitChange(PROJECT, change, null, null, null);
+    ChangeRequestResult submitted = new ChangesApi(client).submitChange(
+        PROJECT, change, null, null, null, null, null, null, null);
     equal(submitted.getPlan().getStages().get(0).getPercent(), 10);
 
     // `putConfig` would decode the request as a config.
-    Call proposal = configs.putConfigCall(PROJECT, "default", "other", new ConfigPut().content(false), true, null, null,
-        null, null, null, true, OffsetDateTime.now().plusHours(1), null, null, null, null, null, null, null);
+    Call proposal = configs.putConfigCall(PROJECT, "default", "other", new ConfigPut().content(false), null, true, null,
+        null, null, null, null, true, null, null, null, OffsetDateTime.now().plusHours(1), null, null, null, null, null, null, null,
+        null, null);
     equal(client.<ChangeRequest>execute(proposal, ChangeRequest.class).getData().getId(), 2L);
   }
 
@@ -118,20 +121,21 @@ public class Job {
     file.deleteOnExit();
 
     String copy = projects.createProject(new NewProject().name(PROJECT + "-copy"), null, null, null).getName();
-    transfer.importProject(copy, file, null, null, null, null, null, null, null, null, null, null, null, null);
-    equal(get(copy, "prod", "limits").getStatusCode(), 200);
+    transfer.importProject(
+        copy, file, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+    equal(get(copy, "qa", "limits").getStatusCode(), 200);
   }
 
   /** Without `ifMatch`, it writes whatever the version is. */
   static ConfigResult put(String environment, String key, ConfigPut body, String ifMatch) throws ApiException {
     Boolean overwrite = ifMatch == null ? true : null;
-    return configs.putConfig(PROJECT, environment, key, body, overwrite, ifMatch, null, null, null, null, null, null,
-        null, null, null, null, null, null);
+    return configs.putConfig(PROJECT, environment, key, body, null, overwrite, ifMatch, null, null, null, null, null,
+        null, null, null, null, null, null, null, null, null, null, null, null);
   }
 
   static ApiResponse<Config> get(String project, String environment, String key) throws ApiException {
     return configs.getConfigWithHttpInfo(
-        project, environment, key, null, null, null, null, null, null, null, null, null, null, null, null);
+        project, environment, key, null, null, null, null, null, null, null, null, null, null, null, null, null);
   }
 
   static Problem refusal(String version, Object maximum) throws IOException {

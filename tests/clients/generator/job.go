@@ -91,20 +91,20 @@ func read() {
 }
 
 func leaveUnset() {
-	prod := guardian.EnvironmentCreation{Name: "prod"}
-	prod.SetBase("default")
-	must(client.ProjectsAPI.CreateEnvironment(ctx, project).EnvironmentCreation(prod).Execute())
+	qa := guardian.EnvironmentCreation{Name: "qa"}
+	qa.SetBase("default")
+	must(client.ProjectsAPI.CreateEnvironment(ctx, project).EnvironmentCreation(qa).Execute())
 	change := guardian.EnvironmentChange{Description: guardian.PtrString("live")}
-	must(client.ProjectsAPI.UpdateEnvironment(ctx, project, "prod").IfMatch("*").EnvironmentChange(change).Execute())
+	must(client.ProjectsAPI.UpdateEnvironment(ctx, project, "qa").IfMatch("*").EnvironmentChange(change).Execute())
 	layer := guardian.ConfigPut{Content: object{"max": 2}, Mode: guardian.LayerMode("merge").Ptr()}
-	equal[any](must(put("prod", "limits", layer).Overwrite(true).Execute()).Content, object{"min": 1.0, "max": 2.0})
+	equal[any](must(put("qa", "limits", layer).Overwrite(true).Execute()).Content, object{"min": 1.0, "max": 2.0})
 
-	hook := guardian.WebhookCreation{Url: url + "/healthz", Events: []string{"alert.*"}, Environments: []string{"prod"}}
+	hook := guardian.WebhookCreation{Url: url + "/healthz", Events: []string{"alert.*"}, Environments: []string{"qa"}}
 	id := must(client.WebhooksAPI.CreateWebhook(ctx, project).WebhookCreation(hook).Execute()).Id
 	var pause guardian.WebhookChange
 	pause.SetEnabled(false)
 	paused := must(client.WebhooksAPI.UpdateWebhook(ctx, project, id).WebhookChange(pause).Execute())
-	equal(paused.Environments, []string{"prod"})
+	equal(paused.Environments, []string{"qa"})
 }
 
 func request() {
@@ -135,7 +135,7 @@ func transfer() {
 	copied := guardian.ProjectCreation{Name: project + "-copy"}
 	must(client.ProjectsAPI.CreateProject(ctx).ProjectCreation(copied).Execute())
 	must(client.TransferAPI.ImportProject(ctx, copied.Name).Body(file).Execute())
-	must(client.ConfigsAPI.GetConfig(ctx, copied.Name, "prod", "limits").Execute())
+	must(client.ConfigsAPI.GetConfig(ctx, copied.Name, "qa", "limits").Execute())
 }
 
 func must[T any](value T, _ *http.Response, err error) T {

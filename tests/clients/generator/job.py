@@ -56,15 +56,15 @@ while token != "":
 assert keys == ["limits", "other"], keys
 
 # What is not set stays as it is.
-projects.create_environment(PROJECT, guardian.NewEnvironment(name="prod", base="default"))
-projects.update_environment(PROJECT, "prod", "*", guardian.EnvironmentChange(description="live"))
+projects.create_environment(PROJECT, guardian.NewEnvironment(name="qa", base="default"))
+projects.update_environment(PROJECT, "qa", "*", guardian.EnvironmentChange(description="live"))
 layer = guardian.ConfigPut(content={"max": 2}, mode=guardian.LayerMode.MERGE)
-assert configs.put_config(PROJECT, "prod", "limits", layer, overwrite=True).content == {"min": 1, "max": 2}
+assert configs.put_config(PROJECT, "qa", "limits", layer, overwrite=True).content == {"min": 1, "max": 2}
 
 webhooks = guardian.WebhooksApi(client)
-hook = guardian.NewWebhook(url=f"{URL}/healthz", events=["alert.*"], environments=["prod"])
+hook = guardian.NewWebhook(url=f"{URL}/healthz", events=["alert.*"], environments=["qa"])
 webhook = webhooks.create_webhook(PROJECT, hook)
-assert webhooks.update_webhook(PROJECT, webhook.id, guardian.WebhookChange(enabled=False)).environments == ["prod"]
+assert webhooks.update_webhook(PROJECT, webhook.id, guardian.WebhookChange(enabled=False)).environments == ["qa"]
 
 # `from_dict` sends `null` for what is not set, which removes the schema.
 unset = guardian.ConfigPut.from_dict({"content": {"max": 30}})
@@ -73,7 +73,7 @@ assert b'"unbound":true' in tried.raw_data, tried
 
 # `patch_config` takes only a JSON Patch.
 replace = guardian.PatchOperation(guardian.PatchOperationReplace(op="replace", path="/max", value=3))
-assert configs.patch_config(PROJECT, "prod", "limits", "*", [replace]).content == {"min": 1, "max": 3}
+assert configs.patch_config(PROJECT, "qa", "limits", "*", [replace]).content == {"min": 1, "max": 3}
 
 # Change requests.
 operation = guardian.TransactionOperation(
@@ -94,4 +94,4 @@ assert isinstance(proposed, guardian.ChangeRequest) and proposed.id == 2, propos
 transfer = guardian.TransferApi(client)
 copy = projects.create_project(guardian.NewProject(name=f"{PROJECT}-copy")).name
 transfer.import_project(copy, transfer.export_project(PROJECT))
-assert configs.get_config(copy, "prod", "limits").content == {"min": 1, "max": 3}
+assert configs.get_config(copy, "qa", "limits").content == {"min": 1, "max": 3}

@@ -7,7 +7,7 @@ const basePath = process.env.GUARDIAN_URL!;
 const project = process.env.GUARDIAN_PROJECT!;
 const limits = { project, environment: "default", key: "limits" };
 const other = { ...limits, key: "other" };
-const prod = { ...limits, environment: "prod" };
+const qa = { ...limits, environment: "qa" };
 
 async function refusal(call: Promise<unknown>): Promise<guardian.Problem> {
   const error = await call.catch((error: unknown) => error);
@@ -56,16 +56,16 @@ async function main() {
   assert.deepEqual(keys, ["limits", "other"]);
 
   // What is not set stays as it is.
-  await projects.createEnvironment({ project, newEnvironment: { name: "prod", base: "default" } });
-  await projects.updateEnvironment({ ...prod, ifMatch: "*", environmentChange: { description: "live" } });
-  await configs.putConfig({ ...prod, overwrite: true, configPut: { content: { max: 2 }, mode: "merge" } });
-  assert.deepEqual((await configs.getConfig(prod)).content, { min: 1, max: 2 });
+  await projects.createEnvironment({ project, newEnvironment: { name: "qa", base: "default" } });
+  await projects.updateEnvironment({ ...qa, ifMatch: "*", environmentChange: { description: "live" } });
+  await configs.putConfig({ ...qa, overwrite: true, configPut: { content: { max: 2 }, mode: "merge" } });
+  assert.deepEqual((await configs.getConfig(qa)).content, { min: 1, max: 2 });
 
   const webhooks = new guardian.WebhooksApi(settings);
-  const newWebhook = { url: `${basePath}/healthz`, events: ["alert.*"], environments: ["prod"] };
+  const newWebhook = { url: `${basePath}/healthz`, events: ["alert.*"], environments: ["qa"] };
   const webhook = (await webhooks.createWebhook({ project, newWebhook })).id;
   const paused = await webhooks.updateWebhook({ project, webhook, webhookChange: { enabled: false } });
-  assert.deepEqual(paused.environments, ["prod"]);
+  assert.deepEqual(paused.environments, ["qa"]);
 
   // Change requests.
   const submitted = await new guardian.ChangesApi(settings).submitChange({
@@ -86,7 +86,7 @@ async function main() {
   const transfer = new guardian.TransferApi(settings);
   const copy = (await projects.createProject({ newProject: { name: `${project}-copy` } })).name;
   await transfer.importProject({ project: copy, body: await transfer.exportProject({ project }) });
-  assert.deepEqual((await configs.getConfig({ ...prod, project: copy })).content, { min: 1, max: 2 });
+  assert.deepEqual((await configs.getConfig({ ...qa, project: copy })).content, { min: 1, max: 2 });
 }
 
 void main();
