@@ -35,8 +35,10 @@ fn came_by_http11(request: &Request) -> bool {
 /// empty for a response without a body.
 pub(super) fn accept(headers: &HeaderMap, produces: &[&str]) -> Result<(), Problem> {
     let lines = headers.get_all(ACCEPT);
-    // The usual headers need no parsing.
-    if lines.iter().all(|line| line == "*/*" || produces.iter().any(|kind| line == kind)) {
+    // The usual headers need no parsing. The type of errors says nothing about a success: generated Java clients
+    // name only that type if the response is not JSON.
+    let usual = ["*/*", "application/problem+json"];
+    if lines.iter().all(|line| usual.iter().chain(produces).any(|kind| line == kind)) {
         return Ok(());
     }
 

@@ -25,6 +25,18 @@ async fn a_request_with_an_unacceptable_response_is_refused() {
     server.send("GET", "/livez", &[("accept", "text/html")], "").await.is(200);
 }
 
+/// The Java client of openapi-generator sends only the first JSON type that an operation lists.
+#[tokio::test]
+async fn the_type_of_errors_alone_excludes_no_response() {
+    let server = Server::new().await;
+    let export = format!("{PROJECT}/export");
+    let exported = server.send("GET", &export, &[("accept", "application/problem+json")], "").await;
+    assert_eq!(exported.is(200).header("content-type"), "application/x-ndjson");
+
+    let with_another = [("accept", "application/problem+json, text/html")];
+    server.send("GET", &export, &with_another, "").await.is_problem(406, "not_acceptable");
+}
+
 #[tokio::test]
 async fn private_responses_are_not_cached_by_proxies() {
     let server = Server::new().await;
