@@ -8723,11 +8723,6 @@ components:
           description: The prefixes of config keys in scope. Without them, a new access has all.
           maxItems: 64
           x-omitempty: true
-        monitor:
-          type: boolean
-          description: |-
-            `true`: a key that only sends alarms, for the `environments`, which it needs. Leave out `permissions`. The caller must
-            be allowed to write the configs there.
         name:
           type: string
           description: The display name, at most 100 bytes.

@@ -29,6 +29,7 @@ pub(super) fn add(document: &mut Value) {
     platform_key["required"] = vec!["name", "permissions"].into();
     if let Some(members) = platform_key["properties"].as_mapping_mut() {
         members.shift_remove("assistant");
+        members.shift_remove("monitor");
     }
     require_usable_permissions(&mut platform_key);
     schemas["NewPlatformApiKeyBody"] = platform_key;
