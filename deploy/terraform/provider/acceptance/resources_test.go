@@ -202,14 +202,16 @@ func TestForceDestroy(t *testing.T) {
 	w.send("PUT environments/child/configs/db?overwrite=true", `{"content": null, "mode": "hide"}`)
 	w.apply("-destroy").exits(1, "force_destroy = true", "project_not_empty")
 	w.has("environments/prod", "code", "environment_not_found")
+	// prod is protected by its name, so emptying it took a request.
+	w.has("changes/1", "state", "applied")
 
 	w.edit("false # project", "true")
 	w.apply().exits(0, "1 added, 1 changed")
 	w.send("PUT environments/child/policy", `{"approvals": 1}`)
-	w.apply("-destroy").exits(1, "deleted 0 of 2 configs", "change request 1 needs")
+	w.apply("-destroy").exits(1, "deleted 0 of 2 configs", "change request 2 needs")
 	running := w.apply(waiting, "-destroy")
-	w.approve("1")
 	w.approve("2")
+	w.approve("3")
 	running.exits(0)
 	w.has("/projects/PROJECT", "code", "project_not_found")
 }
