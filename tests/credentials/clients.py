@@ -12,15 +12,16 @@ from released_users import PASSWORD, one_time_code
 class Writer(threading.Thread):
     """Runs the command line once for each write, and repeats none."""
 
-    def __init__(self):
+    def __init__(self, program):
         super().__init__(daemon=True)
+        self.program = program
         self.count = 0
         self.failures = []
         self.stopping = threading.Event()
 
     def run(self):
         while not self.stopping.wait(0.2):
-            done = attempt(f"guardian set counter {self.count + 1}", GUARDIAN_TOKEN_FILE="writer.key")
+            done = attempt(f"'{self.program}' set counter {self.count + 1}", GUARDIAN_TOKEN_FILE="writer.key")
             if done.returncode != 0:
                 self.failures.append(done.stderr)
             self.count += 1

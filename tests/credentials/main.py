@@ -22,7 +22,7 @@ def set_up(installation, database):
     installation.create("prod")
     installation.start()
     shell("""guardian project create shop
-        guardian env create live --unprotected --base default
+        guardian env create live --base default
         guardian set db '{"host": "db"}'
         echo old-password | guardian set db --secret /password
         guardian api-key create writer --permission config:document:write -o raw > writer.key
@@ -72,11 +72,13 @@ def play(installation, database, former, current):
     shell("guardian cluster backup --to old.backup --key backup.key")
 
     print("2. the upgrade")
-    writer = Writer()
+    # The command line is upgraded after the cluster, as the changelog demands.
+    writer = Writer(former)
     writer.start()
     installation.install(current)
     installation.rolling_restart()
     shell("guardian cluster activate")
+    writer.program = current
     leaked.assert_all_work()
 
     print("3. the steps of the page")
