@@ -311,6 +311,7 @@ impl Import {
         self.report.revision = self.report.revision.max(view.state.revision());
 
         let planned = self.plan(&view, window).await;
+        self.refuse_lasting_steps(&view, &planned, is_last);
         self.meet_policies(&view, &planned, is_last).await;
         Box::pin(self.take_turn(&view, &planned, is_last)).await;
         if self.ctx.dry_run || self.report.has_failures() {

@@ -15,6 +15,7 @@ mod replace;
 mod report;
 mod review;
 mod series;
+mod temporary;
 
 pub use export::{Export, ExportLine};
 pub use import::{

@@ -1,6 +1,6 @@
 //! Deletes entities that are not in the file: configs first, then environments and schemas.
 
-use super::import::Import;
+use super::import::{Import, ImportMode};
 use crate::commit::add_warnings;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
@@ -67,6 +67,15 @@ impl Import {
             self.report.schemas.deleted += 1;
         }
         Ok(())
+    }
+
+    /// Whether the import deletes an environment or a schema. This is known only at the end of the file.
+    pub(super) fn deletes_more_than_configs(&self, view: &View) -> bool {
+        let (state, project) = (&view.state, &self.project);
+        self.mode == ImportMode::Replace
+            && self.scope.is_none()
+            && (state.environments(project).any(|present| !self.known.has_environment(&present.id.name))
+                || state.schemas(project).any(|present| !self.mentions(&present.id.name)))
     }
 
     /// Fails if the file needs an environment or a schema that it does not list. The import would have to delete it.

@@ -261,15 +261,13 @@ impl Import {
             }
         }
 
+        if self.deletes_more_than_configs(view) {
+            self.report
+                .fail(0, not_one_transaction("the mode replace would delete an environment or a schema"));
+        }
         let mut deletions = Vec::new();
         if self.mode == ImportMode::Replace {
             let scope = self.environments_in_scope(view);
-            let lacks_some = scope.iter().any(|id| !self.known.has_environment(&id.name))
-                || view.state.schemas(&self.project).any(|schema| !self.mentions(&schema.id.name));
-            if self.scope.is_none() && lacks_some {
-                self.report
-                    .fail(0, not_one_transaction("the mode replace would delete an environment or a schema"));
-            }
             let all = scope.iter().flat_map(|id| self.deletions(view, id));
             // One operation over the limit is enough for the transaction to be refused.
             deletions.extend(all.take(domain::limits::TRANSACTION_OPERATIONS_MAX + 1));

@@ -119,6 +119,44 @@ async fn an_unknown_approver_stops_an_import_before_its_first_change() {
 }
 
 #[tokio::test]
+async fn a_temporary_import_of_more_than_documents_changes_nothing() {
+    const CONTRACT: &str = "/environments/prod/configs/shared/contracts/web";
+    let site = RolloutSite::new().await;
+    let export = async || String::from_utf8(site.send("GET", "/export", Value::Null).await.is(200).body);
+    let import = async |query: &str, file: &str| {
+        let headers = [("content-type", "application/x-ndjson")];
+        let path = format!("/api/v1/projects/demo/import?for_seconds=60&{query}");
+        site.server.send("POST", &path, &headers, file).await
+    };
+    let assert_refused = async |query: &str, file: &str, cause: &str| {
+        for dry_run in [false, true] {
+            let answer = import(&format!("{query}&dry_run={dry_run}"), file).await;
+            assert_eq!(site.get(OWN).await["content"], json!({ "n": 7 }), "{cause}");
+            assert_says(&answer.is_problem(422, "import_refused")["refused"][0]["detail"], cause);
+        }
+    };
+
+    let documents = export().await.expect("text");
+    site.send("PUT", CONTRACT, json!({ "schema": { "required": ["n"] } })).await.is(200);
+    let with_contract = export().await.expect("text");
+    site.send("DELETE", CONTRACT, Value::Null).await.is(204);
+    site.schema("limits").await;
+    let with_schema = export().await.expect("text");
+    site.write(&[put("prod/own", 7)]).await.is(200);
+
+    assert_refused("mode=replace", &documents, "would delete an environment or a schema").await;
+    assert_refused("mode=merge", &with_contract, "adds a contract or a policy").await;
+    site.server
+        .send("DELETE", "/api/v1/projects/demo/schemas/limits", &[("if-match", "*")], "")
+        .await
+        .is(204);
+    assert_refused("mode=merge", &with_schema, "changes an environment or a schema").await;
+
+    import("mode=replace", &documents).await.is(200);
+    assert_eq!(site.get(OWN).await["content"], json!({ "n": 1 }));
+}
+
+#[tokio::test]
 async fn an_empty_project_is_deleted_unless_a_policy_needs_another_user() {
     for (approvals, status) in [(0, 204), (1, 409)] {
         let site = RolloutSite { server: Server::with_users().await };
