@@ -103,6 +103,8 @@ impl<S: Send + Sync> FromRequestParts<S> for AuditFormat {
         let mut kinds = accepted.split(',').map(|kind| kind.split(';').next().unwrap_or_default().trim());
         let form = |kind: &str| match kind {
             "" | "*/*" | "application/*" | "application/json" => Some(Self::Json),
+            // As for every other operation, the type of errors alone says nothing about a success.
+            "application/problem+json" if kind == accepted => Some(Self::Json),
             "application/x-ndjson" => Some(Self::Lines),
             "text/csv" | "text/*" => Some(Self::Csv),
             _ => None,

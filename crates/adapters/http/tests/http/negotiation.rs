@@ -35,6 +35,11 @@ async fn the_type_of_errors_alone_excludes_no_response() {
 
     let with_another = [("accept", "application/problem+json, text/html")];
     server.send("GET", &export, &with_another, "").await.is_problem(406, "not_acceptable");
+
+    let server = Server::with_users().await;
+    let audit = server.send("GET", "/api/v1/audit", &[("accept", "application/problem+json")], "").await;
+    assert_eq!(audit.is(200).header("content-type"), "application/json");
+    server.send("GET", "/api/v1/audit", &with_another, "").await.is_problem(406, "not_acceptable");
 }
 
 #[tokio::test]
