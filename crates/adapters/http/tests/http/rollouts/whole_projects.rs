@@ -140,17 +140,15 @@ async fn a_temporary_import_of_more_than_documents_changes_nothing() {
     site.send("PUT", CONTRACT, json!({ "schema": { "required": ["n"] } })).await.is(200);
     let with_contract = export().await.expect("text");
     site.send("DELETE", CONTRACT, Value::Null).await.is(204);
-    site.schema("limits").await;
-    let with_schema = export().await.expect("text");
+    site.send("POST", "/environments", json!({ "name": "qa" })).await.is(201);
+    let with_environment = export().await.expect("text");
     site.write(&[put("prod/own", 7)]).await.is(200);
 
     assert_refused("mode=replace", &documents, "would delete an environment or a schema").await;
     assert_refused("mode=merge", &with_contract, "adds a contract or a policy").await;
-    site.server
-        .send("DELETE", "/api/v1/projects/demo/schemas/limits", &[("if-match", "*")], "")
-        .await
-        .is(204);
-    assert_refused("mode=merge", &with_schema, "changes an environment or a schema").await;
+    let qa = "/api/v1/projects/demo/environments/qa";
+    site.server.send("DELETE", qa, &[("if-match", "*")], "").await.is(204);
+    assert_refused("mode=merge", &with_environment, "changes an environment or a schema").await;
 
     import("mode=replace", &documents).await.is(200);
     assert_eq!(site.get(OWN).await["content"], json!({ "n": 1 }));
