@@ -90,9 +90,17 @@ fn route_case_of(fault: RolloutFault) -> Option<RouteCase> {
 }
 
 fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
-    let is_calm_with = |kind| scenario.disturbances.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
+    let harm = scenario.harm.map(|harm| harm.kind);
+    let is_calm_with = |kind| scenario.disturbances.is_empty() && harm == kind;
+    let is_harmless_with = |kind| harm.is_none() && scenario.is_disturbed_by(kind);
     let has_little_work = scenario.deployments[0].events_per_second == 0 && scenario.bake() < 60 * SECOND;
     match fault {
+        RolloutFault::CpuIgnored => harm == Some(HarmKind::CpuSpin),
+        RolloutFault::DurationIgnored => harm == Some(HarmKind::Slowdown),
+        RolloutFault::TrafficIgnored => harm == Some(HarmKind::LostTraffic),
+        RolloutFault::StableIgnored => harm.is_none(),
+        RolloutFault::NoWarmUp => is_harmless_with(WorkDisturbanceKind::ColdCache),
+        RolloutFault::RepairUnnoticed => is_harmless_with(WorkDisturbanceKind::Outage),
         RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
         RolloutFault::IdleCohortKept => {
             is_calm_with(None) && scenario.is_disturbed_by(WorkDisturbanceKind::BlueToGreen)
