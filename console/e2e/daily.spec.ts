@@ -29,7 +29,13 @@ async function drop(page: Page, files: Record<string, string>): Promise<void> {
     for (const [name, text] of Object.entries(all)) transfer.items.add(new File([text], name));
     return transfer;
   }, files);
-  await page.getByText('Drop files here').dispatchEvent('drop', { dataTransfer });
+  // The page listens only once it is painted. A real drag also repeats `dragover` until the drop.
+  const zone = page.locator('.drop-zone');
+  await expect(async () => {
+    await zone.dispatchEvent('dragover', { dataTransfer });
+    expect(await zone.getAttribute('class')).toContain('over');
+  }).toPass({ timeout: 60_000 });
+  await zone.dispatchEvent('drop', { dataTransfer });
 }
 
 test('files are imported as one change, and an export restores them', { tag: '@firefox' }, async ({ page, demo }) => {
